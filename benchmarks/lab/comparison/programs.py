@@ -42,14 +42,14 @@ def benchmarks_jdk() -> str:
 
 @functools.cache
 def earlier(version: str) -> list[str]:
-    """Returns the command that runs the overlay-node of a stored release, of another checkout, or of a Git commit."""
-    if (HOME / "testing/compatibility/programs" / version / "cli.jar").is_file():
-        return stored_release(version)
+    """Returns the command that runs the overlay-node of a release, of another checkout, or of a Git commit."""
+    if (HOME / "testing/compatibility/released" / version / "commit").is_file():
+        return release(version)
     if pathlib.Path(version, "overlay-node").is_file():
         return checkout(pathlib.Path(version).resolve())
     commit = run("git", "-C", str(HOME), "rev-parse", "--verify", "--quiet", version + "^{commit}", check=False).strip()
     if not commit:
-        raise RuntimeError(f'unknown version "{version}": expected a release in testing/compatibility/programs, a checkout or a Git commit')
+        raise RuntimeError(f'unknown version "{version}": expected a release in testing/compatibility/released, a checkout or a Git commit')
     directory = BUILT / commit
     if not (directory / ".exported").exists():
         directory.mkdir(parents=True, exist_ok=True)
@@ -61,12 +61,17 @@ def earlier(version: str) -> list[str]:
     return checkout(directory)
 
 
-def stored_release(version: str) -> list[str]:
+def release(version: str) -> list[str]:
     """Runs a release's own jars with its own JVM flags. Third-party libraries come from this checkout's jar, which is last."""
+    build = subprocess.run([HOME / "testing/compatibility/build-release", version], stdout=subprocess.PIPE, text=True)
+    if build.returncode != 0:
+        raise RuntimeError(f"release {version} could not be built")
+    program = pathlib.Path(build.stdout.strip())
+    if not (program / "cli.jar").is_file():
+        raise RuntimeError(f"release {version} has no module cli: expected 0.2.0 or later")
     checkout()
     java = run("bash", "-c", 'program=compare; . "$0"; find_jdk; echo "$jdk/bin/java"', str(HOME / "tools/launch.bash")).strip()
-    program = HOME / "testing/compatibility/programs" / version
-    libraries = sorted((HOME / "testing/compatibility/released" / version / "jars").glob("*.jar"))
+    libraries = sorted(program.glob("jars/*.jar"))
     jars = [program / "cli.jar", *libraries, HOME / "cli/target/overlay-node.jar"]
     return [java, f"@{program}/jvm.options", "--enable-native-access=ALL-UNNAMED", "-cp", os.pathsep.join(map(str, jars)),
             "io.dunlin.cli.Launch"]

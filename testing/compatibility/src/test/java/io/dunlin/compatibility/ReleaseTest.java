@@ -22,7 +22,7 @@ class ReleaseTest {
 
     static Stream<Path> archives() {
         return Stream.concat(
-                        Stream.concat(Release.all().stream().map(Release::folder), Release.programs().stream()),
+                        Release.all().stream().map(Release::folder),
                         StoredSwarm.all().stream().map(StoredSwarm::folder))
                 .distinct();
     }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Applies each kind of change to a small class, and checks that only the breaking changes are reported. */
 @TestInstance(Lifecycle.PER_CLASS)
 class ApiChangesTest {
+    private ApiSurface original;
+    private ApiSurface changed;
     private List<String> changes = List.of();
 
     /**
@@ -229,9 +232,31 @@ class ApiChangesTest {
     /** Compiles all classes at once, each in its own package, because two compiler runs are faster than eighty. */
     @BeforeAll
     void compile(@TempDir Path directory) throws IOException {
-        changes = ApiChanges.between(
-                surface(directory.resolve("before"), Change::before),
-                surface(directory.resolve("after"), Change::after));
+        original = surface(directory.resolve("before"), Change::before);
+        changed = surface(directory.resolve("after"), Change::after);
+        changes = ApiChanges.between(throughText(ApiListing.EMPTY, original), changed);
+    }
+
+    /** Writes an API as the successor of another, and reads it again, as happens to that of a release. */
+    private static ApiSurface throughText(ApiListing previous, ApiSurface surface) {
+        String text = String.join("\n", ApiListing.of(surface).linesSince(previous));
+        return previous.with(text.lines().toList()).surface();
+    }
+
+    @Test
+    void aListingOfDifferencesLosesNothing() {
+        ApiSurface read = throughText(ApiListing.of(original), changed);
+        assertThat(read.promises()).isEqualTo(changed.promises());
+        assertThat(read.demands()).isEqualTo(changed.demands());
+    }
+
+    @Test
+    void aListingKeepsEveryCharacterOfAConstant() {
+        var field = new Fact("A", "field TEXT", "");
+        Set<Fact> facts = Set.of(field, field.withDetail("is the constant a | removed\r\n%7C $1 \\ "));
+        assertThat(throughText(ApiListing.EMPTY, new ApiSurface(facts, facts, Set.of()))
+                        .promises())
+                .isEqualTo(facts);
     }
 
     private static ApiSurface surface(Path output, Function<Change, String> version) throws IOException {

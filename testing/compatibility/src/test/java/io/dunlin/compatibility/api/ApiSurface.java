@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  *
  * <p>Facts are text, so that two versions of a class can be compared without sharing a class loader. There are two
  * rules: a promise must hold in every later version, and a new {@link Demand} breaks the programs that it applies to.
- * Classes are loaded but never initialized.
+ * Classes are loaded but never initialized. The {@link ApiListing}s of the releases hold this text, so the wording of a
+ * fact must not change.
  *
  * @param promises the facts that the modules' own types declare
  * @param offers the promises plus everything that the types inherit, since a method may move to a supertype
@@ -34,6 +35,8 @@ record ApiSurface(Set<Fact> promises, Set<Fact> offers, Set<Demand> demands) {
     static final String RECORD = "is a record";
     static final String CLASS = "is a class";
     static final String ENUM = "is an enum";
+    static final String ABSTRACT = "has to be implemented";
+    static final String PERMITS = "permits ";
 
     /**
      * Reads the API of modules.
@@ -141,7 +144,7 @@ record ApiSurface(Set<Fact> promises, Set<Fact> offers, Set<Demand> demands) {
         }
         if (types.isSealedWithVisibleSubtypes(type)) {
             for (Class<?> permitted : type.getPermittedSubclasses()) {
-                demands.add(new Demand(Fact.ofType(name, "permits " + permitted.getName()), Fact.ofType(name, SEALED)));
+                demands.add(new Demand(Fact.ofType(name, PERMITS + permitted.getName()), Fact.ofType(name, SEALED)));
             }
         }
         for (Member member : Member.all(type, types)) {
@@ -153,8 +156,7 @@ record ApiSurface(Set<Fact> promises, Set<Fact> offers, Set<Demand> demands) {
                 promises.addAll(all);
             }
             if (member.isToImplement()) {
-                demands.add(new Demand(
-                        new Fact(name, member.name(), "has to be implemented"), Fact.ofType(name, EXTENSIBLE)));
+                demands.add(new Demand(new Fact(name, member.name(), ABSTRACT), Fact.ofType(name, EXTENSIBLE)));
             }
             if (member.isEnumConstant()) {
                 demands.add(new Demand(fact, Fact.ofType(name, ENUM)));

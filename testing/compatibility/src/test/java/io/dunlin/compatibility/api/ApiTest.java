@@ -6,11 +6,7 @@ import io.dunlin.compatibility.Accepted;
 import io.dunlin.compatibility.ClassPath;
 import io.dunlin.compatibility.Release;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.jar.JarEntry;
-import java.util.jar.JarFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,7 +20,7 @@ class ApiTest {
     @ParameterizedTest
     @MethodSource("releases")
     void keepsTheApiOfEveryRelease(Release release) throws IOException {
-        ApiSurface before = ApiSurface.of(release.jars(), ClassPath.libraries());
+        ApiSurface before = ApiListing.read(release, ApiListing.MODULES).surface();
         ApiSurface current = ApiSurface.of(ClassPath.modules(), ClassPath.libraries());
         assertThat(before.promises()).hasSizeGreaterThan(1000); // guards against an empty comparison
         List<String> changes = ApiChanges.between(before, current);
@@ -40,18 +36,11 @@ class ApiTest {
     void keepsTheApiOfTheAgentAndTheTestkit() throws IOException {
         int promises = 0;
         for (Release release : Release.all()) {
-            var files = new ArrayList<String>();
-            for (Path path : release.classPathJars()) {
-                try (var jar = new JarFile(path.toFile())) {
-                    jar.stream()
-                            .map(JarEntry::getName)
-                            .filter(name -> name.endsWith(".class"))
-                            .forEach(files::add);
-                }
-            }
-            var released = new ArrayList<>(release.classPathJars());
-            released.addAll(release.jars());
-            ApiSurface before = ApiSurface.ofClasses(files, released, ClassPath.libraries());
+            ApiSurface before = ApiListing.read(release, ApiListing.CLASS_PATH).surface();
+            List<String> files = before.promises().stream()
+                    .map(fact -> fact.type().replace('.', '/') + ".class")
+                    .distinct()
+                    .toList();
             ApiSurface current = ApiSurface.ofClasses(files, ClassPath.all(), List.of());
             assertThat(Accepted.read().without(release + " class path", ApiChanges.between(before, current)))
                     .as("Programs written against %s would break", release)
@@ -63,7 +52,8 @@ class ApiTest {
 
     @Test
     void newTypesAreFinalClassesOrInterfaces() throws IOException {
-        ApiSurface latest = ApiSurface.of(Release.all().getLast().jars(), ClassPath.libraries());
+        ApiSurface latest =
+                ApiListing.read(Release.all().getLast(), ApiListing.MODULES).surface();
         ApiSurface current = ApiSurface.of(ClassPath.modules(), ClassPath.libraries());
         assertThat(Accepted.read().without("shape", ApiChanges.newTypesThatCannotGrow(latest, current)))
                 .as("Export a final class or an interface instead, or export the package only to Dunlin's modules")

@@ -17,6 +17,10 @@ record Fact(String type, String member, String detail) implements Comparable<Fac
         return new Fact(type, "", detail);
     }
 
+    Fact withDetail(String other) {
+        return new Fact(type, member, other);
+    }
+
     /** Returns the enclosing fact: the member without the detail, or the type without the member. */
     Fact general() {
         return new Fact(type, detail.isEmpty() ? "" : member, "");

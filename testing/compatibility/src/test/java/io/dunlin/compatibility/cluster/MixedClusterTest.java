@@ -3,9 +3,9 @@ package io.dunlin.compatibility.cluster;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.compatibility.BuiltRelease;
 import io.dunlin.compatibility.ClassPath;
 import io.dunlin.compatibility.Javac;
-import io.dunlin.compatibility.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that a released node and a current node form one cluster, and that the released node can be upgraded while the
@@ -33,10 +34,6 @@ class MixedClusterTest {
 
     private int number;
 
-    static List<Release> releases() {
-        return Release.all();
-    }
-
     /** Returns a class path of the program's classes, the given modules, and the current third-party jars. */
     private static List<Path> classPath(Path program, Collection<Path> modules) {
         var all = new ArrayList<Path>(List.of(program));
@@ -46,14 +43,21 @@ class MixedClusterTest {
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
-    void shareANetworkAndRotateTheirKeys(Release release) throws IOException, InterruptedException {
+    @MethodSource("io.dunlin.compatibility.BuiltRelease#olderVersions")
+    @Tag(BuiltRelease.OLDER_TAG)
+    void olderReleasesShareANetworkToo(BuiltRelease release) throws IOException, InterruptedException {
+        shareANetworkAndRotateTheirKeys(release);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = BuiltRelease.NEWEST)
+    void shareANetworkAndRotateTheirKeys(BuiltRelease release) throws IOException, InterruptedException {
         Path program = Files.createDirectory(directory.resolve("program"));
         Javac.compile(
                 Map.of(PROGRAM, Files.readString(Path.of("src/test/java", PROGRAM))),
                 classPath(program, release.jars()),
                 program);
-        Files.copy(release.state().resolve("gossip.key"), directory.resolve("gossip.key"));
+        Files.copy(release.archive().state().resolve("gossip.key"), directory.resolve("gossip.key"));
         List<Path> released = classPath(program, release.jars());
         List<Path> current = classPath(program, ClassPath.modules());
         try (var old = RunningNode.start(released, 1, 0, directory);
@@ -63,7 +67,7 @@ class MixedClusterTest {
             rotateKeys(old, old, second);
             rotateKeys(second, old, second);
 
-            if (List.of("0.1.0", "0.2.0").contains(release.name())) {
+            if (List.of("0.1.0", "0.2.0").contains(release.archive().name())) {
                 addANodeOnFreePortsThatTheReleaseCannotReach(current, old, second);
             } else {
                 addANodeOnFreePorts(current, old);

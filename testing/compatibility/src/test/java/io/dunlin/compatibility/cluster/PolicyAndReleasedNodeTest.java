@@ -4,10 +4,10 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.dunlin.compatibility.BuiltRelease;
 import io.dunlin.compatibility.ClassPath;
 import io.dunlin.compatibility.Javac;
 import io.dunlin.compatibility.Loopback;
-import io.dunlin.compatibility.Release;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a network with access rules that a node of a release without them joins later. */
 @Timeout(180)
@@ -38,21 +38,16 @@ class PolicyAndReleasedNodeTest {
     @TempDir
     Path directory;
 
-    static List<Release> releases() {
-        return Release.all().stream()
-                .filter(release -> List.of("0.1.0", "0.2.0").contains(release.name()))
-                .toList();
-    }
-
     @ParameterizedTest
-    @MethodSource("releases")
-    void theReleasedNodeKeepsWorkingAndIsReported(Release release) throws IOException, InterruptedException {
+    @ValueSource(strings = {"0.1.0", "0.2.0"})
+    @Tag(BuiltRelease.OLDER_TAG)
+    void theReleasedNodeKeepsWorkingAndIsReported(BuiltRelease release) throws IOException, InterruptedException {
         Path program = Files.createDirectory(directory.resolve("program"));
         var classPath = new ArrayList<Path>(List.of(program));
         classPath.addAll(release.jars());
         classPath.addAll(ClassPath.libraries());
         Javac.compile(Map.of(PROGRAM, Files.readString(Path.of("src/test/java", PROGRAM))), classPath, program);
-        Path key = Files.copy(release.state().resolve("gossip.key"), directory.resolve("gossip.key"));
+        Path key = Files.copy(release.archive().state().resolve("gossip.key"), directory.resolve("gossip.key"));
 
         try (OverlayNode node = OverlayNode.start(config(key))) {
             OverlayNetwork network = node.network(NetworkSpec.named("backend").encrypted());

@@ -2,8 +2,8 @@ package io.dunlin.compatibility.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.compatibility.BuiltRelease;
 import io.dunlin.compatibility.ClassPath;
-import io.dunlin.compatibility.Release;
 import io.dunlin.testkit.Program;
 import java.io.File;
 import java.io.IOException;
@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@link FleetSimulation}. The properties {@code fleet.from} and {@code fleet.to} select the slow test's seeds. */
 class FleetSimulationTest {
@@ -65,10 +67,12 @@ class FleetSimulationTest {
         assertThat(moves).as("the kinds of conflicts that occurred").containsKeys("endpoints", "virtual IPs");
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = "0.4.0")
+    @Tag(BuiltRelease.OLDER_TAG)
     @Tag("slow")
-    void release040MisroutesCallsAndKeepsDuplicates() throws IOException {
-        String classPath = Stream.concat(Release.named("0.4.0").jars().stream(), ClassPath.all().stream())
+    void release040MisroutesCallsAndKeepsDuplicates(BuiltRelease release) throws IOException {
+        String classPath = Stream.concat(release.jars().stream(), ClassPath.all().stream())
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

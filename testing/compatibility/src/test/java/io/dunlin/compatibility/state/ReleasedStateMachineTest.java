@@ -23,8 +23,8 @@ import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.cluster.state.Views;
+import io.dunlin.compatibility.BuiltRelease;
 import io.dunlin.compatibility.ClassPath;
-import io.dunlin.compatibility.Release;
 import io.dunlin.ipam.IpamConfig;
 import java.io.IOException;
 import java.net.URL;
@@ -33,26 +33,30 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs random commands on the current state machine and on that of version 0.2.0, as the managers of a mixed swarm do. */
+/** Runs random commands on the current state machine and on that of a release, as the managers of a mixed swarm do. */
+@Tag("slow")
 class ReleasedStateMachineTest {
     private static final String PACKAGE = "io.dunlin.cluster.state.";
     private static final int RELEASED_LEVEL = ClusterState.SECRETS_LEVEL;
     private static final int COMMANDS = 1500;
     private static final List<String> NODES = List.of("m", "w0", "w1", "w2");
 
-    private final URLClassLoader released;
+    private @Nullable URLClassLoader released;
     private final ClusterState state = ClusterState.empty();
     private long number;
 
-    ReleasedStateMachineTest() throws IOException {
-        var paths = new ArrayList<>(Release.named("0.2.0").jars());
+    private void load(BuiltRelease release) throws IOException {
+        var paths = new ArrayList<>(release.jars());
         paths.addAll(ClassPath.libraries());
         var urls = new ArrayList<URL>();
         for (Path path : paths) {
@@ -63,12 +67,24 @@ class ReleasedStateMachineTest {
 
     @AfterEach
     void close() throws IOException {
-        released.close();
+        if (released != null) {
+            released.close();
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
-    void bothVersionsReachTheSameState(long seed) throws ReflectiveOperationException {
+    @CsvSource({"0.2.0, 1", "0.2.0, 2", "0.2.0, 3"})
+    @Tag(BuiltRelease.OLDER_TAG)
+    void release020ReachesTheSameState(BuiltRelease release, long seed)
+            throws IOException, ReflectiveOperationException {
+        bothVersionsReachTheSameState(release, seed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"newest, 1", "newest, 2", "newest, 3"})
+    void bothVersionsReachTheSameState(BuiltRelease release, long seed)
+            throws IOException, ReflectiveOperationException {
+        load(release);
         var random = new Random(seed);
         Object old = type("ClusterState").getMethod("empty").invoke(null);
         var apply = type("ClusterState").getMethod("apply", type("Request"));
@@ -90,8 +106,11 @@ class ReleasedStateMachineTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2})
-    void releasedWorkersReadTheirViewsAtTheExtendedLevel(long seed) throws ReflectiveOperationException {
+    @CsvSource({"0.2.0, 1", "0.2.0, 2"})
+    @Tag(BuiltRelease.OLDER_TAG)
+    void releasedWorkersReadTheirViewsAtTheExtendedLevel(BuiltRelease release, long seed)
+            throws IOException, ReflectiveOperationException {
+        load(release);
         var random = new Random(seed);
         setup(ClusterState.EXTENDED_LEVEL).forEach(command -> state.apply(request(command)));
         for (int i = 0; i < COMMANDS; i++) {
@@ -183,7 +202,7 @@ class ReleasedStateMachineTest {
     }
 
     private Class<?> type(String name) throws ClassNotFoundException {
-        return released.loadClass(PACKAGE + name);
+        return Objects.requireNonNull(released).loadClass(PACKAGE + name);
     }
 
     private Object read(String type, byte[] bytes) throws ReflectiveOperationException {

@@ -9,8 +9,8 @@ import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
+import io.dunlin.compatibility.BuiltRelease;
 import io.dunlin.compatibility.ClassPath;
-import io.dunlin.compatibility.Release;
 import io.dunlin.testkit.Await;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
@@ -26,10 +26,10 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -69,8 +69,8 @@ class RollingUpgradeNamespaceTest {
         client = new SteadyClient(lab, directory, PORT);
     }
 
-    private void startNodes(String version) throws IOException {
-        var released = new ArrayList<>(Release.named(version).program());
+    private void startNodes(BuiltRelease release) throws IOException {
+        var released = new ArrayList<>(release.program());
         released.addAll(ClassPath.libraries());
         for (SwarmHost host : hosts) {
             host.start(released);
@@ -84,9 +84,11 @@ class RollingUpgradeNamespaceTest {
         }
     }
 
-    @Test
-    void threeManagersAreUpgradedOneAtATime() throws IOException {
-        startNodes("0.2.0");
+    @ParameterizedTest
+    @ValueSource(strings = "0.2.0")
+    @Tag(BuiltRelease.OLDER_TAG)
+    void threeManagersAreUpgradedOneAtATime(BuiltRelease release) throws IOException {
+        startNodes(release);
         List<ServiceEntry> stored = createSwarm("manager", "--replicas 3", 3);
 
         upgrade(h3, "TERM");
@@ -98,10 +100,23 @@ class RollingUpgradeNamespaceTest {
         finish(stored);
     }
 
+    static List<String> olderVersionsWithFormatSeven() {
+        return BuiltRelease.olderVersions().stream()
+                .dropWhile(version -> !version.equals("0.3.0"))
+                .toList();
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"0.3.0", "0.4.0"})
-    void aSwarmInFormatSevenIsUpgradedAndKeepsItsTasks(String version) throws IOException {
-        startNodes(version);
+    @MethodSource("olderVersionsWithFormatSeven")
+    @Tag(BuiltRelease.OLDER_TAG)
+    void aSwarmOfAnOlderReleaseKeepsItsTasksToo(BuiltRelease release) throws IOException {
+        aSwarmInFormatSevenIsUpgradedAndKeepsItsTasks(release);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = BuiltRelease.NEWEST)
+    void aSwarmInFormatSevenIsUpgradedAndKeepsItsTasks(BuiltRelease release) throws IOException {
+        startNodes(release);
         List<ServiceEntry> stored = createSwarm("manager", "--mode global --constraint node.hostname!=h3", 2);
         awaitState(ClusterState::isExtended);
         String keeper = keeperProcess();
@@ -115,9 +130,11 @@ class RollingUpgradeNamespaceTest {
     }
 
     /** h3 is killed instead of shut down, so it runs no web server. The current version must adopt its other task. */
-    @Test
-    void releasedWorkersKeepWorkingAfterTheManagerHasRaisedTheLevel() throws IOException {
-        startNodes("0.2.0");
+    @ParameterizedTest
+    @ValueSource(strings = "0.2.0")
+    @Tag(BuiltRelease.OLDER_TAG)
+    void releasedWorkersKeepWorkingAfterTheManagerHasRaisedTheLevel(BuiltRelease release) throws IOException {
+        startNodes(release);
         List<ServiceEntry> stored = createSwarm("worker", "--mode global --constraint node.hostname!=h3", 2);
         String keeper = keeperProcess();
 

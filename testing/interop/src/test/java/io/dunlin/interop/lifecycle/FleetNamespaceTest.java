@@ -1,5 +1,7 @@
 package io.dunlin.interop.lifecycle;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
@@ -8,8 +10,10 @@ import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.testkit.Program;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -18,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Puts five JVMs without a disk through faults and deployments, while all of them call three services. */
 @Tag("slow")
@@ -31,6 +37,7 @@ class FleetNamespaceTest {
     private final List<Pod> running = new ArrayList<>();
     private final List<Child> all = new ArrayList<>();
     private String subnet = "";
+    private List<Path> releasedJars = List.of();
     private int checks;
 
     private enum Kind {
@@ -40,6 +47,20 @@ class FleetNamespaceTest {
     }
 
     private record Pod(String name, String service, Host host, Child process) {}
+
+    /** The modules of a release. JUnit converts a version with {@link #build} before it starts the test's timeout. */
+    record ReleasedLibrary(List<Path> jars) {
+        static ReleasedLibrary build(String version) throws IOException {
+            String output = Program.run(Duration.ofMinutes(30), List.of("../compatibility/build-release", version))
+                    .orFail()
+                    .output();
+            // Program returns one character for each byte.
+            String directory = new String(output.lines().toList().getLast().getBytes(ISO_8859_1), UTF_8);
+            try (Stream<Path> jars = Files.list(Path.of(directory, "jars"))) {
+                return new ReleasedLibrary(jars.toList());
+            }
+        }
+    }
 
     @BeforeEach
     void createHosts() {
@@ -83,8 +104,19 @@ class FleetNamespaceTest {
         assertThat(all).as("the conflicts").anyMatch(child -> child.output().contains(" moves to "));
     }
 
-    @Test
-    void aClusterOfRelease040IsReplacedOneJvmAtATime() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = "0.4.0")
+    @Tag("older-releases")
+    void aClusterOfRelease040KeepsItsSubnetWhileItIsReplaced(ReleasedLibrary release) throws Exception {
+        aClusterOfAReleaseIsReplacedOneJvmAtATime(release);
+
+        assertThat(running).allMatch(pod -> pod.process().output().contains("started at 10.0.0."));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = "newest")
+    void aClusterOfAReleaseIsReplacedOneJvmAtATime(ReleasedLibrary release) throws Exception {
+        releasedJars = release.jars();
         for (String service : SERVICES) {
             start(service, Kind.RELEASED_LIBRARY).process().awaitLine("ready");
         }
@@ -93,8 +125,6 @@ class FleetNamespaceTest {
             replace(old);
             awaitAllCalls("replacing " + old.name());
         }
-
-        assertThat(running).allMatch(pod -> pod.process().output().contains("started at 10.0.0."));
     }
 
     private Kind mixed() {
@@ -151,12 +181,10 @@ class FleetNamespaceTest {
         return pod;
     }
 
-    private static List<Path> classPath(Kind kind) throws Exception {
+    private List<Path> classPath(Kind kind) throws Exception {
         var entries = new ArrayList<Path>();
         if (kind == Kind.RELEASED_LIBRARY) {
-            try (Stream<Path> jars = Files.list(Path.of("../compatibility/released/0.4.0/jars"))) {
-                jars.forEach(entries::add);
-            }
+            entries.addAll(releasedJars);
         }
         entries.add(Path.of("../../cli/target/overlay-node.jar"));
         entries.add(Path.of(Replica.class

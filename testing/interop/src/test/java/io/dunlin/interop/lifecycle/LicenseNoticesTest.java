@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.cluster.raft.RaftLoggers;
 import java.io.IOException;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -57,9 +60,12 @@ class LicenseNoticesTest {
     }
 
     @Test
-    void aMissingNoticeAndAnUnknownLibraryAreReported() throws IOException, URISyntaxException {
-        assertThat(missingNotices(Path.of("../compatibility/released/0.4.0/jars/cluster.jar")))
-                .anyMatch(text -> text.contains("Hazelcast"));
+    void aMissingNoticeAndAnUnknownLibraryAreReported(@TempDir Path directory) throws IOException, URISyntaxException {
+        Path withoutNotice = directory.resolve("cluster.jar");
+        try (var jar = new ZipOutputStream(Files.newOutputStream(withoutNotice))) {
+            jar.putNextEntry(new ZipEntry("io/dunlin/cluster/microraft/RaftNode.class"));
+        }
+        assertThat(missingNotices(withoutNotice)).anyMatch(text -> text.contains("Hazelcast"));
         assertThat(missingNotices(Path.of(Test.class
                         .getProtectionDomain()
                         .getCodeSource()
