@@ -29,14 +29,14 @@ class ReleaseTest {
 
     @Test
     void keepsEveryRelease() {
-        assertThat(Release.all()).map(Release::name).contains("0.1.0", "0.2.0", "0.3.0", "0.4.0");
+        assertThat(Release.all()).map(Release::name).contains("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0");
     }
 
     @Test
     void keepsASwarmOfEveryFormatVersion() {
         assertThat(StoredSwarm.all())
                 .map(StoredSwarm::toString)
-                .contains("swarm-1", "swarm-2", "swarm-4", "swarm-5", "swarm-6", "swarm-7", "swarm-8");
+                .contains("swarm-1", "swarm-2", "swarm-4", "swarm-5", "swarm-6", "swarm-7", "swarm-8", "0.5.0");
     }
 
     @ParameterizedTest

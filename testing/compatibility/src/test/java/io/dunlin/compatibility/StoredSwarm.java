@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 
 /**
  * The files that a manager and a worker stored, with a backup of their swarm. There is one for each release that has
- * swarms, and one in {@code stored/swarm-N} for each version N of the format. Version 3 was never written without
- * version 4.
+ * swarms, and one in {@code stored/swarm-N} for each version N of the format up to 8. Version 3 was never written
+ * without version 4, and the swarm of 0.5.0 is in version 9.
  */
 public record StoredSwarm(Path folder) {
     /** Returns the swarms of all format versions and releases. */

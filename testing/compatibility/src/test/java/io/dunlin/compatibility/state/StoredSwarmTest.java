@@ -14,6 +14,7 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.compatibility.ChildJvm;
 import io.dunlin.compatibility.ClassPath;
 import io.dunlin.compatibility.Loopback;
+import io.dunlin.compatibility.Release;
 import io.dunlin.compatibility.StoredSwarm;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.api.client.ControlClient;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -76,6 +78,20 @@ class StoredSwarmTest {
             Files.write(expected, found);
         }
         assertThat(found).as("swarm of %s", stored).isEqualTo(Files.readAllLines(expected));
+    }
+
+    @Test
+    void theSwarmOfRelease050IsInFormatNineAndKeepsItsHeartbeat() throws IOException, InterruptedException {
+        copy(new StoredSwarm(Release.named("0.5.0").folder()));
+        ClusterState backup = Backup.read(directory.resolve(BACKUP)).state();
+        assertThat(backup.level()).isEqualTo(9);
+        assertThat(backup.heartbeat()).hasSeconds(30);
+        try (var manager = start(MANAGER)) {
+            manager.await("node host1 is ready");
+            ClusterState resumed = state();
+            assertThat(resumed.level()).isEqualTo(9);
+            assertThat(resumed.heartbeat()).hasSeconds(30);
+        }
     }
 
     /**

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that commands, scripts and configuration files written for a release still work. The program must support
- * every line of {@code typed.txt}, and everything that it supports must be listed there.
+ * Checks that commands, scripts, manifests and configuration files written for a release still work. The program must
+ * support every line of {@code typed.txt}, and everything that it supports must be listed there.
  */
 @Timeout(180)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
@@ -49,17 +49,19 @@ class TypedTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
-    void theUserInterfaceMatchesTheLists() throws IOException, InterruptedException {
+    void theUserInterfaceMatchesTheLists() throws IOException, InterruptedException, ReflectiveOperationException {
         TypedLists lists = TypedLists.read();
         Set<String> today = new TreeSet<>(CommandLines.current());
         today.addAll(NodeFileLines.current(nodeFile));
+        today.addAll(AgentLines.current());
+        today.addAll(KustomizeLines.current());
         try (var node = ExampleNode.start(directory)) {
             today.addAll(ControlLines.current(node, lists.all()));
             today.addAll(PrintedLines.current(node, lists.all(), directory));
         }
         today.addAll(GossipLines.current(directory));
         assertThat(Accepted.read().without("typed", lists.changes(today)))
-                .as("The program's commands, keys and output fields differ from those in typed.txt")
+                .as("The program's commands, options, keys and output fields differ from those in typed.txt")
                 .isEmpty();
     }
 
