@@ -81,7 +81,7 @@ from_adoptium() {
     mkdir "$files"
     request "$latest" "$files/response"
     [ -n "$location" ] ||
-        fail "$latest answered with HTTP status $code, expected a redirect: install JDK $version yourself, and set JAVA${version}_HOME"
+        fail "$latest answered with HTTP status $code, expected a redirect: try again later, or install JDK $version yourself, and set JAVA${version}_HOME"
 
     download_file "$location.sha256.txt" "$files/checksum"
     read -r expected _ <"$files/checksum" || true # The line may lack its end.
