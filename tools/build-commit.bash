@@ -53,7 +53,7 @@ build_once() (
     rm -rf "$work" "$built"
     mkdir -p "$work"/{source,built}
     cd "$work/source" || exit
-    git -C "$top" -c core.autocrlf=false archive "$commit" | tar -x --no-same-owner --exclude='*.jar' ||
+    git -C "$top" -c core.autocrlf=false archive "$commit" | tar -x --no-same-owner --exclude='*.jar' 2>&1 | sed -n 1,3p >&2 ||
         fail "cannot export $name to $cache: if the disk is full, free some space or set XDG_CACHE_HOME"
     produce "$work/built"
     sums=$(cd "$work/built" && find . -type f -exec sha256sum {} +)

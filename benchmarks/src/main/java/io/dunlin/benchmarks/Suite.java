@@ -49,7 +49,7 @@ public final class Suite {
         try {
             arguments = Arguments.of(args);
         } catch (IllegalArgumentException e) {
-            System.err.println("benchmarks/run: " + e.getMessage());
+            report(String.valueOf(e.getMessage()));
             return BAD_ARGUMENTS;
         }
         if (arguments.showsHelp()) {
@@ -73,12 +73,16 @@ public final class Suite {
             suite.write(arguments.json());
         }
         suite.failures.forEach(Suite::report);
+        report(suite.failures.isEmpty() ? "passed" : "FAILED");
         return suite.failures.isEmpty() ? 0 : FAILED;
     }
 
     private void measure(List<Case> cases) throws RunnerException, IOException, InterruptedException {
         boolean needsBaseline = cases.stream().anyMatch(Case::isCompared);
         Optional<Path> baseline = needsBaseline ? Baseline.build() : Optional.empty();
+        if (baseline.isPresent()) {
+            report("a case with a ratio above " + Slowdown.LIMIT + " is measured up to " + Slowdown.ROUNDS + " times");
+        }
         table.printHeader();
         for (Case each : cases) {
             if (!each.isCompared() || baseline.isEmpty()) {
