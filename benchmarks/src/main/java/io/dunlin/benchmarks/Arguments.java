@@ -25,7 +25,7 @@ record Arguments(
             hot loop is much slower than at the commit that last changed benchmarks/baseline.txt.
 
               --short            one fork and a few short iterations, as in CI (default)
-              --long             five forks and longer iterations, for reliable results
+              --long             five forks and longer iterations, for reliable times, without the baseline
               --json FILE        write JMH's results to FILE (default: benchmarks/target/results.json)
               --jvm ARGUMENT     pass ARGUMENT to the forked JVMs, such as --jvm -XX:+UseParallelGC
               REGEX              run only benchmarks whose name matches, such as HotLoop or Path.*outbound
@@ -38,8 +38,8 @@ record Arguments(
          * meaningless.
          */
         SHORT(1, 3, 200, 2, 200),
-        /** Replaces {@link #SHORT} for a benchmark that is compared with the baseline, whose time matters. */
-        COMPARISON(1, 20, 10, 13, 40),
+        /** One turn of a {@link Comparison}, in a JVM that is already warm. */
+        TURN(0, 1, 5, 1, 50),
         LONG(5, 3, 1000, 5, 1000);
 
         final int forks;

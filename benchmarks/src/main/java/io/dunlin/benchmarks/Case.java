@@ -25,7 +25,7 @@ record Case(String benchmark, SortedMap<String, String> parameters) {
         return cases;
     }
 
-    private Case with(String name, String value) {
+    Case with(String name, String value) {
         var more = new TreeMap<>(parameters);
         more.put(name, value);
         return new Case(benchmark, more);

@@ -5,13 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.dunlin.benchmarks.Arguments.RunLength;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.openjdk.jmh.profile.GCProfiler;
+import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.BenchmarkList;
 import org.openjdk.jmh.runner.BenchmarkListEntry;
 import org.openjdk.jmh.runner.Runner;
@@ -24,10 +25,8 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/** Lists the selected cases, and runs them one at a time in forked JVMs, with the allocation profiler. */
+/** Lists the selected cases, and runs them one at a time, with the allocation profiler. */
 final class Jmh {
-    private static final String CLASS_PATH = "java.class.path";
-
     /**
      * The options for the forked JVMs. They match those of the node launcher, with a heap large enough for a
      * million-entry table.
@@ -74,47 +73,37 @@ final class Jmh {
         return chosen;
     }
 
-    /**
-     * Measures this build.
-     *
-     * @throws RunnerException if the benchmark fails, with JMH's output in its message
-     */
+    /** Measures this build in forked JVMs. */
     Measurement measure(Case measured) throws RunnerException {
+        return new Measurement(run(options(measured, arguments.runLength())));
+    }
+
+    /**
+     * Runs one case silently.
+     *
+     * @throws RunnerException if it fails, with JMH's output in its message
+     */
+    static RunResult run(Options options) throws RunnerException {
         var output = new ByteArrayOutputStream();
         OutputFormat format =
                 OutputFormatFactory.createFormatInstance(new PrintStream(output, true, UTF_8), VerboseMode.NORMAL);
         try {
-            return new Measurement(new Runner(options(measured), format).runSingle());
+            return new Runner(options, format).runSingle();
         } catch (RunnerException e) {
-            throw new RunnerException(measured + " failed: " + e.getMessage() + "\n" + output.toString(UTF_8), e);
+            throw new RunnerException(e + "\n" + output.toString(UTF_8), e);
         }
     }
 
-    /** Measures the benchmark of the same name in another build's jar. */
-    Measurement measure(Case measured, Path jar) throws RunnerException {
-        // JMH has no option for the class path of a fork, and reads this property each time that it starts one.
-        String own = System.setProperty(CLASS_PATH, jar.toString());
-        try {
-            return measure(measured);
-        } finally {
-            System.setProperty(CLASS_PATH, own);
-        }
+    List<String> jvmFlags() {
+        return Stream.concat(JVM.stream(), arguments.jvm().stream()).toList();
     }
 
-    private Options options(Case measured) {
-        RunLength length = arguments.runLength();
-        var jvm = new ArrayList<>(JVM);
-        if (length == RunLength.SHORT && measured.isCompared()) {
-            length = RunLength.COMPARISON;
-            // The benchmark waits for the compilers, so that a slow or busy machine prolongs the warm-up.
-            jvm.add("-Xbatch");
-        }
-        jvm.addAll(arguments.jvm());
+    Options options(Case measured, RunLength length) {
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .include("^" + Pattern.quote(measured.benchmark()) + "$")
                 .shouldFailOnError(true)
                 .addProfiler(GCProfiler.class)
-                .jvmArgs(jvm.toArray(String[]::new))
+                .jvmArgs(jvmFlags().toArray(String[]::new))
                 .forks(length.forks)
                 .warmupIterations(length.warmups)
                 .warmupTime(TimeValue.milliseconds(length.warmupMillis))

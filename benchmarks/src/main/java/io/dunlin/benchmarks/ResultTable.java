@@ -20,15 +20,22 @@ final class ResultTable {
         print("benchmark", "ns/op", "range", "B/op", "baseline", "ratio");
     }
 
-    /** Prints a row. {@code baselineNanos} is NaN if the case is not compared. */
-    void printRow(Case measured, Measurement measurement, double baselineNanos) {
+    void printRow(Case measured, Measurement measurement) {
+        printRow(measured, measurement, Double.NaN, Double.NaN);
+    }
+
+    void printRow(Case measured, Comparison.Outcome outcome) {
+        printRow(measured, outcome.current(), outcome.baseline().nanos(), outcome.ratio());
+    }
+
+    private void printRow(Case measured, Measurement measurement, double baselineNanos, double ratio) {
         print(
                 measured,
                 number(measurement.nanos(), 1),
                 number(measurement.minNanos(), 1) + " to " + number(measurement.maxNanos(), 1),
                 number(measurement.bytesPerOperation(), 1),
                 number(baselineNanos, 1),
-                number(measurement.nanos() / baselineNanos, 2));
+                number(ratio, 2));
     }
 
     private void print(Object... cells) {

@@ -20,7 +20,7 @@ import org.openjdk.jmh.runner.RunnerException;
 /**
  * The entry point of {@code benchmarks/run}, which reports failures in its exit status. For each selected case:
  * <ol>
- *   <li>{@link Jmh} measures this build, and then the {@link Baseline} if the case is {@link ComparedWithBaseline}.
+ *   <li>{@link Jmh} measures this build, in a {@link Comparison} if the case is {@link ComparedWithBaseline}.
  *   <li>{@link ResultTable} prints a row.
  *   <li>{@link Slowdown} repeats both steps while this build seems much slower.
  *   <li>{@link Allocation} checks that the case allocates nothing, unless it {@link MayAllocate}.
@@ -64,7 +64,7 @@ public final class Suite {
         }
         var suite = new Suite(jmh, new ResultTable(System.out, cases));
         try {
-            suite.measure(cases);
+            suite.measure(cases, arguments.runLength() == Arguments.RunLength.SHORT);
         } catch (RunnerException | IOException e) {
             suite.failures.add(String.valueOf(e.getMessage()));
         }
@@ -77,47 +77,52 @@ public final class Suite {
         return suite.failures.isEmpty() ? 0 : FAILED;
     }
 
-    private void measure(List<Case> cases) throws RunnerException, IOException, InterruptedException {
-        boolean needsBaseline = cases.stream().anyMatch(Case::isCompared);
-        Optional<Path> baseline = needsBaseline ? Baseline.build() : Optional.empty();
-        if (baseline.isPresent()) {
-            report("a case with a ratio above " + Slowdown.LIMIT + " is measured up to " + Slowdown.ROUNDS + " times");
-        }
+    private void measure(List<Case> cases, boolean mayCompare)
+            throws RunnerException, IOException, InterruptedException {
+        List<Case> compared =
+                cases.stream().filter(each -> mayCompare && each.isCompared()).toList();
+        Optional<Path> baseline = compared.isEmpty() ? Optional.empty() : Baseline.build();
         table.printHeader();
+        if (baseline.isPresent()) {
+            compareAll(compared, baseline.get());
+        }
         for (Case each : cases) {
-            if (!each.isCompared() || baseline.isEmpty()) {
-                table.printRow(each, measure(each), Double.NaN);
-            } else if (!failures.isEmpty()) {
-                var _ = compare(each, baseline.get()); // The run has failed, so further rounds would only delay it.
-            } else if (Slowdown.persists(() -> compare(each, baseline.get()))) {
-                failures.add(each + " took more than " + Slowdown.LIMIT + " times as long as the baseline in all "
-                        + Slowdown.ROUNDS + " rounds; if that is intended, see benchmarks/baseline.txt");
+            if (!latest.containsKey(each)) {
+                Measurement measurement = jmh.measure(each);
+                latest.put(each, measurement);
+                table.printRow(each, measurement);
             }
         }
-        if (needsBaseline && baseline.isEmpty()) {
+        if (!compared.isEmpty() && baseline.isEmpty()) {
             report("there is no baseline, so the run has not checked for a slowdown");
         }
     }
 
-    private Measurement measure(Case measured) throws RunnerException {
-        Measurement measurement = jmh.measure(measured);
-        latest.put(measured, measurement);
-        return measurement;
+    private void compareAll(List<Case> cases, Path baseline) throws IOException {
+        try (var comparison = new Comparison(jmh, baseline)) {
+            for (Case each : cases) {
+                double ratio = compare(each, comparison);
+                // Once the run has failed, further rounds would only delay it.
+                if (failures.isEmpty() && Slowdown.persists(ratio, () -> compareInNewJvms(each, baseline))) {
+                    failures.add(each + " took more than " + Slowdown.LIMIT + " times as long as the baseline in all "
+                            + Slowdown.ROUNDS + " rounds; if that is intended, see benchmarks/baseline.txt");
+                }
+            }
+        }
     }
 
-    /** Runs one round, and returns this build's time divided by the baseline's. */
-    private double compare(Case measured, Path baseline) throws RunnerException {
-        Measurement current = measure(measured);
-        try {
-            double baselineNanos = jmh.measure(measured, baseline).nanos();
-            table.printRow(measured, current, baselineNanos);
-            return current.nanos() / baselineNanos;
-        } catch (RunnerException e) {
-            throw new RunnerException(
-                    e.getMessage()
-                            + "\nThis failure is in the baseline; if the case is new, see benchmarks/baseline.txt",
-                    e);
+    private double compareInNewJvms(Case measured, Path baseline) throws IOException {
+        report("the ratio is above " + Slowdown.LIMIT + ", so the case is repeated in new JVMs");
+        try (var comparison = new Comparison(jmh, baseline)) {
+            return compare(measured, comparison);
         }
+    }
+
+    private double compare(Case measured, Comparison comparison) throws IOException {
+        Comparison.Outcome outcome = comparison.measure(measured);
+        latest.put(measured, outcome.current());
+        table.printRow(measured, outcome);
+        return outcome.ratio();
     }
 
     private void checkAllocation() {

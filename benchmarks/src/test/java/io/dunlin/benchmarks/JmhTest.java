@@ -3,6 +3,7 @@ package io.dunlin.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.openjdk.jmh.runner.RunnerException;
 
 class JmhTest {
     private final Jmh jmh = new Jmh(Arguments.of("HotLoop"));
@@ -35,12 +35,14 @@ class JmhTest {
         assertThat(cases).map(Case::mayAllocate).containsExactly(false, true);
     }
 
-    /** If JMH ignored the jar, this build would be compared with itself, and no slowdown would ever fail. */
+    /** If the baseline's JVM saw this build, that would be compared with itself, and no slowdown would ever fail. */
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "the baseline is built only on Linux")
-    void aForkOfAnotherBuildDoesNotSeeThisOne(@TempDir Path empty) {
-        assertThatThrownBy(() -> jmh.measure(jmh.cases().getFirst(), empty))
-                .isInstanceOf(RunnerException.class)
-                .hasMessageContaining("ClassNotFoundException");
+    void anEmptyBaselineFailsTheComparison(@TempDir Path empty) throws IOException {
+        var headers = new Jmh(Arguments.of("HeaderBenchmark"));
+        try (var comparison = new Comparison(headers, empty)) {
+            assertThatThrownBy(() -> comparison.measure(headers.cases().getFirst()))
+                    .hasMessageContainingAll("ClassNotFoundException", "is in the baseline");
+        }
     }
 }

@@ -52,21 +52,13 @@ public class HotLoopBenchmark {
 
     /** The worker of one thread. */
     @State(Scope.Thread)
-    public abstract static class Own {
-        /** The compilers count calls, so a warm-up of a fixed duration would end too early on a slow machine. */
-        private static final int WARM_UP_BATCHES = 10_000;
-
+    public static class Own {
         LoopWorker worker;
 
         @Setup
-        public void build(Shared shared, ThreadParams thread) throws IOException {
+        public void build(Shared shared, ThreadParams thread) {
             worker = new LoopWorker(shared.node, thread.getThreadIndex(), shared.traffic);
-            for (int i = 0; i < WARM_UP_BATCHES; i++) {
-                runBatch();
-            }
         }
-
-        abstract void runBatch() throws IOException;
 
         @TearDown
         public void verifyAndClose() {
@@ -75,24 +67,9 @@ public class HotLoopBenchmark {
         }
     }
 
-    /** A worker for which requests are waiting. */
-    @State(Scope.Thread)
-    public static class Sending extends Own {
-        @Override
-        void runBatch() throws IOException {
-            worker.send();
-        }
-    }
-
     /** A worker for which replies are waiting. */
     @State(Scope.Thread)
     public static class Receiving extends Own {
-        @Override
-        void runBatch() throws IOException {
-            prepareReplies();
-            worker.receive();
-        }
-
         /** JMH reads the clock twice to exclude this, which adds about a nanosecond to each packet. */
         @Setup(Level.Invocation)
         public void prepareReplies() {
@@ -102,7 +79,7 @@ public class HotLoopBenchmark {
 
     @Benchmark
     @MayAllocate(with = "cipher=jdk")
-    public int outbound(Sending own) throws IOException {
+    public int outbound(Own own) throws IOException {
         return own.worker.send();
     }
 
@@ -115,7 +92,7 @@ public class HotLoopBenchmark {
     @Benchmark
     @Threads(2)
     @MayAllocate(with = "cipher=jdk")
-    public int outboundTwoThreads(Sending own) throws IOException {
+    public int outboundTwoThreads(Own own) throws IOException {
         return own.worker.send();
     }
 

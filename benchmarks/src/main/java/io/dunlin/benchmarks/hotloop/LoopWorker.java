@@ -76,7 +76,8 @@ final class LoopWorker implements AutoCloseable {
     }
 
     /**
-     * Checks that the packets have passed every stage, because a path that drops them would look fast.
+     * Checks that the packets have passed every stage, because a path that drops them would look fast. JMH counts
+     * what this allocates.
      *
      * @throws IllegalStateException if they have not
      */
@@ -96,7 +97,7 @@ final class LoopWorker implements AutoCloseable {
             require(
                     inboundBatch.isDropped(i)
                             || IpHeader.sourceLow(inboundBatch.memory(), inboundBatch.start(i)) == server,
-                    "the source of a reply is not " + node.server());
+                    "a reply is not from the address that the client has called");
         }
     }
 
