@@ -24,6 +24,7 @@ import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NetworkSettings;
 import io.dunlin.overlay.settings.NodeTuning;
 import io.dunlin.overlay.settings.Progress;
+import io.dunlin.overlay.settings.RuleMode;
 import io.dunlin.overlay.settings.Secret;
 import io.dunlin.overlay.settings.Wording;
 import io.dunlin.swarm.assembly.SwarmMembership;
@@ -272,6 +273,9 @@ public final class Overlay implements Closeable {
         private final List<AccessRule> rules = new ArrayList<>();
         private final Map<String, String> labels = new HashMap<>();
 
+        private RuleMode ruleMode = RuleMode.SHARED;
+        private Optional<String> cluster = Optional.empty();
+        private Optional<Duration> gracePeriod = Optional.empty();
         private Optional<String> network = Optional.empty();
         private Optional<String> service = Optional.empty();
         private Optional<HostPort> address = Optional.empty();
@@ -359,6 +363,36 @@ public final class Overlay implements Closeable {
             for (String rule : accessRules) {
                 rules.add(AccessRule.parse(rule));
             }
+            return this;
+        }
+
+        /**
+         * Makes the program enforce exactly the rules of {@link #allowFrom}, which no peer can change, and which end with
+         * it. By default, they replace the rules of the whole service, and stay. Not for a swarm.
+         */
+        public Builder ownRules() {
+            ruleMode = RuleMode.OWN;
+            return this;
+        }
+
+        /** Removes the shared rules of the {@link #service} on all nodes, once the start has succeeded. Not for a swarm. */
+        public Builder clearRules() {
+            ruleMode = RuleMode.CLEAR;
+            return this;
+        }
+
+        /**
+         * Names the cluster, such as {@code production}. Members with different names exclude each other, even with the same
+         * key. A member without a name excludes nobody, so a name can be added in a rolling update. Not for a swarm.
+         */
+        public Builder cluster(String clusterName) {
+            cluster = Optional.of(MemberValues.cluster(clusterName));
+            return this;
+        }
+
+        /** Sets the {@linkplain NodeOptions#gracePeriod(Duration) grace period} of connections to an unreachable backend. */
+        public Builder gracePeriod(Duration period) {
+            gracePeriod = Optional.of(MemberValues.gracePeriod(period));
             return this;
         }
 
@@ -453,9 +487,10 @@ public final class Overlay implements Closeable {
             checkCombination();
             Wording wording = new BuilderWording();
             Consumer<String> log = DefaultListener.of(name);
-            var tuning = new NodeTuning(config, UnaryOperator.identity(), options);
+            var tuning = new NodeTuning(config, UnaryOperator.identity(), gracePeriod.map(options::gracePeriod).orElse(options));
             var settings = new JoinSettings(
                     name,
+                    cluster,
                     List.copyOf(join),
                     address,
                     key,
@@ -472,6 +507,7 @@ public final class Overlay implements Closeable {
                     service.map(spec::service).orElse(spec),
                     EndpointOptions.DEFAULT.labels(labels).labels(),
                     rules.isEmpty() ? AccessPolicy.OPEN : AccessPolicy.of(rules),
+                    ruleMode,
                     state.isPresent());
             var progress = new Progress(Optional.of(timeout), wording, System::nanoTime, line -> LOG.info(log, line));
             var member = new Member(settings, endpoint, progress);
@@ -493,6 +529,14 @@ public final class Overlay implements Closeable {
             if (token.isPresent() && (key.isPresent() || !subnets.isEmpty() || !rules.isEmpty())) {
                 throw new IllegalArgumentException(
                         "a token cannot be combined with a key, subnet or allowFrom: a swarm's managers decide these");
+            }
+            if (token.isPresent() && (cluster.isPresent() || ruleMode != RuleMode.SHARED)) {
+                throw new IllegalArgumentException(
+                        "a token cannot be combined with cluster, ownRules or clearRules: a swarm's managers decide these");
+            }
+            if (ruleMode == RuleMode.CLEAR && (service.isEmpty() || !rules.isEmpty())) {
+                throw new IllegalArgumentException(
+                        "clearRules removes the access rules of a service: it needs service(NAME), and no allowFrom");
             }
             if (!rules.isEmpty() && service.isEmpty()) {
                 throw new IllegalArgumentException("allowFrom sets the access rules of a service: add service(NAME)");

@@ -128,6 +128,7 @@ public final class AgentNode {
         Optional<NodePlan> plan = file.map(ConfigFile::plan);
         return new JoinSettings(
                 plan.map(each -> each.node().name()).orElse(endpointName),
+                options.cluster(),
                 options.join(),
                 options.address(),
                 options.keyFile().map(path -> Secret.keyFile(path, DefaultListener.PLAIN)),
@@ -157,6 +158,7 @@ public final class AgentNode {
                 options.service().map(spec::service).orElse(spec),
                 EndpointOptions.DEFAULT.labels(labels).labels(),
                 options.access().policy(),
+                options.access().ruleMode(),
                 options.name().isPresent()
                         || (file.isPresent() && !spec.name().equals(name()))
                         || options.state().isPresent()));

@@ -5,6 +5,7 @@ import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.settings.RuleMode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,16 +15,35 @@ import java.util.Optional;
  * The options that say who may call the JVM, and how it appears to the servers that it calls.
  *
  * @param policy the access rules of the JVM's service. {@link AccessPolicy#OPEN} leaves the service's rules as they are
+ * @param ruleMode what those rules apply to
  * @param labels the labels of the JVM's endpoint
  */
-public record AccessOptions(AccessPolicy policy, Map<String, String> labels) {
+public record AccessOptions(AccessPolicy policy, RuleMode ruleMode, Map<String, String> labels) {
     /**
      * Parses the options {@code allow-from}, {@code allow-mode} and {@code label}.
      *
      * @throws BadInput if a value is invalid
      */
     static AccessOptions parse(OptionValues values) {
-        return new AccessOptions(policy(values), labels(values));
+        return new AccessOptions(policy(values), ruleMode(values), labels(values));
+    }
+
+    private static RuleMode ruleMode(OptionValues values) {
+        RuleMode mode = values.one(Option.RULES, AccessOptions::parseMode).orElse(RuleMode.SHARED);
+        if (mode == RuleMode.CLEAR && (values.has(Option.ALLOW_FROM) || !values.has(Option.SERVICE))) {
+            throw new BadInput(values.source(Option.RULES)
+                    + " clears the access rules of a service: it needs service=NAME, and no allow-from");
+        }
+        return mode;
+    }
+
+    private static RuleMode parseMode(String text) {
+        for (RuleMode mode : RuleMode.values()) {
+            if (mode.name().equalsIgnoreCase(text)) {
+                return mode;
+            }
+        }
+        throw new IllegalArgumentException("invalid mode \"" + text + "\": expected own, shared or clear");
     }
 
     private static AccessPolicy policy(OptionValues values) {

@@ -25,6 +25,7 @@ import java.util.Optional;
  *
  * @param name the name of the endpoint and of the node
  * @param network the network to attach to
+ * @param cluster the name of the cluster
  * @param join the members or managers to join through, as {@code HOST[:PORT]}. The default port depends on which they are
  * @param service the service that the endpoint is a backend of
  * @param access the access rules of that service, and the labels of the endpoint
@@ -42,12 +43,14 @@ import java.util.Optional;
  * @param subnets the network's subnets, which apply if this JVM creates it
  * @param host how the JVM uses the host's networks
  * @param cipherDirectory a further directory in which to look for ipsec-mb
+ * @param gracePeriod how long connections to an unreachable backend stay open
  * @param timeout how long to wait for the endpoint to become usable, and at the exit for a peer that has stopped reading
  * @param log the least severe messages to print
  */
 public record AgentOptions(
         Optional<String> name,
         Optional<String> network,
+        Optional<String> cluster,
         List<String> join,
         Optional<String> service,
         AccessOptions access,
@@ -65,6 +68,7 @@ public record AgentOptions(
         List<Cidr> subnets,
         HostPolicy host,
         Optional<Path> cipherDirectory,
+        Optional<Duration> gracePeriod,
         Duration timeout,
         Console.Level log) {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
@@ -80,6 +84,7 @@ public record AgentOptions(
         var options = new AgentOptions(
                 values.one(Option.NAME, text -> MemberValues.hostName("endpoint", text)),
                 values.one(Option.NETWORK, MemberValues::network),
+                values.one(Option.CLUSTER, MemberValues::cluster),
                 values.all(Option.JOIN, MemberValues::member),
                 values.one(Option.SERVICE, text -> MemberValues.hostName("service", text)),
                 AccessOptions.parse(values),
@@ -97,6 +102,7 @@ public record AgentOptions(
                 values.all(Option.SUBNET, Cidr::parse),
                 host,
                 values.one(Option.CIPHER_DIRECTORY, AgentOptions::path),
+                values.one(Option.GRACE_PERIOD, text -> MemberValues.gracePeriod(duration(text))),
                 values.one(Option.WAIT, AgentOptions::duration).orElse(DEFAULT_TIMEOUT),
                 values.one(Option.LOG, AgentOptions::level).orElse(Console.Level.WARN));
         options.checkCombination(values);
@@ -114,6 +120,7 @@ public record AgentOptions(
                     Option.ADDRESS,
                     Option.ADVERTISE,
                     Option.DATA_PATH_PORT,
+                    Option.GRACE_PERIOD,
                     Option.SUBNET);
             if (state.isEmpty() && tokenFile.isEmpty()) {
                 reject(values, Option.CONFIG, advice, Option.JOIN);
@@ -127,6 +134,8 @@ public record AgentOptions(
                     Option.KEY_FILE,
                     Option.DATA_PATH_PORT,
                     Option.SUBNET,
+                    Option.CLUSTER,
+                    Option.RULES,
                     Option.ALLOW_FROM);
         }
         if (values.has(Option.ALLOW_FROM) && service.isEmpty()) {
@@ -158,6 +167,7 @@ public record AgentOptions(
     /** Returns the options' changes to the configuration of the node. */
     public NodeTuning tuning() {
         NodeTuning tuning = dataPathPort.isPresent() ? NodeTuning.NONE.port(dataPathPort.get()) : NodeTuning.NONE;
+        tuning = gracePeriod.map(tuning::gracePeriod).orElse(tuning);
         return advertise.map(tuning::advertise).orElse(tuning);
     }
 

@@ -6,10 +6,12 @@ import java.util.Locale;
 enum Option {
     NAME("web"),
     NETWORK("backend"),
+    CLUSTER("production"),
     JOIN("host1"),
     SERVICE("web"),
     ALLOW_FROM("api:5432"),
     ALLOW_MODE("audit"),
+    RULES("own"),
     LABEL("team=ops"),
     KUBERNETES_DOMAIN("shop.svc.cluster.local"),
     OVERLAY_NAME("web"),
@@ -28,6 +30,7 @@ enum Option {
     SUBNET("10.1.0.0/24"),
     LISTEN("overlay"),
     CIPHER_DIRECTORY("/dunlin"),
+    GRACE_PERIOD("15s"),
     WAIT("30s"),
     LOG("info");
 

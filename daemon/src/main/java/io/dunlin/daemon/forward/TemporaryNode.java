@@ -19,6 +19,7 @@ import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NetworkSettings;
 import io.dunlin.overlay.settings.NodeTuning;
 import io.dunlin.overlay.settings.Progress;
+import io.dunlin.overlay.settings.RuleMode;
 import io.dunlin.overlay.settings.Secret;
 import io.dunlin.swarm.assembly.SwarmMembership;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -128,6 +129,7 @@ public final class TemporaryNode implements ForwardingNode {
             throws IOException, InterruptedException {
         var settings = new JoinSettings(
                 name,
+                Optional.empty(),
                 members.stream().map(HostPort::toString).toList(),
                 Optional.of(new HostPort(address, 0)),
                 Optional.empty(),
@@ -141,7 +143,7 @@ public final class TemporaryNode implements ForwardingNode {
                 progress);
         var member = new Member(
                 settings,
-                new EndpointSettings(EndpointSpec.named(name), Map.of(), AccessPolicy.OPEN, false),
+                new EndpointSettings(EndpointSpec.named(name), Map.of(), AccessPolicy.OPEN, RuleMode.SHARED, false),
                 new Progress(Optional.empty(), settings.wording(), System::nanoTime, progress));
         try {
             return new TemporaryNode(member, member.start());

@@ -6,7 +6,6 @@ import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.lb.Backend;
-import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.NetworkSpec;
@@ -30,6 +29,7 @@ import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NetworkSettings;
 import io.dunlin.overlay.settings.NodeSetup;
 import io.dunlin.overlay.settings.Progress;
+import io.dunlin.overlay.settings.RuleMode;
 import io.dunlin.overlay.settings.Wording;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import io.dunlin.swarm.assembly.SwarmMembership;
@@ -41,7 +41,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -85,6 +84,7 @@ public final class Member implements Closeable {
     private final JoinSettings settings;
     private final EndpointSettings wanted;
     private final Progress progress;
+    private final MemberRules rules;
     private final Resources resources = new Resources();
     private final ApplicationPorts ports = new ApplicationPorts();
 
@@ -136,6 +136,7 @@ public final class Member implements Closeable {
         this.settings = settings;
         this.wanted = wanted;
         this.progress = progress;
+        this.rules = new MemberRules(wanted);
     }
 
     /**
@@ -187,10 +188,10 @@ public final class Member implements Closeable {
     /** Takes the first four steps on this thread, without a time limit. Call {@link #close} even if this method fails. */
     public Attached attach(Networks networks) throws IOException, InterruptedException {
         Cluster cluster = Cluster.of(settings, progress, resources);
-        if (cluster.hasManagers() && !wanted.policy().isOpen()) {
+        if (cluster.hasManagers() && (!wanted.policy().isOpen() || wanted.ruleMode() != RuleMode.SHARED)) {
             throw new BadInput(settings.state().map(Path::toString).orElse("the token")
                     + " belongs to a member of a swarm, whose managers decide on access rules: remove "
-                    + settings.wording().option("allow-from")
+                    + settings.wording().option(wanted.policy().isOpen() ? "rules" : "allow-from")
                     + ", and run \"overlay-node service update --allow-from\" on a manager");
         }
         NodeSetup setup = cluster.find();
@@ -218,7 +219,7 @@ public final class Member implements Closeable {
                 settings.isGuest(),
                 progress);
         resources.add(started);
-        setPolicy(network);
+        rules.beforeAttach(network);
         Endpoint endpoint = started.attach(wanted.spec(), ports);
         attachment = started;
         return new Attached(node, network, endpoint, cluster.membership(), swarm);
@@ -234,6 +235,7 @@ public final class Member implements Closeable {
                 throw new IOException(problem.subject() + ": " + problem.detail());
             }
         }
+        rules.afterStart(attached.network());
         logStart(attached);
         runningSinceNanos = System.nanoTime();
         running = attached;
@@ -305,26 +307,6 @@ public final class Member implements Closeable {
                     .anyMatch(each -> each.name().equalsIgnoreCase(name) && !each.isEncrypted());
             boolean isPlaintext = e instanceof PlaintextNetworkException || (own.isEncrypted() && isKnownAsPlaintext);
             throw new IOException(message + (isPlaintext ? settings.wording().plaintextRemedy() : ""), e);
-        }
-    }
-
-    /** Sets the rules of the program's service. Without any, the rules that others have set stay in force. */
-    private void setPolicy(OverlayNetwork network) throws IOException {
-        if (!wanted.policy().isOpen()) {
-            String service = Objects.requireNonNull(wanted.spec().service());
-            AccessPolicy before = network.policies().get(service);
-            if (!before.isOpen() && !before.equals(wanted.policy())) {
-                LOG.warn(
-                        "replacing the rules of service {} on all nodes: {}, instead of {}",
-                        service,
-                        wanted.policy(),
-                        before);
-            }
-            try {
-                network.policies().set(service, wanted.policy());
-            } catch (IllegalStateException e) {
-                throw new IOException(e.getMessage(), e);
-            }
         }
     }
 

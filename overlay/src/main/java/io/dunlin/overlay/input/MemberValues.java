@@ -6,6 +6,8 @@ import io.dunlin.lb.LegalName;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Locale;
 
 /** Validates the values with which a program joins a cluster. Each method throws {@link IllegalArgumentException}. */
 public final class MemberValues {
@@ -13,6 +15,17 @@ public final class MemberValues {
     public static final int MAX_JOIN = GossipConfig.MAX_SEEDS / 2;
 
     private MemberValues() {}
+
+    /** Returns the name of a cluster, in lower case. */
+    public static String cluster(String text) {
+        LegalName.check("cluster", text);
+        return text.toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns a valid grace period. */
+    public static Duration gracePeriod(Duration period) {
+        return NodeOptions.DEFAULT.gracePeriod(period).gracePeriod();
+    }
 
     /** Returns the name of a network. */
     public static String network(String text) {

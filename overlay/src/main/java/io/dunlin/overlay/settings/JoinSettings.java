@@ -12,6 +12,7 @@ import java.util.function.Consumer;
  * How a program's node finds its cluster. The secrets are read only if they are needed.
  *
  * @param name the name of the node
+ * @param clusterName the name of the cluster. Only two different names exclude each other
  * @param join the members or managers to join through, as {@code HOST[:PORT]}. The default port depends on which they are
  * @param address the underlay address or interface, with the gossip port or 0
  * @param key the cluster's gossip keys, which are wiped when the node has stopped
@@ -24,6 +25,7 @@ import java.util.function.Consumer;
  */
 public record JoinSettings(
         String name,
+        Optional<String> clusterName,
         List<String> join,
         Optional<HostPort> address,
         Optional<Secret<KeyRing>> key,

@@ -4,6 +4,7 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
+import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /**
@@ -22,6 +23,11 @@ public record NodeTuning(UnaryOperator<NodeConfig> config, UnaryOperator<GossipC
                 config,
                 base -> gossip.apply(base).advertise(new HostPort(address, 0).toString()),
                 options.advertise(address));
+    }
+
+    /** Returns a copy with another {@linkplain NodeOptions#gracePeriod(Duration) grace period}. */
+    public NodeTuning gracePeriod(Duration period) {
+        return new NodeTuning(config, gossip, options.gracePeriod(period));
     }
 
     /** Returns a copy whose data path uses another UDP port. */
