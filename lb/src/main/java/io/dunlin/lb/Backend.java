@@ -27,7 +27,10 @@ public record Backend(
     public enum State {
         /** The backend receives new flows. */
         HEALTHY,
-        /** The backend receives no new flows, but keeps its existing flows until the drain deadline. */
+        /**
+         * The backend keeps its existing flows until the drain deadline. It receives no new ones, except as the
+         * {@linkplain Readiness#asLastResort last resort}.
+         */
         DRAINING,
         /** The backend receives no traffic. Its TCP flows are reset, and its other flows move to another backend. */
         UNHEALTHY

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the backend of a flow. The service's strategy decides, among the backends that the flow can use. An avoided
- * backend is chosen only for a trial, or if there is no other. Confined to one worker, which must hold the lock of the
+ * backend is chosen only for a trial, or if there is no other healthy one. The last resort is chosen only when
+ * the healthy backends have failed. Confined to one worker, which must hold the lock of the
  * client's shard. Allocation-free.
  */
 final class BackendChoice {
@@ -40,8 +41,7 @@ final class BackendChoice {
         Candidates candidates = service.candidates(key.isIpv4());
         Member member = candidates.select(key);
         boolean takesTurn = member != null
-                && member.isOpen(tcpPort())
-                && isFree(member)
+                && isUsable(member)
                 && (!isAvoided(member) || mayTry && member.history().claimTrial(target, now));
         return takesTurn ? member : substitute(candidates);
     }
@@ -76,17 +76,19 @@ final class BackendChoice {
     }
 
     private boolean isPreferred(Member member) {
-        return !isAvoided(member) && isUsable(member);
+        return member.isHealthy() && !isAvoided(member) && isUsable(member);
     }
 
     private boolean isUsable(Member member) {
         IpAddress address = member.address(key.isIpv4());
-        return member.isOpen(tcpPort())
+        return member.mayServe(nowNanos)
+                && member.isOpen(tcpPort())
+                && (tried == null || member.isHealthy() || !tried.awaitsHealthyBackend())
                 && (tried == null || tried.attemptAt(address.high(), address.low()) == null)
                 && isFree(member);
     }
 
     private boolean isFree(Member member) {
-        return FlowTable.isFree(flows.shard(key), key, member, target, nowNanos, Objects.requireNonNull(table));
+        return flows.isFree(flows.shard(key), key, member, target, nowNanos, Objects.requireNonNull(table));
     }
 }

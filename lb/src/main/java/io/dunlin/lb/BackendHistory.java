@@ -23,6 +23,7 @@ final class BackendHistory {
     private static final long AVOIDANCE = 10_000 * MILLISECOND;
     private static final int MAX_PORTS = 8;
     private static final int NONE = -1;
+    private static final long NEVER = Long.MIN_VALUE;
 
     private static final class Failure {
         int port;
@@ -39,6 +40,7 @@ final class BackendHistory {
     /** The duration of the last handshake. The first one may have to wait for a key or a path. */
     private volatile long roundTrip = 125 * MILLISECOND;
 
+    private volatile long heardAt = NEVER;
     private volatile long acceptedAt;
     private volatile int acceptedPort = NONE;
 
@@ -52,13 +54,18 @@ final class BackendHistory {
         return SILENCE + roundTrip;
     }
 
-    /** Returns whether the last connection that the backend accepted from this node was to this port. */
-    boolean hasServed(int port) {
-        return acceptedPort == port;
+    /** Records a packet from a backend that is not known to be healthy. */
+    void heard(long now) {
+        heardAt = now;
+    }
+
+    boolean isHeardSince(long time) {
+        long last = heardAt;
+        return last != NEVER && last - time >= 0;
     }
 
     void accepted(int port, long sentAt, long now) {
-        roundTrip = Math.max(0, now - sentAt); // Each worker reads the clock once for a batch.
+        roundTrip = Math.min(Math.max(0, now - sentAt), MAX_PATIENCE); // Each worker reads the clock once for a batch.
         acceptedAt = now;
         acceptedPort = port;
         forgive(port);

@@ -230,7 +230,7 @@ public final class Balancer {
         int at = FlowShard.offset(record);
         int state = FlowRecord.state(records, at);
         boolean isUnansweredSyn = mayStartFlow && key.protocol == IpProtocol.TCP && state == FlowState.OPENING;
-        return service.isExpired(records, at, nowNanos)
+        return flows.hasExpired(service, records, at, nowNanos)
                 // The client is reusing the source port of a closed connection.
                 || mayStartFlow && state == FlowState.CLOSED
                 || hasLostBackend(service, FlowRecord.member(records, at), isUnansweredSyn, table, nowNanos);
@@ -380,7 +380,7 @@ public final class Balancer {
         FlowShard shard = flows.shard(key);
         shard.lock();
         try {
-            return FlowTable.isFree(
+            return flows.isFree(
                     shard,
                     key,
                     from.destinationHigh,
@@ -470,6 +470,11 @@ public final class Balancer {
             long nowNanos,
             ServiceTable table) {
         int ticks = FlowClock.ticks(nowNanos);
+        int id = FlowRecord.member(shard.records(), FlowShard.offset(record));
+        Member doubted = service.isKnownHealthy(id) ? null : table.member(id);
+        if (doubted != null && !doubted.isHealthy()) {
+            doubted.history().heard(nowNanos);
+        }
         if (key.protocol == IpProtocol.TCP) {
             TcpFlow.onBackendSegment(batch, index, packet.transport, shard, record, service, ticks, table);
         } else {

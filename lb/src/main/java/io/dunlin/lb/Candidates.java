@@ -6,7 +6,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backends of a service that are eligible for new flows of one IP version, and the selector that picks one.
+ * The backends of a service that are eligible for new flows of one IP version, in ranks: the preferred local ones,
+ * all healthy ones, and the last resort.
  * Immutable except for the round-robin cursors. Selection is allocation-free.
  */
 final class Candidates {
@@ -25,7 +26,7 @@ final class Candidates {
     private final Member[] members;
     private final @Nullable BackendSelector selector;
 
-    /** The backends of all nodes, if {@link #members} has only the local ones. */
+    /** The next rank that has any backends. */
     private final @Nullable Candidates fallback;
 
     private Candidates(Strategy strategy, List<Member> members, Cursors cursors, @Nullable Candidates fallback) {
@@ -43,17 +44,21 @@ final class Candidates {
      */
     static Candidates of(Service service, List<Member> all, boolean ipv4, String node, @Nullable Candidates before) {
         Cursors cursors = before == null ? new Cursors(new AtomicLong(), new AtomicLong()) : before.cursors;
-        List<Member> healthy =
-                all.stream().filter(member -> member.acceptsNewFlows(ipv4)).toList();
+        List<Member> reachable = all.stream()
+                .filter(member -> member.backend().address(ipv4) != null)
+                .toList();
+        List<Member> lastResort =
+                reachable.stream().filter(Member::isLastResort).toList();
+        List<Member> healthy = reachable.stream().filter(Member::isHealthy).toList();
         List<Member> local = healthy.stream()
                 .filter(member ->
                         service.prefersLocal() && member.backend().node().equals(node))
                 .toList();
-        if (local.isEmpty()) {
-            return new Candidates(service.strategy(), healthy, cursors, null);
+        Candidates best = null;
+        for (List<Member> rank : List.of(lastResort, healthy, local)) {
+            best = rank.isEmpty() ? best : new Candidates(service.strategy(), rank, cursors, best);
         }
-        Candidates fallback = new Candidates(service.strategy(), healthy, cursors, null);
-        return new Candidates(service.strategy(), local, cursors, fallback);
+        return best != null ? best : new Candidates(service.strategy(), List.of(), cursors, null);
     }
 
     /** Returns the backend whose turn it is, or null if there is none. */
@@ -62,7 +67,7 @@ final class Candidates {
         return selector == null ? null : members[selector.select(client.clientHigh, client.clientLow)];
     }
 
-    /** Returns a backend that passes the filter, on another node if no preferred local one does, or else null. */
+    /** Returns a backend that passes the filter, from the best rank that has one, or else null. */
     @Nullable
     Member substitute(FlowKey client, Predicate<Member> filter) {
         int index = selector == null

@@ -150,7 +150,7 @@ public final class FlowSweep {
                 resetBoth(batch, records, at, service);
             }
             FlowTable.remove(shard, record, table);
-        } else if (service != null && service.isExpired(records, at, nowNanos)) {
+        } else if (service != null && flows.hasExpired(service, records, at, nowNanos)) {
             if (FlowState.isEstablished(FlowRecord.state(records, at))) {
                 resetBoth(batch, records, at, service);
             }

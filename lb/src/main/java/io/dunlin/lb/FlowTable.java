@@ -62,6 +62,18 @@ public final class FlowTable {
     /** Whether a flow has ever been created. Until then, packets that are not addressed to a VIP skip the lookup. */
     private volatile boolean isUsed;
 
+    private volatile ClientSockets sockets = (_, _, _, _, _, _) -> false;
+
+    /** The TCP sockets of clients that run in the same process as the table. */
+    @FunctionalInterface
+    public interface ClientSockets {
+        /**
+         * Returns whether a client, whose address is passed as {@link IpAddress#high} and {@link IpAddress#low}, has this
+         * connection. It is called while a part of the table is locked, so it must not wait for a thread that sends packets.
+         */
+        boolean isOpen(int vni, long clientHigh, long clientLow, int clientPort, IpAddress vip, int vipPort);
+    }
+
     /**
      * Creates an empty table.
      *
@@ -84,6 +96,37 @@ public final class FlowTable {
         for (int i = 0; i < SHARDS; i++) {
             shards[i] = new FlowShard(seed, share, Math.max(1, share / OPENING_SHARE), memory);
         }
+    }
+
+    /** Keeps idle TCP flows for as long as their sockets are open, unless their service sets a timeout of its own. */
+    public void keepWhileOpen(ClientSockets clients) {
+        sockets = clients;
+    }
+
+    /** Returns whether a flow has been idle for too long. The caller must have locked its shard. */
+    boolean hasExpired(VirtualService service, Memory records, int at, long nowNanos) {
+        return service.isExpired(records, at, nowNanos) && !renewIfOpen(service.service(), records, at, nowNanos);
+    }
+
+    private boolean renewIfOpen(Service service, Memory records, int at, long nowNanos) {
+        long high = FlowRecord.clientHigh(records, at);
+        long low = FlowRecord.clientLow(records, at);
+        IpAddress vip = service.vip(IpAddress.isIpv4(high, low));
+        boolean isOpen = vip != null
+                && FlowRecord.protocol(records, at) == IpProtocol.TCP
+                && FlowRecord.state(records, at) != FlowState.CLOSED
+                && service.timeouts().hasTcpDefaults()
+                && sockets.isOpen(
+                        FlowRecord.vni(records, at),
+                        high,
+                        low,
+                        FlowRecord.clientPort(records, at),
+                        vip,
+                        FlowRecord.vipPort(records, at));
+        if (isOpen) {
+            FlowRecord.setLastSeen(records, at, FlowClock.ticks(nowNanos));
+        }
+        return isOpen;
     }
 
     /** Returns the total number of flows, including those that are not yet established. */
@@ -221,7 +264,7 @@ public final class FlowTable {
      * removed instead of being treated as a collision. Otherwise, replies to the new connection would be translated
      * using the stale flow.
      */
-    static boolean isFree(
+    boolean isFree(
             FlowShard shard,
             FlowKey key,
             long backendHigh,
@@ -238,7 +281,7 @@ public final class FlowTable {
         int at = FlowShard.offset(record);
         VirtualService service = services.virtualService(FlowRecord.service(records, at));
         boolean isOver = FlowRecord.state(records, at) == FlowState.CLOSED
-                || service != null && service.isExpired(records, at, nowNanos);
+                || service != null && hasExpired(service, records, at, nowNanos);
         if (isOver) {
             remove(shard, record, services);
         }
@@ -246,8 +289,7 @@ public final class FlowTable {
     }
 
     /** Returns whether the client has no other flow to the backend with the same ports, whose replies would look alike. */
-    static boolean isFree(
-            FlowShard shard, FlowKey key, Member member, int backendPort, long nowNanos, ServiceTable services) {
+    boolean isFree(FlowShard shard, FlowKey key, Member member, int backendPort, long nowNanos, ServiceTable services) {
         IpAddress backend = member.address(key.isIpv4());
         return isFree(
                 shard, key, backend.high(), backend.low(), backendPort, key.isClient(backend), nowNanos, services);

@@ -56,6 +56,12 @@ public record FlowTimeouts(
         }
     }
 
+    boolean hasTcpDefaults() {
+        return established.equals(DEFAULT.established)
+                && opening.equals(DEFAULT.opening)
+                && halfClosed.equals(DEFAULT.halfClosed);
+    }
+
     public FlowTimeouts established(Duration timeout) {
         return new FlowTimeouts(timeout, opening, halfClosed, closed, udp, echo);
     }

@@ -10,9 +10,15 @@ import org.jspecify.annotations.Nullable;
  * Guarded by the lock of the client's shard.
  */
 final class Handshake {
-    static final int MAX_ATTEMPTS = 8;
+    private static final int MAX_ATTEMPTS = 8;
 
     private static final int MAX_TCP_HEADER = 60;
+
+    /**
+     * How long a client stays with its own silent backend, where moving would lose its session. This covers the
+     * retransmissions after one and three seconds.
+     */
+    private static final long STICKY_NANOS = 3_500_000_000L;
 
     enum Outcome {
         PENDING,
@@ -30,6 +36,12 @@ final class Handshake {
         Member member;
         Outcome outcome = Outcome.PENDING;
         long sentAt;
+
+        /** When the next backend is tried too. */
+        long slowAt;
+
+        /** When the attempt counts as a failure. */
+        long overdueAt;
 
         /** The sequence number that follows the backend's answer. Linux ignores a RST that acknowledges another. */
         int nextSequence;
@@ -88,11 +100,15 @@ final class Handshake {
         return count;
     }
 
+    boolean isAtLimit() {
+        return count == MAX_ATTEMPTS;
+    }
+
     Attempt attempt(int index) {
         return attempts.get(index);
     }
 
-    Attempt add(Member member, long now) {
+    Attempt add(Member member, Strategy strategy, long now) {
         if (count == attempts.size()) {
             attempts.add(new Attempt(member));
         }
@@ -100,6 +116,11 @@ final class Handshake {
         attempt.member = member;
         attempt.outcome = Outcome.PENDING;
         attempt.sentAt = now;
+        BackendHistory history = member.history();
+        boolean isSticky =
+                strategy == Strategy.CLIENT_HASH && member.isHealthy() && !history.isAvoided(backendPort, now);
+        attempt.slowAt = now + (isSticky ? STICKY_NANOS : history.patienceNanos());
+        attempt.overdueAt = now + (isSticky ? STICKY_NANOS : history.silenceNanos());
         attempt.isOwed = false;
         return attempt;
     }
@@ -114,6 +135,15 @@ final class Handshake {
             }
         }
         return null;
+    }
+
+    boolean awaitsHealthyBackend() {
+        for (int i = 0; i < count; i++) {
+            if (attempt(i).outcome == Outcome.PENDING && attempt(i).member.isHealthy()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean has(Outcome outcome) {

@@ -45,8 +45,14 @@ record Member(
         return backend.name().equals(other.name()) && backend.addresses().equals(other.addresses());
     }
 
-    boolean acceptsNewFlows(boolean ipv4) {
-        return isHealthy() && backend.address(ipv4) != null;
+    /** Returns whether the backend gets the new flows that no healthy one can take, until it is {@linkplain #isLost lost}. */
+    boolean isLastResort() {
+        return backend.state() == Backend.State.DRAINING && readiness.isLastResort();
+    }
+
+    /** Returns whether the backend may get a new flow. */
+    boolean mayServe(long nowNanos) {
+        return isHealthy() || isLastResort() && !isLost(nowNanos);
     }
 
     /** Returns whether the backend accepts new flows to a TCP port, or to {@link Candidates#ANY_PORT}. */

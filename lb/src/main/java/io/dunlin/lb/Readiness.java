@@ -29,6 +29,7 @@ public final class Readiness {
     private enum Phase {
         STARTING,
         READY,
+        LAST_RESORT,
         UNHEALTHY
     }
 
@@ -90,7 +91,20 @@ public final class Readiness {
 
     /** Returns whether the backend serves, except on its {@linkplain #closedPorts closed ports}. */
     public boolean isReady() {
-        return phase == Phase.READY;
+        return phase == Phase.READY || phase == Phase.LAST_RESORT;
+    }
+
+    /**
+     * Returns a copy with which a {@linkplain Backend.State#DRAINING draining} backend still gets the new flows that no
+     * healthy backend can take. A backend that is not ready stays excluded.
+     */
+    public Readiness asLastResort() {
+        return isReady() ? new Readiness(Phase.LAST_RESORT, closed) : this;
+    }
+
+    /** Returns whether the backend is the {@linkplain #asLastResort last resort} while it drains. */
+    public boolean isLastResort() {
+        return phase == Phase.LAST_RESORT;
     }
 
     /** Returns whether this is {@link #STARTING}. */
@@ -126,6 +140,7 @@ public final class Readiness {
         return switch (phase) {
             case STARTING -> "starting";
             case UNHEALTHY -> "unhealthy";
+            case LAST_RESORT -> "last resort";
             case READY ->
                 closed.isEmpty()
                         ? "ready"

@@ -105,7 +105,8 @@ public final class Redispatcher {
         Memory records = shard.records();
         int at = FlowShard.offset(record);
         Member member = table.member(FlowRecord.member(records, at));
-        if (member == null || FlowRecord.state(records, at) != FlowState.OPENING) {
+        VirtualService service = table.virtualService(FlowRecord.service(records, at));
+        if (member == null || service == null || FlowRecord.state(records, at) != FlowState.OPENING) {
             return;
         }
         Handshake known = shard.handshakes().find(key, member.serviceId(), FlowRecord.vipPort(records, at));
@@ -114,22 +115,25 @@ public final class Redispatcher {
             counters.add(Counter.SYNS_UNTRACKED, 1);
             return;
         }
+        IpAddress backend = member.address(key.isIpv4());
         boolean isRetransmission = known != null
                 && !known.isAccepted
                 && known.nextSequence == FlowRecord.toBackend(records, at)
-                && known.attempt(0).member.id() == member.id();
+                && known.attemptAt(backend.high(), backend.low()) != null;
         if (isRetransmission) {
-            for (int i = 1; i < handshake.attempts(); i++) {
-                handshake.attempt(i).isOwed |= handshake.attempt(i).isUnanswered();
+            // The balancer forwards the SYN to the flow's backend. One that has refused may be listening by now.
+            for (int i = 0; i < handshake.attempts(); i++) {
+                Attempt attempt = handshake.attempt(i);
+                attempt.isOwed |= attempt.member.id() != member.id() && mayServe(attempt.member, table, now);
             }
         } else {
             handshake.begin(records, at);
-            handshake.add(member, now);
+            handshake.add(member, service.service().strategy(), now);
         }
         handshake.headerLength = TcpHeader.headerLength(batch.memory(), batch.transport(index));
         batch.memory().get(batch.transport(index), handshake.header, 0, handshake.headerLength);
         handshake.expiresAt = now + LIFETIME_NANOS;
-        schedule(handshake, isRetransmission ? now : now + member.history().patienceNanos());
+        schedule(handshake, isRetransmission ? now : handshake.attempt(0).slowAt);
     }
 
     /**
@@ -213,7 +217,7 @@ public final class Redispatcher {
             return true;
         }
         FlowKey key = handshake.key;
-        if (!FlowTable.isFree(shard, key, member, handshake.backendPort, now, table)) {
+        if (!flows.isFree(shard, key, member, handshake.backendPort, now, table)) {
             return false;
         }
         FlowTable.remove(shard, record, table);
@@ -231,6 +235,11 @@ public final class Redispatcher {
         return current == null || current.isLost(now);
     }
 
+    private static boolean mayServe(Member member, ServiceTable table, long now) {
+        Member current = table.member(member.id());
+        return current != null && current.mayServe(now);
+    }
+
     /** Does what is due for a handshake, and returns whether it continues. */
     private boolean advance(PacketBatch batch, FlowShard shard, Handshake handshake, long now) {
         if (batch.isFull()) {
@@ -244,7 +253,9 @@ public final class Redispatcher {
         }
         expireAttempts(handshake, table, now);
         int record = waitingFlow(shard, handshake);
-        if (record != FlowShard.NONE && !tryNext(service, handshake, table, now)) {
+        if (record != FlowShard.NONE
+                && !tryNext(service, handshake, table, now)
+                && !awaitSilent(shard, handshake, table, now)) {
             refuse(batch, service, handshake);
             FlowTable.advance(shard, record, FlowState.CLOSED, FlowClock.ticks(now), table);
             return false;
@@ -257,54 +268,54 @@ public final class Redispatcher {
     private void expireAttempts(Handshake handshake, ServiceTable table, long now) {
         for (int i = 0; i < handshake.attempts(); i++) {
             Attempt attempt = handshake.attempt(i);
-            long deadline = attempt.sentAt + attempt.member.history().silenceNanos();
             if (attempt.outcome != Outcome.PENDING) {
                 continue;
             }
-            if (now - deadline >= 0 || isLost(attempt.member, table, now)) {
+            if (now - attempt.overdueAt >= 0 || isLost(attempt.member, table, now)) {
                 handshake.fail(attempt, Outcome.SILENT, now);
             } else {
-                schedule(handshake, deadline);
+                schedule(handshake, attempt.overdueAt);
             }
         }
     }
 
-    /** Adds an attempt if the last one has failed or is slow. Returns false if the client must be refused. */
+    /** Adds an attempt if the last one has failed or is slow. Returns false if all have failed. */
     private boolean tryNext(VirtualService service, Handshake handshake, ServiceTable table, long now) {
         Attempt last = handshake.attempt(handshake.attempts() - 1);
-        long deadline = last.sentAt + last.member.history().patienceNanos();
-        if (last.outcome == Outcome.PENDING && now - deadline < 0) {
-            schedule(handshake, deadline);
+        if (last.outcome == Outcome.PENDING && now - last.slowAt < 0) {
+            schedule(handshake, last.slowAt);
             return true;
         }
-        boolean isAtLimit = handshake.attempts() == Handshake.MAX_ATTEMPTS;
-        Member next = isAtLimit ? null : choice.next(service, handshake, table, now);
+        Member next = handshake.isAtLimit() ? null : choice.next(service, handshake, table, now);
         if (next != null && !isLost(next, table, now)) { // A removed service still lists its backends.
-            handshake.add(next, now).isOwed = true;
+            Attempt added = handshake.add(next, service.service().strategy(), now);
+            added.isOwed = true;
             handshake.expiresAt = now + LIFETIME_NANOS;
             counters.add(Counter.SYNS_REDISPATCHED, 1);
-            schedule(handshake, now + next.history().patienceNanos());
-            return true;
+            schedule(handshake, added.slowAt);
         }
-        if (handshake.has(Outcome.PENDING)) {
-            return true;
-        }
-        boolean isRefused = handshake.has(Outcome.REFUSED);
-        boolean mayBeAnswered = false;
-        for (int i = 0; i < handshake.attempts(); i++) {
+        return handshake.has(Outcome.PENDING);
+    }
+
+    /**
+     * Lets the client wait for a silent backend, which may only be paused, and returns false if there is none. The flow
+     * moves there, so that the answer reaches the client even after the handshake has been forgotten.
+     */
+    private boolean awaitSilent(FlowShard shard, Handshake handshake, ServiceTable table, long now) {
+        Member silent = null;
+        for (int i = handshake.attempts() - 1; i >= 0; i--) {
             Attempt attempt = handshake.attempt(i);
-            Member current = table.member(attempt.member.id());
-            BackendHistory history = attempt.member.history();
-            // A backend that has served the port may only be paused, while the others are still starting.
-            mayBeAnswered |= attempt.outcome == Outcome.SILENT
-                    && current != null
-                    && current.isHealthy()
-                    && (!isRefused || history.hasServed(handshake.backendPort));
-            if (!isAtLimit) {
-                history.forgive(handshake.backendPort); // All have failed, so none is worse than the others.
+            if (attempt.outcome == Outcome.SILENT && mayServe(attempt.member, table, now)) {
+                silent = attempt.member;
+            }
+            if (!handshake.isAtLimit()) {
+                attempt.member.history().forgive(handshake.backendPort); // None is worse than the others.
             }
         }
-        return mayBeAnswered;
+        if (silent != null) {
+            var _ = moveFlow(shard, handshake, silent, now);
+        }
+        return silent != null;
     }
 
     private void refuse(PacketBatch batch, VirtualService service, Handshake handshake) {

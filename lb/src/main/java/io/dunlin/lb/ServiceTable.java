@@ -191,6 +191,19 @@ public final class ServiceTable {
         return found == null ? Map.of() : found.avoided(nowNanos);
     }
 
+    /**
+     * Returns whether a draining backend on the given node has sent a packet of one of its flows.
+     *
+     * @param sinceNanos the start of the period, on the balancer's clock
+     */
+    public boolean hasHeardFrom(int vni, String service, String backendNode, long sinceNanos) {
+        VirtualService found = services.get(Name.of(vni, service));
+        return found != null
+                && found.members().stream()
+                        .anyMatch(each -> each.backend().node().equals(backendNode)
+                                && each.history().isHeardSince(sinceNanos));
+    }
+
     /** Like {@link #serviceAt}, but returns the data path's view of the service. */
     @Nullable
     VirtualService virtualServiceAt(int vni, long high, long low) {

@@ -20,6 +20,7 @@ import io.dunlin.vxlan.wire.Vni;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,33 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 class FlowSweepTest {
     private final BalancerFixture bench = new BalancerFixture();
+
+    @Test
+    void anIdleConnectionStaysWhileItsSocketIsOpen() {
+        var isOpen = new AtomicBoolean(true);
+        bench.flows.keepWhileOpen((_, _, low, port, vip, vipPort) -> isOpen.get()
+                && low == CLIENT.address().low()
+                && port == CLIENT.port()
+                && vip.equals(VIP.address())
+                && vipPort == VIP.port());
+        bench.connect(CLIENT);
+        for (int day = 0; day < 60; day++) {
+            bench.advanceTime(Duration.ofDays(1));
+            assertThat(bench.sweepAll()).isZero();
+        }
+        isOpen.set(false);
+        bench.advanceTime(Duration.ofHours(3));
+        assertThat(bench.sweepAll()).isEqualTo(2);
+    }
+
+    @Test
+    void aServicesOwnIdleTimeoutAppliesToOpenSocketsToo() {
+        bench.flows.keepWhileOpen((_, _, _, _, _, _) -> true);
+        bench.change(web -> web.timeouts(FlowTimeouts.DEFAULT.established(Duration.ofMinutes(1))));
+        bench.connect(CLIENT);
+        bench.advanceTime(Duration.ofMinutes(2));
+        assertThat(bench.sweepAll()).isEqualTo(2);
+    }
 
     @Test
     void resetsBothSidesOfConnectionsWhoseBackendFails() {

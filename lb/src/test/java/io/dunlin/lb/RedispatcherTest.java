@@ -174,21 +174,73 @@ class RedispatcherTest {
     }
 
     @Test
-    void aRefusalWaitsOnlyUntilTheOtherAnswersAreOverdue() {
+    void aPausedBackendOutweighsARefusalOnAnyPortAndForAnyTime() {
         bench.change(web -> web.withoutBackend("web.3"));
         refuse(syn(CLIENT), CLIENT);
-        assertThat(after(1500)).containsExactly(new Sent(CLIENT, TWO, SYN));
-        assertThat(after(200)).containsExactly(new Sent(VIP, CLIENT, RST | ACK));
+        assertThat(after(20_000)).containsExactly(new Sent(CLIENT, TWO, SYN));
+        assertThat(accept(TWO, CLIENT)).isEqualTo(Verdict.REWRITTEN);
+        assertConnectedTo(TWO);
     }
 
     @Test
-    void aPausedBackendThatHasServedThePortOutweighsARefusal() {
+    void aWaitingClientReachesABackendThatHasBegunToListen() {
         bench.change(web -> web.withoutBackend("web.3"));
-        connect(Set.of());
         refuse(syn(CLIENT), CLIENT);
-        assertThat(after(3000)).containsExactly(new Sent(CLIENT, ONE, SYN));
+        after(3000);
+        assertThat(syn(CLIENT)).isEqualTo(TWO);
+        assertThat(after(0)).containsExactly(new Sent(CLIENT, ONE, SYN));
         accept(ONE, CLIENT);
         assertConnectedTo(ONE);
+    }
+
+    @Test
+    void theLastResortGetsOnlyWhatNoHealthyBackendTakes() {
+        makeSecondTheLastResort(BalancerFixture.backend(1));
+        assertThat(attempts(10, Set.of())).containsOnlyKeys(ONE);
+        assertThat(isSecondHeard()).isFalse();
+        syn(CLIENT);
+        assertThat(after(1400)).as("while the healthy one is only slow").isEmpty();
+        assertThat(after(200)).containsExactly(new Sent(CLIENT, TWO, SYN));
+        assertThat(connect(Set.of(ONE))).containsExactly(ONE, TWO);
+        assertThat(isSecondHeard()).isTrue();
+    }
+
+    @Test
+    void theLastResortServesAloneUntilItsDeadline() {
+        makeSecondTheLastResort(BalancerFixture.backend(1).draining(Long.MAX_VALUE));
+        assertThat(attempts(10, Set.of())).containsOnlyKeys(TWO);
+        assertThat(syn(CLIENT)).isEqualTo(TWO);
+        assertThat(after(20_000)).isEmpty();
+        assertThat(syn(CLIENT)).isEqualTo(TWO);
+        after(40_000);
+        assertThat(bench.out(tcp(newClient(), VIP, SYN))).isEqualTo(Verdict.ANSWERED);
+    }
+
+    private void makeSecondTheLastResort(Backend first) {
+        Backend second = BalancerFixture.backend(2)
+                .draining(bench.now + Duration.ofMinutes(1).toNanos());
+        Service web = BalancerFixture.WEB.backends(List.of(first, second));
+        bench.services.set(bench.services
+                .get()
+                .with(edit -> edit.putService(web, Map.of(second, Readiness.READY.asLastResort()))));
+    }
+
+    private boolean isSecondHeard() {
+        return bench.services.get().hasHeardFrom(BalancerFixture.VNI, "web", "node-02", bench.now);
+    }
+
+    @Test
+    void clientHashOutlastsTwoLostPacketsButNotADeadBackend() {
+        bench.change(web -> web.strategy(Strategy.CLIENT_HASH));
+        AddressPort own = syn(CLIENT);
+        assertThat(after(3400)).isEmpty();
+        AddressPort second = after(100).getFirst().to();
+        accept(second, CLIENT);
+        assertThat(connect(Set.of())).containsExactly(second);
+
+        after(1000);
+        assertThat(syn(newClient())).as("a trial").isEqualTo(own);
+        assertThat(after(500)).extracting(Sent::to).containsExactly(second);
     }
 
     @Test

@@ -132,7 +132,7 @@ class ServiceFlowsTest {
             await(() -> read(there) == 1);
             NodeAssembly parts = one.parts();
             synchronized (parts.lock) {
-                parts.services.setGracePeriod(() -> Duration.ofMillis(100));
+                parts.services.suspected().setGracePeriod(() -> Duration.ofMillis(100));
             }
             two.parts().membership.member().orElseThrow().simulateCrash();
             await(() -> parts

@@ -487,7 +487,10 @@ public final class Overlay implements Closeable {
             checkCombination();
             Wording wording = new BuilderWording();
             Consumer<String> log = DefaultListener.of(name);
-            var tuning = new NodeTuning(config, UnaryOperator.identity(), gracePeriod.map(options::gracePeriod).orElse(options));
+            var tuning = new NodeTuning(
+                    config,
+                    UnaryOperator.identity(),
+                    gracePeriod.map(options::gracePeriod).orElse(options));
             var settings = new JoinSettings(
                     name,
                     cluster,

@@ -36,6 +36,11 @@ final class FourTupleTable<T> {
         return (@Nullable T[]) new Object[capacity];
     }
 
+    /** Unlike the other lookups, this one is safe on any thread, because changes hold the monitor. */
+    synchronized boolean contains(FourTuple tuple) {
+        return get(tuple) != null;
+    }
+
     boolean isEmpty() {
         return count == 0;
     }
@@ -98,7 +103,7 @@ final class FourTupleTable<T> {
     }
 
     /** Adds an entry whose four-tuple is not yet in the table. */
-    void add(T entry) {
+    synchronized void add(T entry) {
         if (2 * (count + 1) > slots.length) {
             List<T> all = all();
             slots = newSlots(2 * slots.length);
@@ -116,7 +121,7 @@ final class FourTupleTable<T> {
 
     /** Removes an entry, if it is present. */
     @SuppressWarnings("ReferenceEquality") // Compare by identity, because a newer entry may have the same four-tuple.
-    void remove(T entry) {
+    synchronized void remove(T entry) {
         int at = slot(keyOf.apply(entry));
         if (slots[at] != entry) {
             return;

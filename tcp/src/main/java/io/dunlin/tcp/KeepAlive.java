@@ -72,6 +72,10 @@ final class KeepAlive {
         peerIdleSince = nowNanos;
     }
 
+    long peerIdleSince() {
+        return peerIdleSince;
+    }
+
     int peerIdleSeconds() {
         return peerIdleSeconds;
     }

@@ -397,6 +397,13 @@ final class Sender {
         recovery.onProbeSent(bytes == 0, next);
     }
 
+    /** Repeats the segment that has timed out, if there is one, without changing the timer. */
+    void repeatOverdue(long nowNanos) {
+        if (retries > 0 && !scoreboard.isEmpty()) {
+            retransmit(0, nowNanos);
+        }
+    }
+
     /** Sends a segment with an old sequence number, which the peer must acknowledge (RFC 9293 section 3.10.7.4). */
     void probePeer() {
         output.send(TcpHeader.FLAG_ACK, unacknowledged - 1);

@@ -349,11 +349,20 @@ public final class TcpConnection {
         changed.run();
     }
 
+    /** Returns how long the peer has been idle, in nanoseconds, or {@link Long#MAX_VALUE} unless it is connected. */
+    public long peerSilenceNanos() {
+        return isConnected() ? stack.now() - keepAlive.peerIdleSince() : Long.MAX_VALUE;
+    }
+
     /**
      * Sends one probe like that of keep-alive. A peer that has lost the connection in a restart responds with a RST
-     * (RFC 9293 section 3.5.1).
+     * (RFC 9293 section 3.5.1). A segment that has timed out is repeated too, so that a peer that is back from a long
+     * pause does not have to wait for the backoff.
      */
     public void probePeer() {
+        if (isConnected() || lifecycle.is(TcpState.SYN_SENT)) {
+            sender.repeatOverdue(stack.now());
+        }
         if (isConnected()) {
             sender.probePeer();
         }

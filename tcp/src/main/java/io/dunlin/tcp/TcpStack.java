@@ -183,9 +183,9 @@ public final class TcpStack {
         }
     }
 
-    /** Returns whether a connection with this four-tuple exists, in any state. */
+    /** Returns whether a connection with this four-tuple exists, in any state. Thread-safe. */
     public boolean hasConnection(IpAddress local, int ownPort, IpAddress remote, int port) {
-        return connections.get(new FourTuple(local, ownPort, remote, port)) != null;
+        return connections.contains(new FourTuple(local, ownPort, remote, port));
     }
 
     /** Returns a four-tuple with a free, randomized ephemeral port (RFC 6056), or null if no port is free. */

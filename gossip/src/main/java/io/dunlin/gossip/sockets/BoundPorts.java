@@ -21,7 +21,9 @@ record BoundPorts(DatagramChannel packets, ServerSocketChannel streams, InetSock
      */
     static final int RECEIVE_BUFFER = 2 << 20;
 
-    private static final int BACKLOG = 128;
+    /** Linux's default limit. Each peer leaves one connection here to learn that this process is only paused. */
+    private static final int BACKLOG = 4096;
+
     private static final int FIRST_UNPRIVILEGED_PORT = 1024;
 
     /** The number of attempts to find a free port. A port that is free for UDP is nearly always free for TCP too. */

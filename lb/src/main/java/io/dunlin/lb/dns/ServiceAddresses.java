@@ -13,14 +13,15 @@ import java.util.function.Function;
  * The addresses that a name resolves to, for the services that share the name.
  *
  * @param ofName the virtual IPs, and the healthy backends of the services in DNS round robin mode. If there are none,
- *     the starting backends of those services, which can thus find each other
- * @param ofTasks the addresses of {@code tasks.NAME}: the healthy and the starting backends
+ *     the last resort, or else the starting backends, which can thus find each other
+ * @param ofTasks the addresses of {@code tasks.NAME}: the healthy and the starting backends, or else the last resort
  */
 record ServiceAddresses(List<IpAddress> ofName, List<IpAddress> ofTasks) {
     static ServiceAddresses of(List<Service> services, Function<Service, Map<Backend, Readiness>> readinessOf) {
         var ready = new LinkedHashSet<IpAddress>();
         var starting = new LinkedHashSet<IpAddress>();
         var tasks = new LinkedHashSet<IpAddress>();
+        var lastResort = new LinkedHashSet<IpAddress>();
         for (Service service : services) {
             ready.addAll(service.vips());
             Map<Backend, Readiness> reported = readinessOf.apply(service);
@@ -32,9 +33,13 @@ record ServiceAddresses(List<IpAddress> ofName, List<IpAddress> ofTasks) {
                     if (service.mode() == Service.Mode.DNS_ROUND_ROBIN) {
                         (isHealthy ? ready : starting).addAll(backend.addresses());
                     }
+                } else if (readiness.isLastResort() && backend.state() == Backend.State.DRAINING) {
+                    lastResort.addAll(backend.addresses());
                 }
             }
         }
-        return new ServiceAddresses(List.copyOf(ready.isEmpty() ? starting : ready), List.copyOf(tasks));
+        var unready = lastResort.isEmpty() ? starting : lastResort;
+        return new ServiceAddresses(
+                List.copyOf(ready.isEmpty() ? unready : ready), List.copyOf(tasks.isEmpty() ? lastResort : tasks));
     }
 }

@@ -19,6 +19,7 @@ import io.dunlin.node.state.services.KnownServices;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Applies what other nodes announce, each batch as one change. Thread-safe. */
@@ -73,11 +74,13 @@ record GossipUpdates(
         return table.equals(ServiceRecord.TABLE) ? services : peers;
     }
 
-    /** Ends the grace periods of failed nodes that have expired, and returns the time until the next one does. */
-    Optional<Duration> expireGracePeriods() {
+    /** Ends the grace periods of failed nodes that have expired, and returns the time until the next check. */
+    Optional<Duration> expireGracePeriods(Predicate<String> mayBeAlive) {
         synchronized (lock) {
             try (var _ = lock.change()) {
-                return shutdown.isClosed() ? Optional.empty() : services.expireGracePeriods();
+                return shutdown.isClosed()
+                        ? Optional.empty()
+                        : services.suspected().check(mayBeAlive);
             }
         }
     }

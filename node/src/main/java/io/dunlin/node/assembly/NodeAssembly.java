@@ -46,6 +46,7 @@ import io.dunlin.node.network.services.ServicePolicies;
 import io.dunlin.node.network.sockets.DialedNames;
 import io.dunlin.node.network.sockets.NetworkSockets;
 import io.dunlin.node.network.sockets.NodeSockets;
+import io.dunlin.node.network.sockets.OpenSockets;
 import io.dunlin.node.packet.NodeEncryption;
 import io.dunlin.node.packet.NodeRoutes;
 import io.dunlin.node.packet.NodeWarmUp;
@@ -186,8 +187,9 @@ public final class NodeAssembly {
             this.services =
                     new KnownServices(name, nanoClock, rejections, errors, this::sweepFlows, this::updateHealthChecks);
             services.watchOwnEndpoints(identityUpdates);
-            services.setGracePeriod(
-                    () -> membership.managers().flatMap(Managers::gracePeriod).orElse(options.gracePeriod()));
+            services.suspected()
+                    .setGracePeriod(() ->
+                            membership.managers().flatMap(Managers::gracePeriod).orElse(options.gracePeriod()));
             AtomicReference<ServiceDirectory> directory = services.directory();
             var names = new NodeDns(config, directory::getAcquire, entropy, nanoClock, errors);
             this.names = names;
@@ -230,7 +232,8 @@ public final class NodeAssembly {
             multicast.deleteAbandonedDevices();
             this.isolated = new IsolatedEndpoints(lock, services.isolation(), names);
             var hosts = new SocketHosts(nanoClock, entropy, bufferBudget);
-            this.sockets = new NodeSockets(name, hosts, options.drainTimeout());
+            this.sockets = new NodeSockets(name, hosts, new OpenSockets(name), options.drainTimeout());
+            flowTable.keepWhileOpen(sockets.open());
             var health = new HealthChecks(lock, HealthChecks.scheduler(name), HealthChecks.probeExecutor(), errors);
             shutdown.add(Component.HEALTH, health::stop);
             var registry = new NetworkRegistry(
@@ -354,7 +357,8 @@ public final class NodeAssembly {
                     new NetworkEgress(env.platform(), lock, state, gateway, routes, devices, hostLoops, bufferBudget);
             var causes = new LocalCauses(explainer, spec);
             var dialed = new DialedNames(state, catalog, services.holders(), env.nanoClock());
-            var stacks = new NetworkSockets(sockets.hosts(), state, catalog, remotes, isolated, causes, dialed);
+            var stacks = new NetworkSockets(
+                    sockets.hosts(), sockets.open(), state, catalog, remotes, isolated, causes, dialed);
             var endpoints = new LocalEndpoints(
                     env,
                     lock,

@@ -16,6 +16,7 @@ import io.dunlin.node.managers.CheckedGossip;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.nat.NodeTraversal;
 import io.dunlin.node.nat.probes.PathProber;
+import io.dunlin.node.platform.PortProbes;
 import io.dunlin.node.platform.PortSearch;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.ShutdownSequence;
@@ -102,9 +103,11 @@ final class NodeCluster {
             return;
         }
         shutdown.add(Component.KEY_WARM_UP, KeyWarmUp.start(config, entropy));
-        shutdown.add(Component.LOST_PEERS, lostPeersThread::stop);
+        var ports = new PortProbes(env.nanoClock());
+        shutdown.add(Component.LOST_PEERS, () -> stopChecks(ports));
         shutdown.add(Component.PATHS, traversal::stop);
-        var lostPeers = new LostPeers(env.name(), forLostPeers, env.nanoClock(), lostPeersThread::schedule);
+        var lostPeers =
+                new LostPeers(env.name(), forLostPeers, ports::probe, env.nanoClock(), lostPeersThread::schedule);
         RoutingOptions routing = traversal.start(gossip);
         NodeRecord self = traversal.record();
         ClusterMember member = ClusterMember.start(
@@ -112,7 +115,7 @@ final class NodeCluster {
                 withListenAddress(gossip),
                 self,
                 new NodeRecordSigner(membership.newAuthenticator()),
-                withAllocationCheck(this::learn).andThen(lostPeers::learn),
+                withAllocationCheck(batch -> learn(batch, lostPeers)).andThen(lostPeers::learn),
                 this::onMessage);
         shutdown.add(Component.GOSSIP, member::close);
         membership.setMember(member);
@@ -237,10 +240,10 @@ final class NodeCluster {
         }
     }
 
-    private void learn(List<ClusterMember.Update> batch) {
+    private void learn(List<ClusterMember.Update> batch, LostPeers lostPeers) {
         updates.learn(batch);
         if (batch.stream().anyMatch(NodeCluster::isFailure)) {
-            scheduleGraceCheck(Duration.ZERO);
+            scheduleGraceCheck(Duration.ZERO, lostPeers);
         }
         for (ClusterMember.Update update : batch) {
             if (update instanceof ClusterMember.Update.Changed(var change)
@@ -256,12 +259,21 @@ final class NodeCluster {
                 && removed.cause() == RowChange.Cause.OWNER_FAILED;
     }
 
-    /** The load balancer knows the deadlines of its flows, but watchers such as SCTP ports must be told. */
-    private void scheduleGraceCheck(Duration delay) {
+    private void stopChecks(PortProbes ports) {
+        lostPeersThread.stop();
+        try {
+            ports.close();
+        } catch (IOException e) {
+            env.errors().record("cannot close the probes of failed nodes", e);
+        }
+    }
+
+    private void scheduleGraceCheck(Duration delay, LostPeers lostPeers) {
         if (!isGraceCheckScheduled.getAndSet(true)) {
             lostPeersThread.schedule(delay, () -> {
                 isGraceCheckScheduled.set(false);
-                updates.expireGracePeriods().ifPresent(this::scheduleGraceCheck);
+                updates.expireGracePeriods(lostPeers.mayBeAlive()::contains)
+                        .ifPresent(next -> scheduleGraceCheck(next, lostPeers));
             });
         }
     }

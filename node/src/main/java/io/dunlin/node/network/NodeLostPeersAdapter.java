@@ -16,9 +16,8 @@ import io.dunlin.node.state.services.KnownServices;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
 import io.dunlin.vxlan.wire.Vni;
-import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -43,7 +42,8 @@ public record NodeLostPeersAdapter(
     /** A refusal means nothing to an outbound-only node, because it may come from its own network's firewall. */
     @Override
     public boolean canDial(Member member) {
-        return !traversal.isOutboundOnly()
+        return env.platform().hasRealAddresses()
+                && !traversal.isOutboundOnly()
                 && !StandInAddress.is(
                         IpAddress.of(member.address().getAddress()).high());
     }
@@ -72,13 +72,8 @@ public record NodeLostPeersAdapter(
     }
 
     @Override
-    public Set<IpAddress> connectedPeers(Vni vni) {
+    public Map<IpAddress, Long> connectedPeers(Vni vni) {
         return sockets.peers(endpoints(vni));
-    }
-
-    @Override
-    public Set<InetSocketAddress> closedPorts(Set<InetSocketAddress> ports) throws IOException {
-        return env.platform().closedPorts(ports, env.nanoClock());
     }
 
     @Override
@@ -99,17 +94,31 @@ public record NodeLostPeersAdapter(
     }
 
     @Override
-    public boolean keepsFlows(String owner, EndpointRecord endpoint) {
+    public boolean isSuspected(String owner, EndpointRecord endpoint) {
         synchronized (lock) {
-            return services.keepsFlows(owner, endpoint);
+            return services.suspected().contains(owner, endpoint);
         }
     }
 
     @Override
-    public void resetFlows(String owner, EndpointRecord endpoint) {
+    public boolean hasFlows(String owner, EndpointRecord endpoint) {
+        synchronized (lock) {
+            return services.suspected().hasFlows(owner, endpoint);
+        }
+    }
+
+    @Override
+    public boolean isHeardSince(String owner, EndpointRecord endpoint, long sinceNanos) {
+        synchronized (lock) {
+            return services.suspected().isHeardSince(owner, endpoint, sinceNanos);
+        }
+    }
+
+    @Override
+    public void giveUp(String owner, EndpointRecord endpoint) {
         synchronized (lock) {
             try (var _ = lock.change()) {
-                services.endGracePeriod(owner, endpoint);
+                services.suspected().giveUp(owner, endpoint);
             }
         }
     }

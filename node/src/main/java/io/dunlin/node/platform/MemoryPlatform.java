@@ -10,11 +10,8 @@ import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.LongSupplier;
 
 /**
  * A platform on which the nodes of one JVM communicate in memory, without using the machine's sockets, devices or
@@ -55,8 +52,8 @@ public final class MemoryPlatform extends PortablePlatform {
     }
 
     @Override
-    public Set<InetSocketAddress> closedPorts(Set<InetSocketAddress> ports, LongSupplier nanoClock) {
-        return Set.of(); // The addresses are not real, so they must not be dialed.
+    public boolean hasRealAddresses() {
+        return false;
     }
 
     @Override

@@ -15,12 +15,9 @@ import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.io.linux.Linux;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -189,10 +186,9 @@ public interface Platform {
         return Gossip.startRouted(config, listener, routing);
     }
 
-    /** Connects to gossip ports, and returns those whose host refuses the connection. May take a few seconds. */
-    default Set<InetSocketAddress> closedPorts(Set<InetSocketAddress> ports, LongSupplier nanoClock)
-            throws IOException {
-        return ClosedPorts.among(ports, nanoClock);
+    /** Returns whether the members' addresses are real, so that their hosts can be {@linkplain PortProbes probed}. */
+    default boolean hasRealAddresses() {
+        return true;
     }
 
     /** Returns whether gossip has links on this platform. Without them, nodes use only direct paths. */

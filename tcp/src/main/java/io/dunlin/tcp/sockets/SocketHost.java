@@ -256,6 +256,11 @@ public final class SocketHost implements AutoCloseable {
         return lock.apply(action, tcp);
     }
 
+    /** Returns whether a TCP connection exists, in any state, without waiting for the internal lock. */
+    public boolean hasConnection(IpAddress local, int ownPort, IpAddress remote, int port) {
+        return tcp.hasConnection(local, ownPort, remote, port);
+    }
+
     /**
      * Runs an action on the UDP stack while holding this object's internal lock. To send many datagrams, use a single
      * action, so that the lock is acquired only once.

@@ -8,8 +8,9 @@ import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.tcp.sockets.SocketHosts;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
  * that lock cannot deadlock. Callers still avoid holding the lock, so that the node stays responsive while connections
  * drain.
  */
-public record NodeSockets(String node, SocketHosts hosts, Duration drainTimeout) {
+public record NodeSockets(String node, SocketHosts hosts, OpenSockets open, Duration drainTimeout) {
     private static final PrintableLog LOG = PrintableLog.of(NodeSockets.class);
 
     /**
@@ -47,10 +48,10 @@ public record NodeSockets(String node, SocketHosts hosts, Duration drainTimeout)
         }
     }
 
-    /** Returns the addresses to which the endpoints have connections. */
-    public Set<IpAddress> peers(List<Attachment> endpoints) {
-        var peers = new HashSet<IpAddress>();
-        forEachConnection(endpoints, connection -> peers.add(connection.remoteAddress()));
+    /** Returns the addresses to which the endpoints are connected or connecting, each with its silence in nanoseconds. */
+    public Map<IpAddress, Long> peers(List<Attachment> endpoints) {
+        var peers = new HashMap<IpAddress, Long>();
+        forEachConnection(endpoints, each -> peers.merge(each.remoteAddress(), each.peerSilenceNanos(), Math::min));
         return peers;
     }
 
@@ -58,7 +59,8 @@ public record NodeSockets(String node, SocketHosts hosts, Duration drainTimeout)
     public int reset(List<Attachment> endpoints, Set<IpAddress> peers) {
         var count = new AtomicInteger();
         forEachConnection(endpoints, connection -> {
-            if (peers.contains(connection.remoteAddress())) {
+            // An attempt to connect may still reach the peer's successor.
+            if (connection.isConnected() && peers.contains(connection.remoteAddress())) {
                 connection.onPeerGone();
                 count.incrementAndGet();
             }
@@ -91,12 +93,14 @@ public record NodeSockets(String node, SocketHosts hosts, Duration drainTimeout)
         });
     }
 
-    /** Skips connections that have ended, and attempts to connect, which may still reach the peer's successor. */
+    /** Skips connections that have ended. */
     private static void forEachConnection(List<Attachment> endpoints, Consumer<TcpConnection> action) {
         for (SocketHost host : hostsOf(endpoints)) {
             var _ = host.withTcp(tcp -> {
                 tcp.connections().stream()
-                        .filter(each -> each.isConnected() && each.state() != TcpState.TIME_WAIT)
+                        .filter(each -> each.isConnected()
+                                ? each.state() != TcpState.TIME_WAIT
+                                : each.state() == TcpState.SYN_SENT)
                         .forEach(action);
                 return true;
             });

@@ -3,6 +3,7 @@ package io.dunlin.node.state.peers;
 import io.dunlin.gossip.Member;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.RowChange;
+import io.dunlin.node.platform.PortProbes.Answer;
 import io.dunlin.node.state.peers.ClusterMember.Update;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -12,27 +13,32 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Resets the connections to remote endpoints whose user-space TCP stack has ended, as a kernel does for a process that
  * was killed (docs/adr/0060-a-dead-jvm-resets-its-connections.md). Such an endpoint is watched from the moment at which
- * gossip removes its row or its node restarts, for as long as this node has connections to it. Each check decides:
+ * gossip removes its row or its node restarts, for as long as it is suspected or this node has connections to it.
+ * Each check decides:
  *
  * <ol>
  *   <li>If a live endpoint has the address, the connections are probed. That endpoint resets those that it does not
  *       know, so a connection that was opened to it before its announcement arrived is safe.
  *   <li>If the endpoint's node has withdrawn it or has left, the connections are reset.
- *   <li>If its node has failed, the connections are reset once the node's host refuses a connection to the gossip port.
- *       A partitioned host does not respond, and the kernel of a paused process accepts.
+ *   <li>If its node has failed and it sends nothing, its host is asked about the gossip port: once, and again while the
+ *       endpoint is in use. A refusal resets the connections. A paused process {@linkplain #mayBeAlive may be alive}.
  * </ol>
  *
  * <p>Thread-safe. The checks run on one thread, and block without holding a lock.
@@ -47,8 +53,17 @@ public final class LostPeers {
     /** The longest time between two connections to the gossip port of a failed node. */
     static final Duration MAX_DIAL_INTERVAL = Duration.ofSeconds(4);
 
-    /** Limits the descriptors that one check uses. Further nodes are dialed in the next check. */
-    private static final int MAX_DIALS = 64;
+    /** How long a sign of life counts. A process that resumes needs some seconds to rejoin the cluster. */
+    static final Duration RETURN_TIME = Duration.ofSeconds(10);
+
+    /** Limits the descriptors that one check uses. Further nodes are dialed in a later check. */
+    private static final int MAX_DIALS = 256;
+
+    /** Implemented by {@link io.dunlin.node.platform.PortProbes#probe}. */
+    @FunctionalInterface
+    public interface Ports {
+        Map<InetSocketAddress, Answer> probe(Set<InetSocketAddress> ports) throws IOException;
+    }
 
     /** What the checks need from the node. */
     public interface Node {
@@ -67,11 +82,8 @@ public final class LostPeers {
         /** Returns the virtual IPs of the endpoint's services. */
         List<IpAddress> virtualIps(EndpointRecord endpoint);
 
-        /** Returns the addresses to which this node's sockets in the network have connections. */
-        Set<IpAddress> connectedPeers(Vni vni);
-
-        /** Returns those of the ports whose host refuses a connection. */
-        Set<InetSocketAddress> closedPorts(Set<InetSocketAddress> ports) throws IOException;
+        /** Returns the peers of this node's sockets in the network, each with its silence in nanoseconds. */
+        Map<IpAddress, Long> connectedPeers(Vni vni);
 
         /** Makes the peers reset the connections that they do not know. */
         void probe(Vni vni, Set<IpAddress> peers);
@@ -79,11 +91,17 @@ public final class LostPeers {
         /** Resets the connections to the peers. */
         void reset(Vni vni, Set<IpAddress> peers);
 
-        /** Returns whether the load balancer keeps flows to the endpoint of a failed node. */
-        boolean keepsFlows(String owner, EndpointRecord endpoint);
+        /** Returns whether the endpoint of a failed node still has its name and its load-balanced flows. */
+        boolean isSuspected(String owner, EndpointRecord endpoint);
 
-        /** Resets those flows before their grace period is over. */
-        void resetFlows(String owner, EndpointRecord endpoint);
+        /** Returns whether there are such flows. */
+        boolean hasFlows(String owner, EndpointRecord endpoint);
+
+        /** Returns whether the endpoint has sent a packet of those flows. */
+        boolean isHeardSince(String owner, EndpointRecord endpoint, long sinceNanos);
+
+        /** Resets those flows and withdraws the name, without waiting for the grace period. */
+        void giveUp(String owner, EndpointRecord endpoint);
     }
 
     /** An endpoint that may have ended. The mutable fields are confined to the checks, except for the volatile one. */
@@ -94,6 +112,9 @@ public final class LostPeers {
         final long sinceNanos;
         volatile boolean isWithdrawn;
         long nextDialNanos;
+        long aliveUntilNanos;
+        boolean isDialed;
+        boolean isPaused;
         int probes;
 
         Watch(String owner, EndpointRecord endpoint, @Nullable InetSocketAddress gossipPort, long nowNanos) {
@@ -102,11 +123,13 @@ public final class LostPeers {
             this.gossipPort = gossipPort;
             this.sinceNanos = nowNanos;
             this.nextDialNanos = nowNanos;
+            this.aliveUntilNanos = nowNanos;
         }
     }
 
     private final String self;
     private final Node node;
+    private final Ports ports;
     private final LongSupplier nanoClock;
     private final BiConsumer<Duration, Runnable> scheduler;
 
@@ -120,9 +143,11 @@ public final class LostPeers {
      * @param self the name of this node
      * @param scheduler runs a check after a delay, on a thread that may block
      */
-    public LostPeers(String self, Node node, LongSupplier nanoClock, BiConsumer<Duration, Runnable> scheduler) {
+    public LostPeers(
+            String self, Node node, Ports ports, LongSupplier nanoClock, BiConsumer<Duration, Runnable> scheduler) {
         this.self = self;
         this.node = node;
+        this.ports = ports;
         this.nanoClock = nanoClock;
         this.scheduler = scheduler;
     }
@@ -203,32 +228,78 @@ public final class LostPeers {
         watches.remove(watch);
     }
 
+    /** Returns the failed nodes that show a sign of life, or have yet to be dialed. Call this on the thread of the checks. */
+    public Set<String> mayBeAlive() {
+        long now = nanoClock.getAsLong();
+        return snapshot().stream()
+                .filter(watch -> watch.gossipPort != null && !watch.isDialed || watch.aliveUntilNanos - now > 0)
+                .map(watch -> watch.owner)
+                .collect(Collectors.toSet());
+    }
+
     private void check() throws IOException {
-        var connected = new HashMap<Vni, Set<IpAddress>>();
+        long now = nanoClock.getAsLong();
+        var connected = new HashMap<Vni, Map<IpAddress, Long>>();
         var toProbe = new HashMap<Vni, Set<IpAddress>>();
         var toReset = new ArrayList<Watch>();
-        var toDial = new HashMap<InetSocketAddress, List<Watch>>();
+        var toDial = new ArrayList<Watch>();
         for (Watch watch : snapshot()) {
             Vni vni = watch.endpoint.vni();
             List<IpAddress> replaced = replacedAddresses(watch.endpoint);
-            Set<IpAddress> peers = connected.computeIfAbsent(vni, node::connectedPeers);
-            if (replaced.stream().anyMatch(peers::contains) && watch.probes++ < PROBES) {
+            Map<IpAddress, Long> peers = connected.computeIfAbsent(vni, node::connectedPeers);
+            boolean isConnected = vacantAddresses(watch.endpoint).stream().anyMatch(peers::containsKey);
+            if (replaced.stream().anyMatch(peers::containsKey) && watch.probes++ < PROBES) {
                 toProbe.computeIfAbsent(vni, _ -> new HashSet<>()).addAll(replaced);
-            } else if (vacantAddresses(watch.endpoint).stream().noneMatch(peers::contains)
-                    && !node.keepsFlows(watch.owner, watch.endpoint)) {
+            } else if (!isConnected && !node.isSuspected(watch.owner, watch.endpoint)) {
                 end(watch);
             } else if (watch.isWithdrawn && !isRetained(watch.endpoint)) {
                 toReset.add(watch);
-            } else if (watch.gossipPort != null && toDial.size() < MAX_DIALS && takeDial(watch)) {
-                toDial.computeIfAbsent(watch.gossipPort, _ -> new ArrayList<>()).add(watch);
+            } else if (replaced.isEmpty() && isHeard(watch, peers, now)) {
+                watch.aliveUntilNanos = now + RETURN_TIME.toNanos();
+            } else if (watch.gossipPort != null && isDialDue(watch, isConnected, now)) {
+                toDial.add(watch);
             }
         }
         toProbe.forEach(node::probe);
         reset(toReset);
-        if (!toDial.isEmpty()) {
-            toDial.keySet().retainAll(node.closedPorts(Set.copyOf(toDial.keySet())));
-            reset(toDial.values().stream().flatMap(List::stream).toList());
+        toDial.sort(Comparator.comparing((Watch watch) -> !watch.isPaused)
+                .thenComparingLong(watch -> watch.nextDialNanos - now));
+        dial(toDial.subList(0, Math.min(toDial.size(), MAX_DIALS)), now);
+    }
+
+    /** Traffic outweighs a refusal, which may come from a firewall. */
+    private boolean isHeard(Watch watch, Map<IpAddress, Long> silences, long now) {
+        long period = dialInterval(watch, now);
+        return watch.endpoint.addresses().stream()
+                        .anyMatch(each -> silences.getOrDefault(each, Long.MAX_VALUE) < period)
+                || node.isHeardSince(watch.owner, watch.endpoint, now - period);
+    }
+
+    private boolean isDialDue(Watch watch, boolean isConnected, long now) {
+        return !watch.isDialed
+                || watch.isPaused
+                || now - watch.nextDialNanos >= 0 && (isConnected || node.hasFlows(watch.owner, watch.endpoint));
+    }
+
+    private static long dialInterval(Watch watch, long now) {
+        return Math.min(now - watch.sinceNanos, MAX_DIAL_INTERVAL.toNanos());
+    }
+
+    private void dial(List<Watch> due, long now) throws IOException {
+        Map<InetSocketAddress, Answer> answers = ports.probe(due.stream()
+                .map(watch -> Objects.requireNonNull(watch.gossipPort))
+                .collect(Collectors.toSet()));
+        for (Watch watch : due) {
+            watch.isDialed = true;
+            watch.nextDialNanos = now + dialInterval(watch, now);
+            watch.isPaused = answers.get(watch.gossipPort) == Answer.PAUSED;
+            if (watch.isPaused) {
+                watch.aliveUntilNanos = now + RETURN_TIME.toNanos();
+            }
         }
+        reset(due.stream()
+                .filter(watch -> answers.get(watch.gossipPort) == Answer.REFUSED)
+                .toList());
     }
 
     /**
@@ -255,20 +326,10 @@ public final class LostPeers {
         return vacantAddresses(endpoint).stream().anyMatch(address -> node.isClaimed(endpoint.vni(), address));
     }
 
-    /** Returns whether a dial is due. The interval grows, because each dial waits in the backlog of a paused node. */
-    private boolean takeDial(Watch watch) {
-        long now = nanoClock.getAsLong();
-        if (now - watch.nextDialNanos < 0) {
-            return false;
-        }
-        watch.nextDialNanos = now + Math.min(now - watch.sinceNanos, MAX_DIAL_INTERVAL.toNanos());
-        return true;
-    }
-
     private void reset(List<Watch> ended) {
         var gone = new HashMap<Vni, Set<IpAddress>>();
         for (Watch watch : ended) {
-            node.resetFlows(watch.owner, watch.endpoint);
+            node.giveUp(watch.owner, watch.endpoint);
             gone.computeIfAbsent(watch.endpoint.vni(), _ -> new HashSet<>()).addAll(vacantAddresses(watch.endpoint));
         }
         gone.forEach(node::reset);

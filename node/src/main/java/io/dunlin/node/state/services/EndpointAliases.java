@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The further DNS names that a swarm's managers have granted to endpoints, such as the host names of tasks. They are not
@@ -51,12 +52,16 @@ final class EndpointAliases {
     }
 
     /** Returns the aliases that may have changed since the last call, each with its current addresses. */
-    Map<NameInNetwork, List<IpAddress>> takeChanges(Function<NameInNetwork, List<IpAddress>> addressesOfEndpoint) {
+    Map<NameInNetwork, List<IpAddress>> takeChanges(
+            Function<NameInNetwork, List<IpAddress>> addressesOfEndpoint, Predicate<NameInNetwork> isLive) {
         var changes = new HashMap<NameInNetwork, List<IpAddress>>();
         for (NameInNetwork alias : stale) {
+            Set<NameInNetwork> endpoints = byAlias.getOrDefault(alias, Set.of());
+            boolean needsLastResort = endpoints.stream().noneMatch(isLive);
             changes.put(
                     alias,
-                    byAlias.getOrDefault(alias, Set.of()).stream()
+                    endpoints.stream()
+                            .filter(endpoint -> needsLastResort || isLive.test(endpoint))
                             .flatMap(endpoint -> addressesOfEndpoint.apply(endpoint).stream())
                             .limit(Service.MAX_BACKENDS)
                             .toList());

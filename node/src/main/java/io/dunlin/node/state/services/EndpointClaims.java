@@ -12,6 +12,7 @@ import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRole;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Indexes endpoints by name and by service. If endpoints on several nodes share a name, the name resolves to all of
- * them, but each keeps its own service membership. A backend whose node has failed receives no new flows, and
- * keeps its existing ones for a {@linkplain GracePeriods grace period}. Guarded by the node's lock.
+ * them, but each keeps its own service membership. An endpoint whose node has failed is the last resort for its
+ * name and its services, until it is {@linkplain SuspectedEndpoints given up}. Guarded by the node's lock.
  */
 final class EndpointClaims {
     private static final Comparator<Claim> BY_NAME =
@@ -37,6 +38,9 @@ final class EndpointClaims {
 
     /** The maximum number of endpoints to list in a warning about a duplicate name. */
     private static final int MAX_LISTED = 4;
+
+    /** The drain time of a suspected backend, which is never reached: {@link GracePeriods} decides when its flows end. */
+    private static final Duration UNLIMITED = Duration.ofDays(365);
 
     private final AddressHolders holders;
     private final GracePeriods grace;
@@ -80,9 +84,9 @@ final class EndpointClaims {
                 changed.add(service);
             }
             trackDrain(claim, role, nowNanos);
-            if (claim.isRetained()) {
-                grace.start(claim, nowNanos);
-            }
+        }
+        if (claim.isRetained()) {
+            grace.start(claim, nowNanos);
         }
     }
 
@@ -176,9 +180,9 @@ final class EndpointClaims {
             // moves, because its previous announcement remains briefly (or for an hour if the previous node failed).
             if (backend != null && all.size() < Service.MAX_BACKENDS && isDistinct.test(backend)) {
                 all.add(backend);
-                ServiceRole role = claim.endpoint().role();
-                if (role != null && !claim.isRetained() && !role.readiness().equals(Readiness.READY)) {
-                    readiness.put(backend, role.readiness());
+                Readiness reported = readinessOf(claim, backend);
+                if (!reported.equals(Readiness.READY)) {
+                    readiness.put(backend, reported);
                 }
             }
         }
@@ -198,7 +202,39 @@ final class EndpointClaims {
         Drain drain = drains.get(new Drained(claim.owner(), claim.key()));
         long until = drain == null ? 0 : drain.untilNanos();
         var announced = new Backend(text(claim), addresses, claim.owner(), role.weight(), role.state(), until);
-        return claim.isRetained() ? grace.apply(claim, announced) : announced;
+        if (!claim.isRetained()) {
+            return announced;
+        }
+        if (!grace.isSuspected(claim)) {
+            return announced.unhealthy();
+        }
+        return role.state() == Backend.State.HEALTHY
+                ? announced.draining(grace.since(claim) + UNLIMITED.toNanos())
+                : announced;
+    }
+
+    /** A backend that was excluded before its node failed stays excluded. */
+    private static Readiness readinessOf(Claim claim, Backend backend) {
+        ServiceRole role = claim.endpoint().role();
+        if (role == null || claim.isRetained() && backend.state() == Backend.State.UNHEALTHY) {
+            return Readiness.READY;
+        }
+        return claim.isRetained() && role.state() == Backend.State.HEALTHY
+                ? role.readiness().asLastResort()
+                : role.readiness();
+    }
+
+    /** Returns whether a service has a healthy backend on a live node. */
+    boolean isServed(NameInNetwork service) {
+        return byService.getOrDefault(service, new TreeSet<>(BY_NAME)).stream().anyMatch(claim -> {
+            ServiceRole role = claim.endpoint().role();
+            return !claim.isRetained() && role != null && role.state() == Backend.State.HEALTHY;
+        });
+    }
+
+    /** Returns whether an endpoint on a live node has the name. */
+    boolean isLive(NameInNetwork name) {
+        return claimsOf(name).stream().anyMatch(claim -> !claim.isRetained());
     }
 
     /** Returns the state that users see. The backend of a failed node is unhealthy, even while it keeps its flows. */
@@ -211,14 +247,15 @@ final class EndpointClaims {
 
     /**
      * Returns the DNS entry for an endpoint name. The entry contains the addresses of all endpoints that have this name
-     * and are on live nodes. Returns null if there is no such endpoint.
+     * and are on live nodes, or else of those that are suspected. Returns null if there is no such endpoint.
      */
     @Nullable
     NamedEndpoint named(NameInNetwork name, GossipedPeers.Addresses network) {
         var addresses = new LinkedHashSet<IpAddress>();
         String text = null;
+        boolean isLive = isLive(name);
         for (Claim claim : claimsOf(name)) {
-            if (!claim.isRetained()
+            if ((isLive ? !claim.isRetained() : grace.isSuspected(claim))
                     && addresses.size() < Service.MAX_BACKENDS
                     && addresses.addAll(reachable(claim, network))) {
                 text = text == null ? text(claim) : text;

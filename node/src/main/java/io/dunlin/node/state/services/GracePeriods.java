@@ -1,64 +1,82 @@
 package io.dunlin.node.state.services;
 
-import io.dunlin.lb.Backend;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.state.peers.Claim;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/**
- * Tracks how long the backends of failed nodes keep their flows. Gossip cannot tell a dead node from a short outage, so
- * the load balancer drains such a backend before it resets anything (docs/adr/0074). Guarded by the node's lock.
- */
+/** The timers of the {@link SuspectedEndpoints}. Guarded by the node's lock. */
 final class GracePeriods {
-    /** The end of each running grace period, in nanoseconds. */
-    private final Map<Claim, Long> deadlines = new HashMap<>();
+    static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    /** A longer time between two checks means that this node was paused, and could have missed any sign of life. */
+    private static final Duration MAX_GAP = Duration.ofSeconds(5);
+
+    /** When the grace period of each suspected endpoint last began, by node. */
+    private final Map<String, Map<Claim, Long>> suspected = new HashMap<>();
 
     private Supplier<Duration> length = NodeOptions.DEFAULT::gracePeriod;
+    private long checkedAt;
 
     void setLength(Supplier<Duration> source) {
         length = source;
     }
 
     void start(Claim retained, long nowNanos) {
-        deadlines.put(retained, nowNanos + length.get().toNanos());
+        if (suspected.isEmpty()) {
+            checkedAt = nowNanos;
+        }
+        suspected.computeIfAbsent(retained.owner(), _ -> new HashMap<>()).put(retained, nowNanos);
     }
 
     void end(Claim claim) {
-        deadlines.remove(claim);
+        suspected.computeIfPresent(claim.owner(), (_, claims) -> {
+            claims.remove(claim);
+            return claims.isEmpty() ? null : claims;
+        });
+    }
+
+    boolean isEmpty() {
+        return suspected.isEmpty();
+    }
+
+    boolean isSuspected(Claim claim) {
+        return suspected.getOrDefault(claim.owner(), Map.of()).containsKey(claim);
+    }
+
+    /** Returns when the grace period of a suspected endpoint last began. */
+    long since(Claim claim) {
+        return suspected.getOrDefault(claim.owner(), Map.of()).getOrDefault(claim, checkedAt);
     }
 
     List<Claim> of(String node) {
-        return deadlines.keySet().stream()
-                .filter(claim -> claim.owner().equals(node))
-                .toList();
+        return List.copyOf(suspected.getOrDefault(node, Map.of()).keySet());
     }
 
-    List<Claim> expired(long nowNanos) {
-        return deadlines.entrySet().stream()
-                .filter(each -> nowNanos - each.getValue() >= 0)
-                .map(Map.Entry::getKey)
-                .toList();
+    long checkedAt() {
+        return checkedAt;
     }
 
-    Optional<Duration> untilNextExpiry(long nowNanos) {
-        return deadlines.values().stream()
-                .map(deadline -> Duration.ofNanos(deadline - nowNanos))
-                .min(Duration::compareTo);
-    }
-
-    /** Returns what becomes of an announced backend whose node has failed. A failure never prolongs its flows. */
-    Backend apply(Claim retained, Backend announced) {
-        Long deadline = deadlines.get(retained);
-        if (deadline == null || announced.state() == Backend.State.UNHEALTHY) {
-            return announced.unhealthy();
+    /** Restarts the grace periods of the endpoints that must be kept, and returns those whose period is over. */
+    List<Claim> check(long nowNanos, Predicate<Claim> mustKeep) {
+        boolean wasPaused = nowNanos - checkedAt > MAX_GAP.toNanos();
+        checkedAt = nowNanos;
+        // Even the shortest period leaves time to gather evidence.
+        long limit = Math.max(length.get().toNanos(), CHECK_INTERVAL.toNanos());
+        var expired = new ArrayList<Claim>();
+        for (Map<Claim, Long> claims : suspected.values()) {
+            claims.replaceAll((claim, since) -> wasPaused || mustKeep.test(claim) ? nowNanos : since);
+            claims.forEach((claim, since) -> {
+                if (nowNanos - since >= limit) {
+                    expired.add(claim);
+                }
+            });
         }
-        boolean drainsSooner =
-                announced.state() == Backend.State.DRAINING && announced.drainUntilNanos() - deadline < 0;
-        return drainsSooner ? announced : announced.draining(deadline);
+        return expired;
     }
 }

@@ -26,7 +26,6 @@ import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.services.ServiceDefinitions.Announcement;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -40,8 +39,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +75,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final ServiceWatches watches;
     private final RejectionLog refusals;
     private final PeerNames peerNames;
+    private final SuspectedEndpoints suspected;
 
     private final ServiceDefinitions definitions =
             new ServiceDefinitions(this::hasAssignableVips, this::hasLiveEndpoint);
@@ -114,6 +112,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         this.nanoClock = nanoClock;
         this.table = new AtomicReference<>(ServiceTable.empty(self));
         this.directory = new AtomicReference<>(ServiceDirectory.of(table.getPlain()));
+        this.suspected = new SuspectedEndpoints(grace, endpoints, table, nanoClock, this::markChanged);
     }
 
     /**
@@ -209,9 +208,16 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         return status(name, backend -> endpoints.reportedState(name.vni(), backend));
     }
 
-    /** Returns the status by which traffic is forwarded, in which the backends in their grace period are draining. */
+    /** Returns the status by which traffic is forwarded, in which the last resort is healthy if no other backend is. */
     public Optional<ServiceStatus> forwardingStatus(NameInNetwork name) {
-        return status(name, Backend::state);
+        Map<Backend, Readiness> readiness = endpoints.isServed(name)
+                ? Map.of()
+                : table.getPlain().readiness(name.vni().value(), name.lowerCase());
+        return status(
+                name,
+                each -> readiness.getOrDefault(each, Readiness.READY).isLastResort()
+                        ? Backend.State.HEALTHY
+                        : each.state());
     }
 
     private Optional<ServiceStatus> status(NameInNetwork name, Function<Backend, Backend.State> stateOf) {
@@ -377,43 +383,9 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         }
     }
 
-    // Failed nodes.
-
-    /** Sets the source of the grace period, which is read when a node fails. */
-    public void setGracePeriod(Supplier<Duration> length) {
-        grace.setLength(length);
-    }
-
-    /** Ends the grace periods that have expired, and returns the time until the next one does. */
-    public Optional<Duration> expireGracePeriods() {
-        long now = nanoClock.getAsLong();
-        grace.expired(now).forEach(this::endGracePeriod);
-        return grace.untilNextExpiry(now);
-    }
-
-    /** Ends the grace period of a failed node's endpoint early, because its process is known to have ended. */
-    public void endGracePeriod(String node, EndpointRecord endpoint) {
-        inGracePeriod(node, endpoint).forEach(this::endGracePeriod);
-    }
-
-    private void endGracePeriod(Claim claim) {
-        grace.end(claim);
-        changedServices.addAll(EndpointClaims.servicesOf(claim));
-    }
-
-    /** Returns whether the load balancer keeps flows to the endpoint of a failed node. */
-    public boolean keepsFlows(String node, EndpointRecord endpoint) {
-        return inGracePeriod(node, endpoint)
-                .flatMap(claim -> EndpointClaims.servicesOf(claim).stream())
-                .flatMap(service -> status(service).stream())
-                .flatMap(status -> status.backends().stream())
-                .anyMatch(backend -> backend.node().equals(node) && backend.flows() > 0);
-    }
-
-    private Stream<Claim> inGracePeriod(String node, EndpointRecord endpoint) {
-        return grace.of(node).stream()
-                .filter(claim -> claim.endpoint().vni().equals(endpoint.vni())
-                        && claim.endpoint().addresses().equals(endpoint.addresses()));
+    /** Returns the endpoints of failed nodes that have not been given up. */
+    public SuspectedEndpoints suspected() {
+        return suspected;
     }
 
     // Publishing.
@@ -445,15 +417,17 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         changedServices.forEach(holders::update);
         var handedOver = new HashMap<Vni, Set<IpAddress>>();
         for (NetworkAddress each : holders.settle()) {
-            for (Claim claim : holders.claims(each.vni(), each.address())) {
-                changedEndpoints.add(EndpointClaims.nameOf(claim));
-                changedServices.addAll(EndpointClaims.servicesOf(claim));
-            }
+            holders.claims(each.vni(), each.address()).forEach(this::markChanged);
             if (networks.containsKey(each.vni())) {
                 handedOver.computeIfAbsent(each.vni(), _ -> new HashSet<>()).add(each.address());
             }
         }
         handedOver.forEach(onHandover);
+    }
+
+    private void markChanged(Claim claim) {
+        changedEndpoints.add(EndpointClaims.nameOf(claim));
+        changedServices.addAll(EndpointClaims.servicesOf(claim));
     }
 
     private void publishChanges() {
@@ -476,7 +450,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
             }
         }
         changes.setQualifiedOnly(peerNames.takeChanges());
-        changes.setEndpointAliases(endpointAliases.takeChanges(changes::addressesOf));
+        changes.setEndpointAliases(endpointAliases.takeChanges(changes::addressesOf, endpoints::isLive));
         changedServices.clear();
         changedEndpoints.clear();
         endpoints.expireDrainDeadlines();

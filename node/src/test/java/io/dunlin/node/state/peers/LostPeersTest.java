@@ -9,6 +9,7 @@ import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Message.Versions;
+import io.dunlin.node.platform.PortProbes.Answer;
 import io.dunlin.node.state.peers.ClusterMember.Update;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.RowKey;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class LostPeersTest {
@@ -37,7 +39,48 @@ class LostPeersTest {
     private final FakeNode node = new FakeNode();
     private final Queue<Runnable> scheduled = new ArrayDeque<>();
     private long now;
-    private final LostPeers lost = new LostPeers("self", node, () -> now, (_, check) -> scheduled.add(check));
+    private final LostPeers lost =
+            new LostPeers("self", node, node::dial, () -> now, (_, check) -> scheduled.add(check));
+
+    @Test
+    void aPausedNodeMayBeAliveUntilItHasHadTimeToReturn() {
+        node.connected.clear();
+        node.isSuspected = true;
+        node.isPaused = true;
+        fail(JVM);
+        assertThat(lost.mayBeAlive()).as("before the first dial").containsExactly("other");
+        pass(600);
+        node.isPaused = false;
+        pass(LostPeers.RETURN_TIME.toSeconds() - 1);
+        assertThat(lost.mayBeAlive()).containsExactly("other");
+        pass(1);
+        assertThat(lost.mayBeAlive()).isEmpty();
+    }
+
+    @Test
+    void aSilentNodeIsDialedOnlyOnceWhileNobodyUsesIt() {
+        node.connected.clear();
+        node.isSuspected = true;
+        fail(JVM);
+        pass(60);
+        assertThat(node.dials).isOne();
+        assertThat(lost.mayBeAlive()).isEmpty();
+    }
+
+    @Test
+    void trafficOutweighsARefusal() {
+        node.refuses = true;
+        node.silence = 0;
+        fail(JVM);
+        pass(30);
+        node.silence = Long.MAX_VALUE;
+        node.isHeard = true;
+        pass(30);
+        assertThat(node.connected).containsExactly(PEER);
+        node.isHeard = false;
+        pass(1);
+        assertThat(node.connected).isEmpty();
+    }
 
     @Test
     void aRefusalEndsTheGracePeriodOfFlowsThroughAVirtualIp() {
@@ -185,15 +228,29 @@ class LostPeersTest {
         boolean isLive;
         boolean refuses;
         boolean keepsFlows;
+        boolean isSuspected;
+        boolean isPaused;
+        boolean isHeard;
+        long silence = Long.MAX_VALUE;
         int dials;
 
         @Override
-        public boolean keepsFlows(String owner, EndpointRecord endpoint) {
+        public boolean isSuspected(String owner, EndpointRecord endpoint) {
+            return isSuspected || keepsFlows;
+        }
+
+        @Override
+        public boolean isHeardSince(String owner, EndpointRecord endpoint, long sinceNanos) {
+            return isHeard;
+        }
+
+        @Override
+        public boolean hasFlows(String owner, EndpointRecord endpoint) {
             return keepsFlows;
         }
 
         @Override
-        public void resetFlows(String owner, EndpointRecord endpoint) {
+        public void giveUp(String owner, EndpointRecord endpoint) {
             keepsFlows = false;
         }
 
@@ -224,17 +281,18 @@ class LostPeersTest {
         }
 
         @Override
-        public Set<IpAddress> connectedPeers(Vni vni) {
-            return Set.copyOf(connected);
+        public Map<IpAddress, Long> connectedPeers(Vni vni) {
+            return connected.stream().collect(Collectors.toMap(each -> each, _ -> silence));
         }
 
-        @Override
-        public Set<InetSocketAddress> closedPorts(Set<InetSocketAddress> ports) throws IOException {
+        Map<InetSocketAddress, Answer> dial(Set<InetSocketAddress> ports) throws IOException {
             if (!hasDescriptors) {
                 throw new IOException("Too many open files");
             }
-            dials++;
-            return refuses ? ports : Set.of();
+            dials += ports.size();
+            return ports.stream()
+                    .filter(_ -> refuses || isPaused)
+                    .collect(Collectors.toMap(port -> port, _ -> refuses ? Answer.REFUSED : Answer.PAUSED));
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.gossip.RowChange.Removed;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.Backend;
+import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.node.ClusterStats;
@@ -272,7 +273,7 @@ class KnownServicesTest {
     }
 
     @Test
-    void aBackendWhoseNodeFailedIsUnhealthyAndHasNoName() {
+    void aBackendWhoseNodeFailedIsUnhealthyButRemainsTheLastResort() {
         announces("a", record("web", "10.0.0.5", "a", 1));
         Claim there = backend("a", "web.1", "10.0.0.11");
         services.entered(there);
@@ -281,26 +282,73 @@ class KnownServicesTest {
         services.entered(there.retained());
         assertThat(backendOf("web", "web.1").state()).isEqualTo(Backend.State.DRAINING);
         assertThat(services.all(VNI).getFirst().backends().getFirst().state()).isEqualTo(Backend.State.UNHEALTHY);
-        assertThat(services.table().getPlain().endpoint(7, "web.1")).isNull();
+        assertThat(services.table().getPlain().endpoint(7, "web.1")).isNotNull();
+        assertThat(services.table().getPlain().readiness(7, "web").values())
+                .containsExactly(Readiness.READY.asLastResort());
+        assertThat(services.forwardingStatus(NameInNetwork.of(VNI, "web"))
+                        .orElseThrow()
+                        .backends()
+                        .getFirst()
+                        .state())
+                .isEqualTo(Backend.State.HEALTHY);
         services.left(there.retained());
         services.entered(there);
         assertThat(backendOf("web", "web.1").state()).isEqualTo(Backend.State.HEALTHY);
     }
 
     @Test
-    void theGracePeriodOfAFailedNodeEndsInTimeOrWithProof() {
-        services.setGracePeriod(() -> SECOND);
+    void aSuspectedBackendIsGivenUpWithProof() {
+        Claim killed = suspect();
+        services.suspected().giveUp("a", killed.endpoint());
+        assertThat(stateAfter(0, false)).isEqualTo(Backend.State.UNHEALTHY);
+        assertThat(services.table().getPlain().endpoint(7, "web.1")).isNull();
+        assertThat(services.suspected().check(_ -> false)).isEmpty();
+    }
+
+    @Test
+    void theGracePeriodRunsOnlyWithAnotherBackendAndWithoutASignOfLife() {
+        suspect();
+        assertThat(stateAfter(600, false)).isEqualTo(Backend.State.DRAINING);
+        services.entered(backend("b", "web.2", "10.0.0.12"));
+        assertThat(stateAfter(14, false)).isEqualTo(Backend.State.DRAINING);
+        assertThat(stateAfter(600, true)).isEqualTo(Backend.State.DRAINING);
+        assertThat(stateAfter(14, false)).isEqualTo(Backend.State.DRAINING);
+        assertThat(stateAfter(1, false)).isEqualTo(Backend.State.UNHEALTHY);
+    }
+
+    @Test
+    void aPauseOfThisNodeRestartsTheGracePeriod() {
+        suspect();
+        services.entered(backend("b", "web.2", "10.0.0.12"));
+        now += 60 * SECOND.toNanos();
+        assertThat(stateAfter(15, false)).isEqualTo(Backend.State.DRAINING);
+        assertThat(stateAfter(1, false)).isEqualTo(Backend.State.UNHEALTHY);
+    }
+
+    @Test
+    void aFailureDoesNotBringBackAnExcludedBackend() {
         announces("a", record("web", "10.0.0.5", "a", 1));
-        Claim killed = backend("a", "web.1", "10.0.0.11").retained();
-        services.entered(killed);
-        services.entered(backend("b", "web.2", "10.0.0.12").retained());
-        services.endGracePeriod("a", killed.endpoint());
-        assertThat(services.expireGracePeriods()).contains(SECOND);
-        assertThat(backendOf("web", "web.1").state()).isEqualTo(Backend.State.UNHEALTHY);
-        assertThat(backendOf("web", "web.2").drainUntilNanos()).isEqualTo(SECOND.toNanos());
-        now += SECOND.toNanos();
-        assertThat(services.expireGracePeriods()).isEmpty();
+        ServiceRole role = ServiceRole.of("web", 1);
+        services.entered(claim("a", "web.1", "10.0.0.11", role.draining(SECOND)).retained());
+        services.entered(claim("a", "web.2", "10.0.0.12", role.state(Backend.State.UNHEALTHY))
+                .retained());
         assertThat(backendOf("web", "web.2").state()).isEqualTo(Backend.State.UNHEALTHY);
+        assertThat(services.table().getPlain().readiness(7, "web")).isEmpty();
+    }
+
+    private Claim suspect() {
+        announces("a", record("web", "10.0.0.5", "a", 1));
+        Claim failed = backend("a", "web.1", "10.0.0.11").retained();
+        services.entered(failed);
+        return failed;
+    }
+
+    private Backend.State stateAfter(int seconds, boolean mayBeAlive) {
+        for (int i = 0; i < seconds; i++) {
+            now += SECOND.toNanos();
+            var _ = services.suspected().check(_ -> mayBeAlive);
+        }
+        return backendOf("web", "web.1").state();
     }
 
     @Test

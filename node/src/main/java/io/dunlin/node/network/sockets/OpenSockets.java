@@ -1,0 +1,43 @@
+package io.dunlin.node.network.sockets;
+
+import io.dunlin.lb.FlowTable;
+import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Tells the load balancer which idle connections still have a socket in this JVM. Thread-safe. */
+public final class OpenSockets implements FlowTable.ClientSockets {
+    private record Stack(Vni vni, SocketHost host) {}
+
+    private final String ingress;
+    private final List<Stack> stacks = new CopyOnWriteArrayList<>();
+
+    public OpenSockets(String node) {
+        this.ingress = EndpointRecord.ingressName(node);
+    }
+
+    /** Leaves out the ingress endpoint, whose sockets stay open when an outside client vanishes. */
+    void add(Vni vni, String endpoint, SocketHost host) {
+        stacks.removeIf(each -> each.host().isClosed());
+        if (!endpoint.equals(ingress)) {
+            stacks.add(new Stack(vni, host));
+        }
+    }
+
+    @Override
+    public boolean isOpen(int vni, long clientHigh, long clientLow, int clientPort, IpAddress vip, int vipPort) {
+        if (stacks.isEmpty()) {
+            return false; // A node without sockets allocates nothing here.
+        }
+        var client = new IpAddress(clientHigh, clientLow);
+        for (Stack stack : stacks) {
+            if (stack.vni().value() == vni && stack.host().hasConnection(client, clientPort, vip, vipPort)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
