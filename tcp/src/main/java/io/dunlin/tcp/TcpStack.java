@@ -38,6 +38,10 @@ public final class TcpStack {
     private final SegmentWriter writer;
     private final Segment segment = new Segment();
     private final FourTupleTable<TcpConnection> connections;
+
+    /** The connection that this stack has opened from each local port, or the oldest open one if they share it. */
+    private final Map<Integer, TcpConnection> outgoing = new HashMap<>();
+
     private final Map<Integer, List<TcpListener>> listeners = new HashMap<>();
     private final Timers timers = new Timers();
     private final OutletQueue outletQueue = new OutletQueue();
@@ -167,6 +171,9 @@ public final class TcpStack {
             return null;
         }
         var connection = new TcpConnection(this, tuple, null, sequenceNumbers.timestampOffset(tuple), changed);
+        if (!isDialingFrom(tuple.localPort())) {
+            outgoing.put(tuple.localPort(), connection);
+        }
         connections.add(connection);
         connection.open(null, sequenceNumbers.next(tuple, now));
         return connection;
@@ -186,6 +193,12 @@ public final class TcpStack {
     /** Returns whether a connection with this four-tuple exists, in any state. Thread-safe. */
     public boolean hasConnection(IpAddress local, int ownPort, IpAddress remote, int port) {
         return connections.contains(new FourTuple(local, ownPort, remote, port));
+    }
+
+    /** Returns whether an open connection that this stack has begun uses the local port. */
+    public boolean isDialingFrom(int ownPort) {
+        TcpConnection user = outgoing.get(ownPort);
+        return user != null && user.state() != TcpState.TIME_WAIT;
     }
 
     /** Returns a four-tuple with a free, randomized ephemeral port (RFC 6056), or null if no port is free. */
@@ -244,6 +257,7 @@ public final class TcpStack {
         timers.remove(connection);
         outletQueue.remove(connection);
         connections.remove(connection);
+        outgoing.remove(connection.localPort(), connection);
     }
 
     // ------------------------------------------------------------------ packets

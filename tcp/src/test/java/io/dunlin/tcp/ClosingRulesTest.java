@@ -118,6 +118,17 @@ class ClosingRulesTest {
     }
 
     @Test
+    void aProbeRepeatsOverdueDataWithoutWaitingForTheBackoff() {
+        TcpConnection connection = script.establish(1000, 1);
+        connection.write(DATA, 0, 10);
+        int first = script.next().sequence;
+        script.advanceTime(60_000);
+        assertThat(script.all()).isNotEmpty();
+        connection.probePeer();
+        assertThat(script.next().sequence).isEqualTo(first);
+    }
+
+    @Test
     void aPeerThatIsGoneLeavesItsDataReadable() {
         TcpConnection connection = script.establish(1000);
         script.take(FLAG_ACK, FIRST, script.own, 1000, 10);

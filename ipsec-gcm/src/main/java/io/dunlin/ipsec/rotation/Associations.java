@@ -150,7 +150,7 @@ final class Associations {
         RingKey clusterKey = id == null ? null : ring.key(id);
         RingKey key = clusterKey == null ? null : peer.keyFor(clusterKey);
         Spi spi = id == null ? null : peer.offered(id);
-        if (incarnation == null || key == null || spi == null || !peer.isConfirmed() || peer.isRollbackWitness()) {
+        if (incarnation == null || key == null || spi == null || peer.isSuspended() || peer.isRollbackWitness()) {
             return null;
         }
         return outbound(key, incarnation, spi);

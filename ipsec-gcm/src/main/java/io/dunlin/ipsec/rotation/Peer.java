@@ -75,6 +75,7 @@ final class Peer {
     private long skipped;
     private long acknowledged;
     private long confirmedFrom;
+    private long suspendedUntil;
     private long sentNanos;
     private int transmissions;
     private boolean isUrgent;
@@ -168,7 +169,10 @@ final class Peer {
 
     void setAlive(boolean alive) {
         if (alive && !isAlive) {
-            requireConfirmation();
+            // Traffic has continued during the failure. Suspending it now would cut off a busy peer, which gossip keeps
+            // losing and finding faster than it can answer.
+            requestAck();
+            confirmedFrom = sequence;
             inboundAtFailure = null;
         }
         isAlive = alive;
@@ -188,13 +192,19 @@ final class Peer {
 
     /**
      * Suspends encrypted traffic to the peer until the peer acknowledges a new status message. The acknowledgement
-     * confirms that the peer's advertised SPIs are still valid. Called after either node was unreachable or paused.
+     * confirms that the peer's advertised SPIs are still valid. Called after this node was paused, or either has restarted.
      */
     void requireConfirmation() {
         confirmedFrom = ++sequence;
+        suspendedUntil = sequence;
         isUrgent = true;
     }
 
+    boolean isSuspended() {
+        return acknowledged < suspendedUntil;
+    }
+
+    /** Returns whether the peer has answered since either node was last unreachable, paused or restarted. */
     boolean isConfirmed() {
         return acknowledged >= confirmedFrom;
     }

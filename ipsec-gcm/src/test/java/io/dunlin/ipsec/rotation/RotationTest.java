@@ -293,6 +293,17 @@ class RotationTest {
     }
 
     @Test
+    void aBusyPeerThatGossipLosesAndFindsKeepsItsTraffic() {
+        startThreeConvergedNodes();
+        cluster.cutOff("c");
+        cluster.advance(Duration.ofSeconds(3));
+        cluster.tap = _ -> false;
+        cluster.cutOff();
+        cluster.advance(Duration.ofSeconds(3));
+        assertThat(sendAllWays()).isEqualTo(6);
+    }
+
+    @Test
     void aNodeThatLostItsDiskGetsOnlyTheNewestKey() {
         startThreeConvergedNodes();
         RingKey old = cluster.node("a").ring().keys().getFirst();

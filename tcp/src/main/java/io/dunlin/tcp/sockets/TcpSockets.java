@@ -200,9 +200,8 @@ public final class TcpSockets {
             int ownPort = local == null ? 0 : local.getPort();
             // If the memory budget is exhausted, every port would fail. Try only once, so that the failure is counted
             // only once.
-            TcpConnection connection = ownPort != 0 || host.budget().isFull()
-                    ? fromPort.apply(ownPort)
-                    : bindings.tryEphemeralPorts(fromPort);
+            TcpConnection connection =
+                    ownPort != 0 || host.budget().isFull() ? fromPort.apply(ownPort) : fromEphemeralPort(fromPort);
             if (connection == null) {
                 throw host.budget().isFull()
                         ? new SocketException("No buffer space available")
@@ -215,6 +214,16 @@ public final class TcpSockets {
         } finally {
             host.unlock();
         }
+    }
+
+    /**
+     * Shares a port between destinations only if it must. Two destinations can be the same backend, behind a virtual IP
+     * and under its own address, which could not tell the connections apart.
+     */
+    private @Nullable TcpConnection fromEphemeralPort(IntFunction<@Nullable TcpConnection> fromPort) {
+        TcpConnection unshared =
+                bindings.tryEphemeralPorts(port -> host.tcp().isDialingFrom(port) ? null : fromPort.apply(port));
+        return unshared != null ? unshared : bindings.tryEphemeralPorts(fromPort);
     }
 
     /** Returns the name from which an address was resolved, without a reverse lookup. */

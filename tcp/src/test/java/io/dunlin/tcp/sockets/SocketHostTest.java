@@ -12,6 +12,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests that a socket stack survives an error on a thread that runs its timers. */
+/** Tests a socket stack's ports, and that it survives an error on a thread that runs its timers. */
 @Timeout(60)
 class SocketHostTest {
     private static final IpAddress NEAR = IpAddress.parse("10.0.0.1");
@@ -49,6 +50,18 @@ class SocketHostTest {
     @AfterEach
     void close() {
         near.close();
+    }
+
+    @Test
+    void connectionsToDifferentAddressesDoNotShareASourcePort() throws Exception {
+        var virtualIp = new InetSocketAddress(IpAddress.parse("10.0.0.3").toInetAddress(), 80);
+        var ports = new HashSet<Integer>();
+        for (int i = 0; i < 2000; i++) {
+            ports.add(near.tcpSockets()
+                    .connect(i % 2 == 0 ? SERVICE : virtualIp, null, () -> {})
+                    .localPort());
+        }
+        assertThat(ports).hasSize(2000);
     }
 
     @Test
