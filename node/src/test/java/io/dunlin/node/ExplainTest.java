@@ -355,7 +355,7 @@ class ExplainTest {
 
         await(() -> nodes.onA.peers().find("db.1").orElseThrow().isHeld());
         assertFails(explain("db:80"), Stage.BACKENDS, "because node b is down", "start node b");
-        assertFails(explain("db.1:80"), Stage.NAME, "on node b, which is down", "start node b");
+        assertFails(explain("db.1:80"), Stage.PATH, "node b is down", "start node b");
     }
 
     @Test
