@@ -31,7 +31,7 @@ public final class Redispatcher {
      */
     public static final int FINAL_REFUSAL = 13;
 
-    /** How long answers are awaited after the last SYN. A later retransmission begins a new handshake. */
+    /** How long answers are awaited after the last SYN, unless the client still waits and the table has room. */
     private static final long LIFETIME_NANOS = 5_000_000_000L;
 
     private final FlowTable flows;
@@ -116,10 +116,11 @@ public final class Redispatcher {
             return;
         }
         IpAddress backend = member.address(key.isIpv4());
+        boolean isTried = known != null && known.attemptAt(backend.high(), backend.low()) != null;
         boolean isRetransmission = known != null
                 && !known.isAccepted
                 && known.nextSequence == FlowRecord.toBackend(records, at)
-                && known.attemptAt(backend.high(), backend.low()) != null;
+                && (isTried || !known.isAtLimit());
         if (isRetransmission) {
             // The balancer forwards the SYN to the flow's backend. One that has refused may be listening by now.
             for (int i = 0; i < handshake.attempts(); i++) {
@@ -128,6 +129,8 @@ public final class Redispatcher {
             }
         } else {
             handshake.begin(records, at);
+        }
+        if (!isRetransmission || !isTried) {
             handshake.add(member, service.service().strategy(), now);
         }
         handshake.headerLength = TcpHeader.headerLength(batch.memory(), batch.transport(index));
@@ -248,11 +251,19 @@ public final class Redispatcher {
         }
         ServiceTable table = services.getAcquire();
         VirtualService service = table.virtualService(handshake.service);
-        if (service == null || !service.hasVip(handshake.key.isIpv4()) || now - handshake.expiresAt >= 0) {
+        if (service == null || !service.hasVip(handshake.key.isIpv4())) {
             return false;
         }
-        expireAttempts(handshake, table, now);
         int record = waitingFlow(shard, handshake);
+        if (now - handshake.expiresAt >= 0) {
+            if (record == FlowShard.NONE || shard.handshakes().size() > Handshakes.CAPACITY / 2) {
+                return false;
+            }
+            // A backend that resumes answers every copy of the SYN. If its attempt were forgotten, the client would
+            // reset the first answer, and after a retransmission accept the next one.
+            handshake.expiresAt = now + LIFETIME_NANOS;
+        }
+        expireAttempts(handshake, table, now);
         if (record != FlowShard.NONE
                 && !tryNext(service, handshake, table, now)
                 && !awaitSilent(shard, handshake, table, now)) {

@@ -182,6 +182,26 @@ class RedispatcherTest {
         assertConnectedTo(TWO);
     }
 
+    /** An answer that passed untranslated would be reset, and a duplicate of it could then win the connection. */
+    @Test
+    void everyAttemptStaysValidWhileTheClientWaits() {
+        syn(CLIENT);
+        after(20_000);
+        assertThat(accept(TWO, CLIENT)).isEqualTo(Verdict.REWRITTEN);
+        assertConnectedTo(TWO);
+        after(5000);
+        assertThat(redispatcher.isPending()).isFalse();
+    }
+
+    @Test
+    void anAttemptStaysValidWhenARetransmissionGoesElsewhere() {
+        syn(CLIENT);
+        makeSecondTheLastResort(BalancerFixture.backend(1).draining(Long.MAX_VALUE));
+        assertThat(syn(CLIENT)).isEqualTo(TWO);
+        assertThat(accept(ONE, CLIENT)).isEqualTo(Verdict.REWRITTEN);
+        assertConnectedTo(ONE);
+    }
+
     @Test
     void aWaitingClientReachesABackendThatHasBegunToListen() {
         bench.change(web -> web.withoutBackend("web.3"));
@@ -298,8 +318,11 @@ class RedispatcherTest {
         }
         assertThat(bench.counters.get(Counter.SYNS_UNTRACKED)).isEqualTo(10_000 - 4096);
         assertThat(after(7000).size()).isLessThanOrEqualTo(2 * 4096);
-        assertThat(redispatcher.isPending()).isFalse();
         assertThat(attempts(3, Set.of(ONE))).containsEntry(ONE, 1);
+        after(30_000);
+        bench.sweepAll();
+        after(5000);
+        assertThat(redispatcher.isPending()).isFalse();
     }
 
     private AddressPort newClient() {
