@@ -22,6 +22,7 @@ module io.dunlin.vxlan {
     exports io.dunlin.vxlan.io.linux;
     exports io.dunlin.vxlan.packet;
     exports io.dunlin.vxlan.threads to
+            io.dunlin.cluster,
             io.dunlin.daemon,
             io.dunlin.docker,
             io.dunlin.engine,

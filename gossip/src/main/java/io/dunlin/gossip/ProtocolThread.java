@@ -52,7 +52,7 @@ final class ProtocolThread {
 
     /**
      * Runs a request on the event loop. The future is completed on another thread, because its dependent actions may be
-     * slow.
+     * slow. That is not one of the common pool, which the application may have occupied.
      */
     @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
     <T> CompletableFuture<T> submit(Consumer<Consumer<T>> request) {
@@ -60,7 +60,7 @@ final class ProtocolThread {
         pendingFutures.add(future);
         run(() -> request.accept(answer -> {
             pendingFutures.remove(future);
-            future.completeAsync(() -> answer);
+            future.completeAsync(() -> answer, Thread.ofPlatform().daemon().name("dunlin-gossip-answer")::start);
         }));
         return future;
     }

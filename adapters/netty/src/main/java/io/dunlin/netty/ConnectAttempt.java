@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * connect timeout. Confined to the channel's event loop.
  */
 final class ConnectAttempt {
+    private static final Executor LOOKUPS = BlockingThreads.pool("dunlin-netty-resolver", 64);
+    private static final Executor NEIGHBOR_CHECKS = BlockingThreads.pool("dunlin-neighbor-check", 4);
+
     private final Channel channel;
     private final InetSocketAddress remote;
     private final ChannelPromise promise;
@@ -70,7 +74,7 @@ final class ConnectAttempt {
                 onFailure.accept(address.cause());
             }
         });
-        BlockingThreads.builder().name("dunlin-netty-resolver").start(() -> resolve(host, address));
+        LOOKUPS.execute(() -> resolve(host, address));
     }
 
     private void resolve(SocketHost host, Promise<InetAddress> address) {
@@ -102,7 +106,7 @@ final class ConnectAttempt {
         };
         neighborCheck = channel.eventLoop()
                 .schedule(
-                        () -> BlockingThreads.builder().start(check),
+                        () -> NEIGHBOR_CHECKS.execute(check),
                         TcpSockets.NEIGHBOR_TIMEOUT.toNanos(),
                         TimeUnit.NANOSECONDS);
     }

@@ -38,15 +38,21 @@ public record HttpResponse(HttpStatus status, String contentType, Map<String, St
      * @param withBody whether to send the body; false for a HEAD request
      */
     public void writeTo(SocketChannel connection, boolean withBody) throws IOException {
+        ByteBuffer bytes = encode(withBody);
+        while (bytes.hasRemaining()) {
+            connection.write(bytes);
+        }
+        connection.shutdownOutput();
+    }
+
+    /** Returns the bytes that {@link #writeTo} sends. */
+    public ByteBuffer encode(boolean withBody) {
         byte[] content = body.getBytes(StandardCharsets.UTF_8);
         var all = new LinkedHashMap<>(Map.of("Content-Length", Integer.toString(content.length)));
         all.putAll(headers);
-        var head = ByteBuffer.wrap(head(status, contentType, all).getBytes(StandardCharsets.ISO_8859_1));
-        var rest = ByteBuffer.wrap(content, 0, withBody ? content.length : 0);
-        while (head.hasRemaining() || rest.hasRemaining()) {
-            connection.write(new ByteBuffer[] {head, rest});
-        }
-        connection.shutdownOutput();
+        byte[] head = head(status, contentType, all).getBytes(StandardCharsets.ISO_8859_1);
+        int length = withBody ? content.length : 0;
+        return ByteBuffer.allocate(head.length + length).put(head).put(content, 0, length).flip();
     }
 
     /**

@@ -16,6 +16,7 @@ import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.SwarmTask;
 import io.dunlin.swarm.TaskOutput;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Clock;
@@ -26,6 +27,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -38,6 +41,8 @@ record LogHandler(Supplier<Swarm> swarm) {
     private static final int MIN_PREFIX_LENGTH = 4;
 
     private static final int MAX_LINES = 10_000;
+
+    private static final int MAX_PARALLEL_FETCHES = 8;
 
     /**
      * The maximum combined log output of all tasks, in bytes. The reply is a single line of JSON, and clients accept at
@@ -147,10 +152,17 @@ record LogHandler(Supplier<Swarm> swarm) {
             throw new BadInput("invalid value " + lines + " for \"lines\": expected 0 to " + MAX_LINES);
         }
         List<SwarmTask> tasks = swarm.get().tasks(request.network(), request.service());
-        return new OutputReply(tasks.parallelStream()
-                .map(task -> fetch(
-                        task, request.positions().getOrDefault(task.id(), ""), lines, MAX_OUTPUT_BYTES / tasks.size()))
-                .toList());
+        try (var threads = BlockingThreads.pool("dunlin-task-output", MAX_PARALLEL_FETCHES)) {
+            var outputs = new ArrayList<CompletableFuture<OutputReply.Output>>();
+            for (SwarmTask task : tasks) {
+                String position = request.positions().getOrDefault(task.id(), "");
+                outputs.add(CompletableFuture.supplyAsync(
+                        () -> fetch(task, position, lines, MAX_OUTPUT_BYTES / tasks.size()), threads));
+            }
+            return new OutputReply(outputs.stream().map(CompletableFuture::join).toList());
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
     }
 
     private OutputReply.Output fetch(SwarmTask task, String position, int lines, int maxBytes) {

@@ -70,6 +70,11 @@ public final class StatusSite implements WebServer.Site {
         };
     }
 
+    @Override
+    public boolean isProbe(HttpRequest request) {
+        return !request.path().equals(MetricsSite.PATH);
+    }
+
     private Optional<String> whyNotLive() {
         return program.problems().stream()
                 .filter(problem -> problem.kind().equals(Problem.FATAL))

@@ -2,29 +2,54 @@ package io.dunlin.daemon.web;
 
 import io.dunlin.daemon.api.HttpResponse;
 import io.dunlin.daemon.api.HttpStatus;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.local.HttpRequest;
-import io.dunlin.node.local.LineChannel;
-import io.dunlin.node.local.LocalServer;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
-/** A minimal HTTP server for GET and HEAD that handles one request per connection. */
+/**
+ * A minimal HTTP server for GET and HEAD that handles one request per connection. No client can delay a probe:
+ *
+ * <ol>
+ *   <li>One platform thread accepts, reads and writes without blocking.
+ *   <li>At the connection limit, it closes the oldest connection, preferably one that has sent no request.
+ *   <li>It answers probes itself, and passes other requests to a small pool.
+ * </ol>
+ */
 public final class WebServer implements AutoCloseable {
-    /** The maximum number of concurrent connections, enough for several browsers that open six connections each. */
-    static final int MAX_CONNECTIONS = 64;
+    /** Bounds the memory and the descriptors that clients can take from the application. */
+    static final int MAX_CONNECTIONS = 128;
 
-    /**
-     * The maximum length of a header line, in bytes. The limit is generous because a browser also sends any cookies
-     * that it has stored for the same host.
-     */
-    private static final int MAX_LINE_BYTES = 16 << 10;
+    private static final PrintableLog LOG = PrintableLog.of(WebServer.class);
+    private static final int BACKLOG = 4096;
+    private static final int SITE_THREADS = 6;
+
+    /** Small enough that a new connection is polled several times before later ones can evict it. */
+    private static final int ACCEPTS_PER_ROUND = 16;
+
+    private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     /** The timeout for a complete request and response. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -37,12 +62,38 @@ public final class WebServer implements AutoCloseable {
          * @throws BadInput if the content is temporarily unavailable; the message says why
          */
         HttpResponse respond(HttpRequest request) throws IOException;
+
+        /** Returns whether the response takes no I/O, and must not wait for other requests. */
+        default boolean isProbe(HttpRequest request) {
+            return false;
+        }
     }
 
-    private final LocalServer server;
+    private final ServerSocketChannel listener;
+    private final Selector selector;
+    private final Site site;
+    private final Duration timeout;
+    private final Thread thread;
+    private final ExecutorService siteThreads = BlockingThreads.pool("dunlin-web-site", SITE_THREADS);
 
-    private WebServer(LocalServer server) {
-        this.server = server;
+    /** Bounds the pool's queue, in which requests can outlive their connections. */
+    private final Semaphore siteRequests = new Semaphore(MAX_CONNECTIONS / 2);
+
+    /** The tasks with which the pool hands its responses to the server's thread. */
+    private final Queue<Runnable> responses = new ConcurrentLinkedQueue<>();
+
+    /** The open connections, oldest first. Confined to the server's thread. */
+    private final Set<WebConnection> connections = new LinkedHashSet<>();
+
+    private volatile boolean isClosed;
+
+    private WebServer(ServerSocketChannel listener, Site site, Duration timeout) throws IOException {
+        this.listener = listener;
+        this.site = site;
+        this.timeout = timeout;
+        this.selector = listener.provider().openSelector();
+        listener.register(selector, SelectionKey.OP_ACCEPT);
+        this.thread = Thread.ofPlatform().daemon().name("dunlin-web").unstarted(RestartingLoop.of(this::run));
     }
 
     /**
@@ -57,57 +108,170 @@ public final class WebServer implements AutoCloseable {
 
     static WebServer start(HostPort listen, Site site, Duration timeout) {
         try {
-            return new WebServer(LocalServer.start(
-                    "web",
-                    new InetSocketAddress(listen.host(), listen.port()),
-                    MAX_CONNECTIONS,
-                    timeout,
-                    (server, connection) -> server.withTimeout(connection, () -> {
-                        exchange(connection, site);
-                        return site;
-                    })));
+            var listener = ServerSocketChannel.open();
+            try {
+                listener.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+                listener.bind(new InetSocketAddress(listen.host(), listen.port()), BACKLOG);
+                listener.configureBlocking(false);
+                var server = new WebServer(listener, site, timeout);
+                server.thread.start();
+                return server;
+            } catch (IOException | RuntimeException e) {
+                listener.close();
+                throw e;
+            }
         } catch (IOException | RuntimeException e) {
             throw new BadInput(listen + ": " + OneLine.of(e), e);
         }
     }
 
     public InetSocketAddress address() throws IOException {
-        return (InetSocketAddress) server.address();
+        return (InetSocketAddress) listener.getLocalAddress();
     }
 
-    private static void exchange(SocketChannel connection, Site site) throws IOException {
-        try (var lines = new LineChannel(connection, MAX_LINE_BYTES)) {
-            Optional<String> first = lines.read();
-            if (first.isEmpty()) {
-                return; // browsers open speculative connections and may close them without a request
-            }
-            HttpRequest request;
+    private void run() {
+        while (!isClosed) {
             try {
-                request = HttpRequest.read(first.get(), lines, 0);
-            } catch (IllegalArgumentException e) {
-                HttpResponse.error(HttpStatus.BAD_REQUEST, String.valueOf(e.getMessage()))
-                        .writeTo(connection, true);
-                return;
+                poll();
+            } catch (IOException e) {
+                LOG.debug("cannot accept an HTTP connection: {}", OneLine.of(e));
+                LockSupport.parkNanos(ACCEPT_BACKOFF.toNanos()); // The JVM is probably out of descriptors.
             }
-            respond(request, site).writeTo(connection, !request.method().equals("HEAD"));
+        }
+        siteThreads.shutdown();
+        try (selector; listener) {
+            List.copyOf(connections).forEach(this::disconnect);
+        } catch (IOException e) {
+            LOG.warn("cannot close an HTTP port: {}", OneLine.of(e));
         }
     }
 
-    private static HttpResponse respond(HttpRequest request, Site site) throws IOException {
+    private void poll() throws IOException {
+        var _ = Thread.interrupted(); // An interrupt from the application would end every wait at once.
+        selector.select(closeExpired());
+        List<SelectionKey> ready = List.copyOf(selector.selectedKeys());
+        selector.selectedKeys().clear();
+        for (SelectionKey key : ready) {
+            if (key.attachment() instanceof WebConnection connection) {
+                advance(connection);
+            }
+        }
+        for (Runnable response = responses.poll(); response != null; response = responses.poll()) {
+            response.run();
+        }
+        for (int i = 0; i < ACCEPTS_PER_ROUND; i++) {
+            SocketChannel channel = listener.accept();
+            if (channel == null) {
+                return;
+            }
+            admit(channel);
+        }
+    }
+
+    /** Returns the milliseconds until the next connection expires, or 0 if there is none. */
+    private long closeExpired() {
+        while (!connections.isEmpty()) {
+            WebConnection oldest = connections.iterator().next();
+            long left = oldest.deadlineNanos() - System.nanoTime();
+            if (left > 0) {
+                return TimeUnit.NANOSECONDS.toMillis(left) + 1;
+            }
+            advance(oldest); // The request may have arrived in time, while the JVM was paused.
+            disconnect(oldest);
+        }
+        return 0;
+    }
+
+    private void admit(SocketChannel channel) throws IOException {
+        WebConnection connection;
+        try {
+            if (connections.size() >= MAX_CONNECTIONS) {
+                evict();
+            }
+            connection = new WebConnection(channel, selector, System.nanoTime() + timeout.toNanos());
+            connections.add(connection);
+        } catch (IOException | RuntimeException | Error e) {
+            channel.close();
+            throw e;
+        }
+        advance(connection);
+    }
+
+    /** Spares the younger half, whose requests may be on their way. */
+    private void evict() {
+        disconnect(connections.stream()
+                .limit(MAX_CONNECTIONS / 2)
+                .filter(each -> each.phase() == WebConnection.Phase.READING)
+                .findFirst()
+                .orElse(connections.iterator().next()));
+    }
+
+    private void advance(WebConnection connection) {
+        try {
+            connection.advance().ifPresent(request -> dispatch(connection, request));
+        } catch (IllegalArgumentException e) {
+            send(connection, HttpResponse.error(HttpStatus.BAD_REQUEST, String.valueOf(e.getMessage())), true);
+        } catch (IOException _) {
+            disconnect(connection); // The client has left, so there is no one to report this to.
+        }
+    }
+
+    private void dispatch(WebConnection connection, HttpRequest request) {
+        boolean withBody = !request.method().equals("HEAD");
+        if (site.isProbe(request)) {
+            send(connection, respond(request), withBody);
+        } else if (siteRequests.tryAcquire()) {
+            siteThreads.execute(() -> {
+                siteRequests.release();
+                HttpResponse response = respond(request);
+                responses.add(() -> send(connection, response, withBody));
+                selector.wakeup();
+            });
+        } else {
+            send(connection, HttpResponse.error(HttpStatus.SERVICE_UNAVAILABLE, "too many requests"), withBody);
+        }
+    }
+
+    private HttpResponse respond(HttpRequest request) {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             return HttpResponse.error(HttpStatus.METHOD_NOT_ALLOWED, "only GET and HEAD are supported")
                     .with(Map.of("Allow", "GET, HEAD"));
         }
         try {
             return site.respond(request);
-        } catch (BadInput e) {
+        } catch (BadInput | IOException e) {
             return HttpResponse.error(HttpStatus.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            LOG.error("cannot answer a request for {}", request.path(), e);
+            return HttpResponse.error(HttpStatus.SERVICE_UNAVAILABLE, "internal error: see the log");
+        }
+    }
+
+    private void send(WebConnection connection, HttpResponse response, boolean withBody) {
+        if (connections.contains(connection)) {
+            connection.respond(response.encode(withBody));
+            advance(connection);
+        }
+    }
+
+    private void disconnect(WebConnection connection) {
+        connections.remove(connection);
+        try {
+            connection.close();
+        } catch (IOException e) {
+            LOG.debug("cannot close an HTTP connection: {}", OneLine.of(e));
         }
     }
 
     /** Stops listening and closes all connections. */
     @Override
     public void close() throws IOException {
-        server.close();
+        isClosed = true;
+        selector.wakeup();
+        try {
+            thread.join(CLOSE_TIMEOUT.toMillis());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt(); // The server's thread closes the port in any case.
+        }
     }
 }

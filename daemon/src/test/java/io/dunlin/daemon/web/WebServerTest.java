@@ -1,17 +1,19 @@
 package io.dunlin.daemon.web;
 
-import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.api.HttpResponse;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.local.HttpRequest;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,22 +82,50 @@ class WebServerTest {
         server.close();
         server = WebServer.start(LOOPBACK, SITE, Duration.ofMillis(500));
         assertThat(ask("GET /a HTTP/1.1\r\n")).isEmpty(); // an incomplete request
-        var idle = new ArrayList<Socket>();
-        for (int i = 0; i < 2 * WebServer.MAX_CONNECTIONS; i++) {
-            idle.add(connect());
-        }
-        await(this::isAnswered);
-        for (Socket each : idle) {
-            each.close();
+    }
+
+    @Test
+    void aProbeWaitsNeitherForIdleClientsNorForOtherRequests() throws IOException {
+        var slow = new CompletableFuture<HttpResponse>();
+        var site = new WebServer.Site() {
+            @Override
+            public HttpResponse respond(HttpRequest request) throws IOException {
+                return isProbe(request) ? SITE.respond(request) : slow.join();
+            }
+
+            @Override
+            public boolean isProbe(HttpRequest request) {
+                return request.path().equals("/livez");
+            }
+        };
+        server.close();
+        server = WebServer.start(LOOPBACK, site, Duration.ofDays(1));
+        var clients = new ArrayList<Socket>();
+        try {
+            for (String sent : List.of("", "GET /a HT", "GET /slow HTTP/1.1\r\n\r\n")) {
+                for (int i = 0; i < WebServer.MAX_CONNECTIONS; i++) {
+                    clients.add(connect());
+                    clients.getLast().getOutputStream().write(sent.getBytes(StandardCharsets.US_ASCII));
+                }
+                assertThat(ask("GET /livez HTTP/1.1\r\n\r\n")).endsWith("/livez");
+            }
+            assertThat(clients.getFirst().getInputStream().read()).isEqualTo(-1);
+        } finally {
+            slow.complete(HttpResponse.ok(HttpResponse.TEXT, ""));
+            for (Socket each : clients) {
+                each.close();
+            }
         }
     }
 
-    private boolean isAnswered() {
-        try {
-            return ask("GET /a HTTP/1.1\r\n\r\n").endsWith("/a");
-        } catch (IOException e) {
-            return false; // rejected because of the connection limit
-        }
+    @Test
+    void limitsTheSizeOfRequestsButNotOfResponses() throws IOException {
+        String body = "x".repeat(5 << 20);
+        server.close();
+        server = WebServer.start(LOOPBACK, _ -> HttpResponse.ok(HttpResponse.TEXT, body));
+        assertThat(ask("GET / HTTP/1.1\r\nCookie: " + "c".repeat(16_000) + "\r\n\r\n")).endsWith(body);
+        assertThat(ask("GET / HTTP/1.1\r\nCookie: " + "c".repeat(50_000) + "\r\n\r\n")).startsWith("HTTP/1.1 400 ");
+        assertThat(ask("GET / HTTP/1.1\r\nContent-Length: 1\r\n\r\nx")).startsWith("HTTP/1.1 400 ");
     }
 
     @Test

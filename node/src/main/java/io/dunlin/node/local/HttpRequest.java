@@ -2,8 +2,10 @@ package io.dunlin.node.local;
 
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -45,16 +47,40 @@ public record HttpRequest(String method, String target, Map<String, String> head
      *     discarded before the exception is thrown
      */
     public static HttpRequest read(String first, LineChannel lines, int maxBodyLength) throws IOException {
-        Matcher line = REQUEST_LINE.matcher(first);
-        if (!line.matches()) {
-            throw new IllegalArgumentException("not an HTTP/1.1 request");
-        }
-        Map<String, String> headers = headers(lines);
+        Matcher line = requestLine(first);
+        Map<String, String> headers = headers(lines::read);
         int length = bodyLength(headers, lines, maxBodyLength);
         return new HttpRequest(line.group(1), line.group(2), headers, length == 0 ? "" : lines.read(length));
     }
 
-    private static Map<String, String> headers(LineChannel lines) throws IOException {
+    /**
+     * Parses a request line and its headers, up to the empty line.
+     *
+     * @throws IllegalArgumentException if the request is malformed, or announces a body
+     */
+    public static HttpRequest withoutBody(String head) throws IOException {
+        Iterator<String> lines = head.lines().iterator();
+        Matcher line = requestLine(lines.hasNext() ? lines.next() : "");
+        Map<String, String> headers = headers(() -> Optional.of(lines.hasNext() ? lines.next() : ""));
+        if (headers.containsKey("transfer-encoding") || !headers.getOrDefault("content-length", "0").equals("0")) {
+            throw new IllegalArgumentException("expected a request without a body");
+        }
+        return new HttpRequest(line.group(1), line.group(2), headers, "");
+    }
+
+    private static Matcher requestLine(String first) {
+        Matcher line = REQUEST_LINE.matcher(first);
+        if (!line.matches()) {
+            throw new IllegalArgumentException("not an HTTP/1.1 request");
+        }
+        return line;
+    }
+
+    private interface Lines {
+        Optional<String> read() throws IOException;
+    }
+
+    private static Map<String, String> headers(Lines lines) throws IOException {
         var headers = new HashMap<String, String>();
         int length = 0;
         for (int i = 0; i <= MAX_HEADERS; i++) {

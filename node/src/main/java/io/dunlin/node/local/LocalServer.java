@@ -5,10 +5,7 @@ import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
-import java.net.StandardSocketOptions;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -22,8 +19,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /**
- * A server on a Unix socket or a TCP port. It accepts connections on one platform thread, and handles each connection
- * on a virtual thread.
+ * A server on a Unix socket. It accepts connections on one platform thread, and handles each connection on a thread of
+ * its own.
  *
  * <p>The number of concurrent connections is limited to bound memory use; additional connections wait in the kernel's
  * listen backlog. Idle or slow clients cannot starve other clients: each {@linkplain #withTimeout blocking operation} has a
@@ -117,34 +114,6 @@ public final class LocalServer implements AutoCloseable {
             listener.close();
             throw e;
         }
-    }
-
-    /**
-     * Listens on a TCP port.
-     *
-     * @param name the name of the server's threads
-     * @param listen the address to bind; port 0 selects an ephemeral port
-     * @param maxConnections the maximum number of concurrent connections; additional connections wait
-     * @param stepTimeout the timeout for each blocking operation on a connection
-     */
-    public static LocalServer start(
-            String name, InetSocketAddress listen, int maxConnections, Duration stepTimeout, Service service)
-            throws IOException {
-        var listener = ServerSocketChannel.open();
-        try {
-            listener.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            listener.bind(listen, BACKLOG);
-        } catch (IOException | RuntimeException e) {
-            listener.close();
-            throw e;
-        }
-        var server = new LocalServer(name, () -> {}, listener, maxConnections, stepTimeout, service);
-        Thread.ofPlatform().daemon().name(name).start(RestartingLoop.of(server::accept));
-        return server;
-    }
-
-    public SocketAddress address() throws IOException {
-        return listener.getLocalAddress();
     }
 
     private void accept() {

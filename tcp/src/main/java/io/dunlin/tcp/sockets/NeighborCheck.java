@@ -6,15 +6,18 @@ import io.dunlin.vxlan.threads.BlockingThreads;
 import java.net.InetAddress;
 import java.net.NoRouteToHostException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Aborts a non-blocking connection attempt that has had no response for {@link TcpSockets#NEIGHBOR_TIMEOUT}, if no
- * endpoint has its destination address. The wait uses the JDK's shared timer, because on Java 17 and 21 a thread for each
- * attempt would be a platform thread. Thread-safe.
+ * endpoint has its destination address. The wait uses the JDK's shared timer, because a thread for each
+ * attempt could be a platform thread. Thread-safe.
  */
 final class NeighborCheck {
+    private static final Executor CHECKS = BlockingThreads.pool("dunlin-neighbor-check", 4);
+
     private final SocketHost host;
     private final TcpConnection attempt;
     private final InetAddress remote;
@@ -35,13 +38,10 @@ final class NeighborCheck {
         return check;
     }
 
-    /** The check may block, so it gets a thread. If none can be started, the attempt ends with TCP's own timeout. */
+    /** The check may block, so it runs in a pool. If no thread can start, the attempt ends with TCP's own timeout. */
     private void onWaitEnded(boolean hasTimedOut) {
         if (hasTimedOut) {
-            BlockingThreads.builder()
-                    .name("dunlin-neighbor-check")
-                    .inheritInheritableThreadLocals(false)
-                    .start(this::run);
+            CHECKS.execute(this::run);
         }
     }
 

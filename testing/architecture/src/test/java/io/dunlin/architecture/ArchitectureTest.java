@@ -415,12 +415,29 @@ class ArchitectureTest {
     void theLibraryDependsOnNoVirtualThreadWhereMonitorsPinThem() {
         noClasses()
                 .that(not(resideInAnyPackage("io.dunlin.cli..", "io.dunlin.examples..", "io.dunlin.testkit..")))
-                .and(not(nameMatching(".*\\.(BlockingThreads|ClusterThreads)")))
+                .and(not(nameMatching(".*\\.BlockingThreads")))
                 .should()
                 .accessTargetWhere(JavaAccess.Predicates.target(
                         nameMatching("ofVirtual|startVirtualThread|newVirtualThreadPerTaskExecutor")))
                 .because("BlockingThreads chooses the kind of thread that is safe on the running JDK")
                 .check(CLASSES);
+    }
+
+    @Test
+    void theLibraryLeavesTheCommonPoolToTheApplication() {
+        noClasses()
+                .that(not(resideInAnyPackage("io.dunlin.cli..", "io.dunlin.examples..", "io.dunlin.testkit..")))
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe("uses the common pool", ArchitectureTest::usesCommonPool))
+                .because("the application can occupy all of its threads")
+                .check(CLASSES);
+    }
+
+    private static boolean usesCommonPool(JavaAccess<?> access) {
+        boolean hasExecutor = access.getTarget().getFullName().endsWith("Executor)");
+        return access.getTargetOwner().getName().startsWith("java.util.")
+                && access.getName().matches(".*Async|delayedExecutor|commonPool|parallel.*")
+                && !hasExecutor;
     }
 
     @Test
