@@ -102,7 +102,7 @@ public final class OverlayDiagnostics {
 
         @Override
         public Optional<String> whyNotReady() {
-            return overlay.health().isReady() ? Optional.empty() : Optional.of("not a healthy backend of its service");
+            return overlay.health().whyNotReady();
         }
 
         @Override

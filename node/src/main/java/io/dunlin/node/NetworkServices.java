@@ -9,6 +9,7 @@ import io.dunlin.node.network.services.ServiceCatalog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -60,7 +61,8 @@ public final class NetworkServices {
     /**
      * Returns a snapshot of the {@linkplain #setReadiness readiness} of a service's backends, on all nodes. It gives the
      * closed ports of a healthy backend, and {@link Readiness#STARTING} for a backend that is unhealthy because it is
-     * starting. For any other backend it gives {@link Readiness#READY}, and the backend's state alone decides. Watchers
+     * starting, and {@link Readiness#UNHEALTHY} for a draining backend that must get no new flows at all.
+     * For any other backend it gives {@link Readiness#READY}, and the backend's state alone decides. Watchers
      * are notified of changes. Lock-free.
      */
     public Function<ServiceStatus.BackendStatus, Readiness> readiness(String service) {
@@ -152,6 +154,17 @@ public final class NetworkServices {
      */
     public void setReadiness(String endpoint, Readiness readiness) {
         backends.setReadiness(endpoint, readiness);
+    }
+
+    /**
+     * Sets which new flows a local endpoint receives from its services. Unless it receives all, it is listed as draining,
+     * and its existing flows continue for up to a day. This is independent of {@link #drain} and {@link #resume}, so a
+     * workload and an operator cannot undo each other's decision.
+     *
+     * @throws IllegalStateException if this node has no such endpoint
+     */
+    public void setAdmission(String endpoint, BackendAdmission admission) {
+        backends.setAdmission(endpoint, Objects.requireNonNull(admission, "admission"));
     }
 
     /**

@@ -5,6 +5,7 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.Problem;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.overlay.attach.Member;
+import io.dunlin.overlay.attach.ProgramReadiness;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.Closeable;
 import java.net.InetAddress;
@@ -22,11 +23,11 @@ final class HealthMonitor {
     private static final long POLL_MILLIS = 500;
 
     private final Member.Attached attached;
-    private final Optional<String> service;
+    private final ProgramReadiness readiness;
 
-    HealthMonitor(Member.Attached attached, Optional<String> service) {
+    HealthMonitor(Member.Attached attached, ProgramReadiness readiness) {
         this.attached = attached;
-        this.service = service;
+        this.readiness = readiness;
     }
 
     OverlayHealth current() {
@@ -35,11 +36,11 @@ final class HealthMonitor {
         if (isClosed()) {
             var closed =
                     new Problem(Problem.FATAL, "endpoint " + endpoint.spec().name(), "it is closed");
-            return new OverlayHealth(List.of(closed), false, address);
+            return new OverlayHealth(List.of(closed), Optional.of("closed"), address);
         }
         return new OverlayHealth(
                 attached.node().health().problems(),
-                service.map(attached::isBackendOf).orElse(true),
+                readiness.whyNotReady(),
                 address);
     }
 

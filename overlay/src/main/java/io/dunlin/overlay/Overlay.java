@@ -19,6 +19,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.MemberValues;
+import io.dunlin.overlay.ready.CallbackCheck;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NetworkSettings;
@@ -47,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import javax.net.ServerSocketFactory;
@@ -79,10 +81,10 @@ public final class Overlay implements Closeable {
     private final SelectorProvider channels;
     private final HealthMonitor health;
 
-    private Overlay(Member member, Member.Attached attached, Optional<String> service) {
+    private Overlay(Member member, Member.Attached attached) {
         this.member = member;
         this.attached = attached;
-        this.health = new HealthMonitor(attached, service);
+        this.health = new HealthMonitor(attached, member.readiness());
         // A plain assignment would make the verifier load the subclass, before named() can report an old JVM.
         this.channels = SelectorProvider.class.cast(
                 OverlaySelectorProvider.of(attached.endpoint().socketHost()));
@@ -278,6 +280,7 @@ public final class Overlay implements Closeable {
         private Optional<Duration> gracePeriod = Optional.empty();
         private Optional<String> network = Optional.empty();
         private Optional<String> service = Optional.empty();
+        private Optional<BooleanSupplier> ready = Optional.empty();
         private Optional<HostPort> address = Optional.empty();
         private Optional<String> advertise = Optional.empty();
         private Optional<Secret<KeyRing>> key = Optional.empty();
@@ -393,6 +396,18 @@ public final class Overlay implements Closeable {
         /** Sets the {@linkplain NodeOptions#gracePeriod(Duration) grace period} of connections to an unreachable backend. */
         public Builder gracePeriod(Duration period) {
             gracePeriod = Optional.of(MemberValues.gracePeriod(period));
+            return this;
+        }
+
+        /**
+         * Lets the program say when it is ready. While the callback returns false or throws, {@link Overlay#health} is not
+         * ready, and the {@link #service} sends the program no new connections. Existing ones continue.
+         *
+         * <p>The callback runs twice a second on a thread of its own, first during {@link #start}. While it blocks, its
+         * last answer holds. After 30 seconds, that is reported as a problem, and the service prefers its other backends.
+         */
+        public Builder readyWhen(BooleanSupplier isReady) {
+            ready = Optional.of(isReady);
             return this;
         }
 
@@ -514,8 +529,9 @@ public final class Overlay implements Closeable {
                     state.isPresent());
             var progress = new Progress(Optional.of(timeout), wording, System::nanoTime, line -> LOG.info(log, line));
             var member = new Member(settings, endpoint, progress);
+            ready.map(CallbackCheck::new).ifPresent(member.readiness()::use);
             try {
-                return new Overlay(member, member.start(), service);
+                return new Overlay(member, member.start());
             } catch (BadInput e) {
                 throw new IllegalArgumentException(e.getMessage(), e);
             } catch (InterruptedException _) {

@@ -3,6 +3,7 @@ package io.dunlin.overlay;
 import io.dunlin.node.Problem;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -12,12 +13,12 @@ import java.util.stream.Collectors;
  */
 public final class OverlayHealth {
     private final List<Problem> problems;
-    private final boolean isServing;
+    private final Optional<String> whyNotServing;
     private final InetAddress address;
 
-    OverlayHealth(List<Problem> problems, boolean isServing, InetAddress address) {
+    OverlayHealth(List<Problem> problems, Optional<String> whyNotServing, InetAddress address) {
         this.problems = List.copyOf(problems);
-        this.isServing = isServing;
+        this.whyNotServing = whyNotServing;
         this.address = address;
     }
 
@@ -26,9 +27,17 @@ public final class OverlayHealth {
         return problems.stream().noneMatch(problem -> problem.kind().equals(Problem.FATAL));
     }
 
-    /** Returns whether the program is live and, if it has a service, receives that service's new connections. */
+    /**
+     * Returns whether the program is live, has not drained, passes its {@linkplain Overlay.Builder#readyWhen own check}
+     * and, if it has a service, receives that service's new connections.
+     */
     public boolean isReady() {
-        return isLive() && isServing;
+        return whyNotReady().isEmpty();
+    }
+
+    /** Returns why the program is not {@linkplain #isReady ready}, as text for people, or empty if it is ready. */
+    public Optional<String> whyNotReady() {
+        return isLive() ? whyNotServing : Optional.of("not live");
     }
 
     /** Returns all problems that the node knows, including those of other members. */
@@ -43,7 +52,7 @@ public final class OverlayHealth {
 
     /** Ignores the details of problems, which may contain counts and durations. */
     boolean differsFrom(OverlayHealth other) {
-        return isServing != other.isServing
+        return whyNotServing.isPresent() != other.whyNotServing.isPresent()
                 || !address.equals(other.address)
                 || !subjects().equals(other.subjects());
     }

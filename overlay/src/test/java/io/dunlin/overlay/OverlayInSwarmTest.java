@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
+import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.swarm.SwarmMember;
@@ -20,6 +21,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -67,6 +69,17 @@ class OverlayInSwarmTest {
         return swarm.createToken(SwarmTokenSpec.named("ci").network("backend"))
                 .secret()
                 .orElseThrow();
+    }
+
+    @Test
+    void aBackendSaysWhenItIsReady() throws IOException {
+        swarm.createService("backend", ServiceSpec.named("web"));
+        String token = manager.joinToken(SwarmRole.WORKER);
+        var isReady = new AtomicBoolean();
+        try (Overlay web = program("web1", 2).token(token).service("web").readyWhen(isReady::get).start();
+                Overlay app = program("app", 3).token(token).start()) {
+            OverlayReadinessTest.assertCallsFollowReadiness(web, app, isReady);
+        }
     }
 
     @Test

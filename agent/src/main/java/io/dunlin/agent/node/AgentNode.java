@@ -101,6 +101,8 @@ public final class AgentNode {
         var started = new Member(settings(file, wanted.spec().name()), wanted, progress);
         resources.add(started);
         member = started;
+        started.readiness().startBeforeMain();
+        options.ready().ifPresent(started.readiness()::use);
         if (options.statusPort().isPresent()) {
             new AgentStatus(started, modules).open(options.statusPort().get());
         }
@@ -116,7 +118,7 @@ public final class AgentNode {
                 new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::warn);
         started.own(firewall::close);
         var overlay =
-                new EndpointOverlay(parts.network(), parts.endpoint(), firewall, options.names(), started::ignorePort);
+                new EndpointOverlay(parts.network(), parts.endpoint(), firewall, options.names(), started.readiness()::ignorePort);
         started.own(overlay::close);
         openControl(started, parts, wanted, overlay);
         started.awaitPeers(parts);

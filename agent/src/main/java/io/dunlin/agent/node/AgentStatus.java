@@ -40,7 +40,7 @@ record AgentStatus(Member member, Predicate<String> modules) implements StatusSi
 
     @Override
     public Optional<String> whyNotReady() {
-        return member.whyNotReady();
+        return member.readiness().whyNotReady();
     }
 
     @Override

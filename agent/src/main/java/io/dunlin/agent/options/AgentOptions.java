@@ -8,6 +8,9 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.MemberValues;
 import io.dunlin.overlay.input.TypedAddress;
+import io.dunlin.overlay.ready.PortCheck;
+import io.dunlin.overlay.ready.ReadinessCheck;
+import io.dunlin.overlay.ready.UrlCheck;
 import io.dunlin.overlay.settings.NetworkSettings;
 import io.dunlin.overlay.settings.NodeTuning;
 import io.dunlin.overlay.settings.Wording;
@@ -18,7 +21,10 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The agent's validated options. Parsing touches neither files nor the network.
@@ -28,6 +34,7 @@ import java.util.Optional;
  * @param cluster the name of the cluster
  * @param join the members or managers to join through, as {@code HOST[:PORT]}. The default port depends on which they are
  * @param service the service that the endpoint is a backend of
+ * @param ready the evidence that the application is ready
  * @param access the access rules of that service, and the labels of the endpoint
  * @param names the further host names that belong to the overlay
  * @param isEncrypted whether the network must be encrypted, as it must for a private JVM
@@ -53,6 +60,7 @@ public record AgentOptions(
         Optional<String> cluster,
         List<String> join,
         Optional<String> service,
+        Optional<ReadinessCheck> ready,
         AccessOptions access,
         NamePolicy names,
         boolean isEncrypted,
@@ -72,6 +80,7 @@ public record AgentOptions(
         Duration timeout,
         Console.Level log) {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Pattern WITH_MILLIS = Pattern.compile("(?i)(\\d.*[hms])?(\\d{1,12})ms");
 
     /**
      * Parses the options of the {@code -javaagent} flag and the {@code DUNLIN_*} environment variables.
@@ -87,6 +96,7 @@ public record AgentOptions(
                 values.one(Option.CLUSTER, MemberValues::cluster),
                 values.all(Option.JOIN, MemberValues::member),
                 values.one(Option.SERVICE, text -> MemberValues.hostName("service", text)),
+                values.one(Option.READY, AgentOptions::readinessCheck),
                 AccessOptions.parse(values),
                 NameOptions.parse(values),
                 values.isTrue(Option.ENCRYPTED) || host.isPrivate(),
@@ -191,6 +201,10 @@ public record AgentOptions(
         }
     }
 
+    private static ReadinessCheck readinessCheck(String text) {
+        return text.matches("\\d+") ? new PortCheck(HostOptions.port(text)) : UrlCheck.parse(text);
+    }
+
     private static HostPort listenAddress(String text) {
         if (!text.contains(":")) {
             return new HostPort("0.0.0.0", HostOptions.port(text));
@@ -220,15 +234,18 @@ public record AgentOptions(
     }
 
     private static Duration duration(String text) {
-        String expected = "invalid duration \"" + text + "\": expected a time such as 30s, 5m or 1h30m";
+        String expected = "invalid duration \"" + text + "\": expected a time such as 500ms, 30s, 5m or 1h30m";
         try {
-            Duration parsed =
-                    Duration.parse("PT" + text + (Character.isDigit(text.charAt(text.length() - 1)) ? "s" : ""));
+            Matcher millis = WITH_MILLIS.matcher(text);
+            Duration parsed = millis.matches()
+                    ? Duration.parse("PT" + Objects.requireNonNullElse(millis.group(1), "0s"))
+                            .plusMillis(Long.parseLong(millis.group(2)))
+                    : Duration.parse("PT" + text + (Character.isDigit(text.charAt(text.length() - 1)) ? "s" : ""));
             if (parsed.isNegative()) {
                 throw new IllegalArgumentException(expected);
             }
             return parsed;
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException | ArithmeticException e) {
             throw new IllegalArgumentException(expected, e);
         }
     }

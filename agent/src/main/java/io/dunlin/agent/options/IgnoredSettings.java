@@ -50,6 +50,11 @@ public final class IgnoredSettings {
                         + ": give the variable a value, or unset it");
             }
         }
+        if (values.source(Option.LABEL).equals(Option.LABEL.variable())
+                && LabelVariable.isAmbiguous(environment.getOrDefault(Option.LABEL.variable(), ""))) {
+            warnings.add(Option.LABEL.variable() + " has a word after a value, which is read as another label:"
+                    + " separate labels with commas, or use the option label for a value with spaces");
+        }
         if (environment.containsKey(METRICS)) {
             warnings.add("the environment variable " + METRICS + " is ignored: use " + Option.STATUS_PORT.variable()
                     + ", which serves /metrics");

@@ -9,6 +9,7 @@ enum Option {
     CLUSTER("production"),
     JOIN("host1"),
     SERVICE("web"),
+    READY("8080"),
     ALLOW_FROM("api:5432"),
     ALLOW_MODE("audit"),
     RULES("own"),

@@ -37,7 +37,7 @@ final class OptionValues {
         }
         for (Option option : Option.values()) {
             String text = environment.getOrDefault(option.variable(), "").strip();
-            List<String> given = option.isRepeatable() || text.isEmpty() ? words(text) : List.of(text);
+            List<String> given = option.isRepeatable() || text.isEmpty() ? split(option, text) : List.of(text);
             // For a Service named dunlin-status, Kubernetes sets DUNLIN_STATUS_PORT=tcp://IP:PORT in every pod.
             boolean isServiceLink =
                     option.name().endsWith("_PORT") && (text.startsWith("tcp://") || text.startsWith("udp://"));
@@ -79,6 +79,7 @@ final class OptionValues {
     private static boolean isUnrelated(String name, Option similar) {
         return switch (similar) {
             case LABEL -> !name.startsWith(Option.LABEL.name());
+            case READY -> !name.matches("[READY]+"); // RELAY is another word, but REDY is a mistake.
             case HOST_PORT -> !name.replace("_", "").startsWith("HOSTPORT");
             case DATA_PATH_PORT, STATUS_PORT, KUBERNETES_DOMAIN, OVERLAY_NAME, CIPHER_DIRECTORY ->
                 similar.name().startsWith(name + "_");
@@ -86,7 +87,10 @@ final class OptionValues {
         };
     }
 
-    private static List<String> words(String text) {
+    private static List<String> split(Option option, String text) {
+        if (option == Option.LABEL) {
+            return LabelVariable.split(text);
+        }
         return Arrays.stream(text.split("[,\\s]+"))
                 .filter(word -> !word.isEmpty())
                 .toList();

@@ -124,8 +124,7 @@ final class PropertyPatches implements PatchGroup {
                 || name.startsWith("security.provider.")
                 || isFormatLocale(name)
                 || (READ_BY_FIRST_LOOKUP.contains(name) && !hasApplicationLookedUp)
-                || (JDK >= 25 && name.equals("jdk.lang.Process.launchMechanism"))
-                || (JDK >= 24 && name.startsWith("jdk.virtualThreadScheduler."));
+                || (JDK >= 25 && name.equals("jdk.lang.Process.launchMechanism"));
     }
 
     /** Later JDKs read these properties before {@code main} even without the agent. */

@@ -77,7 +77,7 @@ public final class WebServer implements AutoCloseable {
     private final ExecutorService siteThreads = BlockingThreads.pool("dunlin-web-site", SITE_THREADS);
 
     /** Bounds the pool's queue, in which requests can outlive their connections. */
-    private final Semaphore siteRequests = new Semaphore(MAX_CONNECTIONS / 2);
+    private final Semaphore siteRequests = new Semaphore(MAX_CONNECTIONS);
 
     /** The tasks with which the pool hands its responses to the server's thread. */
     private final Queue<Runnable> responses = new ConcurrentLinkedQueue<>();

@@ -4,6 +4,7 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerEndpoint;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
@@ -55,7 +56,7 @@ final class Attachment implements Closeable {
     }
 
     /** Blocks until the endpoint is attached and its service exists. */
-    Endpoint attach(EndpointSpec wanted, ApplicationPorts ports) throws JoinRefusedException, InterruptedException {
+    Endpoint attach(EndpointSpec wanted, OverlayNode node) throws JoinRefusedException, InterruptedException {
         progress.blockedBy(
                 hasManagers
                         ? "no manager of the swarm has allocated an address"
@@ -86,9 +87,7 @@ final class Attachment implements Closeable {
         while (service != null) {
             try {
                 define(service);
-                var started = new ServiceBackend(network, attached, service, ports);
-                started.start();
-                backend = started;
+                backend = new ServiceBackend(node, network, attached, service);
                 break;
             } catch (IOException | IllegalStateException e) {
                 progress.retryAfter(OneLine.of(e));

@@ -5,7 +5,6 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Subnet;
-import io.dunlin.lb.Backend;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.NetworkSpec;
@@ -34,6 +33,7 @@ import io.dunlin.overlay.settings.Wording;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import io.dunlin.swarm.assembly.SwarmMembership;
 import io.dunlin.swarm.overlay.PlaintextNetworkException;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
@@ -86,12 +86,10 @@ public final class Member implements Closeable {
     private final Progress progress;
     private final MemberRules rules;
     private final Resources resources = new Resources();
-    private final ApplicationPorts ports = new ApplicationPorts();
+    private final ProgramReadiness readiness = new ProgramReadiness();
 
     private volatile @Nullable Attachment attachment;
     private volatile @Nullable Attached running;
-    private volatile long runningSinceNanos;
-    private volatile boolean isDraining;
 
     /** Opens the networks of a node that has just started. */
     public interface Networks {
@@ -120,22 +118,15 @@ public final class Member implements Closeable {
             OverlayNetwork network,
             Endpoint endpoint,
             Optional<SwarmMembership> membership,
-            Optional<SwarmAgent> swarm) {
-
-        /** Returns whether the endpoint receives new connections to the service. */
-        public boolean isBackendOf(String service) {
-            return network.services().status(service).stream()
-                    .flatMap(status -> status.backends().stream())
-                    .anyMatch(backend -> backend.state() == Backend.State.HEALTHY
-                            && backend.node().equals(node.name())
-                            && backend.name().equals(endpoint.spec().name()));
-        }
-    }
+            Optional<SwarmAgent> swarm) {}
 
     public Member(JoinSettings settings, EndpointSettings wanted, Progress progress) {
         this.settings = settings;
         this.wanted = wanted;
         this.progress = progress;
+        if (!settings.isGuest()) {
+            BlockingThreads.shareJvmWithApplication();
+        }
         this.rules = new MemberRules(wanted);
     }
 
@@ -220,8 +211,9 @@ public final class Member implements Closeable {
                 progress);
         resources.add(started);
         rules.beforeAttach(network);
-        Endpoint endpoint = started.attach(wanted.spec(), ports);
+        Endpoint endpoint = started.attach(wanted.spec(), node);
         attachment = started;
+        readiness.start(node, endpoint.socketHost(), started.backend().orElse(null));
         return new Attached(node, network, endpoint, cluster.membership(), swarm);
     }
 
@@ -237,8 +229,8 @@ public final class Member implements Closeable {
         }
         rules.afterStart(attached.network());
         logStart(attached);
-        runningSinceNanos = System.nanoTime();
         running = attached;
+        readiness.onJoined();
     }
 
     /** Returns the member's parts, once it has taken all steps. */
@@ -246,22 +238,8 @@ public final class Member implements Closeable {
         return Optional.ofNullable(running);
     }
 
-    /** Returns why the program should fail a readiness probe. Only one with a service has to listen. */
-    public Optional<String> whyNotReady() {
-        Attached parts = running;
-        String service = wanted.spec().service();
-        if (parts == null) {
-            return Optional.of("joining the cluster");
-        }
-        if (isDraining) {
-            return Optional.of("draining");
-        }
-        if (service != null && !ports.isListening(parts.endpoint().socketHost(), runningSinceNanos)) {
-            return Optional.of("the application does not listen on the overlay");
-        }
-        return service == null || parts.isBackendOf(service)
-                ? Optional.empty()
-                : Optional.of("not a healthy backend of service " + service);
+    public ProgramReadiness readiness() {
+        return readiness;
     }
 
     private static void logStart(Attached attached) {
@@ -366,19 +344,13 @@ public final class Member implements Closeable {
         resources.add(resource);
     }
 
-    /** Keeps a TCP port from counting as the sign that the program can serve. Call this before the port is opened. */
-    public void ignorePort(int port) {
-        ports.ignore(port);
-    }
-
     /** Implements {@link io.dunlin.overlay.Overlay#drain}. */
     public void drainService() {
-        isDraining = true;
-        Attached parts = running;
+        readiness.onDraining();
         Optional<ServiceBackend> backend = Optional.ofNullable(attachment).flatMap(Attachment::backend);
         try {
-            if (parts != null && backend.isPresent()) {
-                backend.get().drain(parts.node());
+            if (running != null && backend.isPresent()) {
+                backend.get().drain();
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // The backend is withdrawn, and only the wait was cut short.

@@ -2,22 +2,23 @@ package io.dunlin.overlay.attach;
 
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.Backend;
+import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
-import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.node.ServiceStatus;
 import io.dunlin.overlay.join.PeerConfirmation;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.sockets.SocketHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /**
- * Makes the JVM a backend of a service without costing the service's clients a connection. If other backends are
- * serving, it waits until the application listens, which may be many seconds after {@code main} has started. When the JVM
- * begins to exit, it stops taking new connections. Thread-safe.
+ * The JVM as a backend of its service. {@link ProgramReadiness} decides which connections it gets. When the JVM begins to
+ * exit, it stops taking new ones without costing the service's clients a connection. Thread-safe.
  */
 final class ServiceBackend {
     private static final PrintableLog LOG = PrintableLog.of(ServiceBackend.class);
@@ -32,7 +33,7 @@ final class ServiceBackend {
     /** Bounds the wait for an application that does not accept, and for peers that only gossip reaches. */
     private static final Duration MAX_SETTLE_TIME = Duration.ofSeconds(1);
 
-    private final ApplicationPorts ports;
+    private final OverlayNode node;
     private final OverlayNetwork network;
     private final Endpoint endpoint;
     private final String service;
@@ -41,46 +42,50 @@ final class ServiceBackend {
 
     // Written under the lock.
     private volatile boolean isRegistered;
+    private BackendAdmission admission = BackendAdmission.ALL;
     private boolean isExiting;
 
-    ServiceBackend(OverlayNetwork network, Endpoint endpoint, String service, ApplicationPorts ports) {
-        this.ports = ports;
+    ServiceBackend(OverlayNode node, OverlayNetwork network, Endpoint endpoint, String service) {
+        this.node = node;
         this.network = network;
         this.endpoint = endpoint;
         this.service = service;
     }
 
-    void start() {
-        boolean isServed = network.services().status(service).stream()
+    String service() {
+        return service;
+    }
+
+    /** Returns whether this JVM receives its share of the service's new connections. */
+    boolean isHealthy() {
+        return healthyBackends().anyMatch(this::isOwn);
+    }
+
+    boolean hasHealthyPeer() {
+        return healthyBackends().anyMatch(backend -> !isOwn(backend));
+    }
+
+    private Stream<ServiceStatus.BackendStatus> healthyBackends() {
+        return network.services().status(service).stream()
                 .flatMap(status -> status.backends().stream())
-                .anyMatch(backend -> backend.state() == Backend.State.HEALTHY);
-        if (isServed) {
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("dunlin-backend-registration")
-                    .start(RestartingLoop.of(this::registerWhenListening));
-        } else {
-            register();
-        }
+                .filter(backend -> backend.state() == Backend.State.HEALTHY);
     }
 
-    private void registerWhenListening() {
-        SocketHost sockets = endpoint.socketHost();
-        long begin = System.nanoTime();
-        try {
-            while (!ports.isListening(sockets, begin) && !sockets.isClosed()) {
-                Thread.sleep(POLL_INTERVAL);
-            }
-            register();
-        } catch (InterruptedException _) {
-            LOG.warn("this JVM does not become a backend of service {}, because its thread was interrupted", service);
-        }
+    private boolean isOwn(ServiceStatus.BackendStatus backend) {
+        return backend.node().equals(node.name()) && backend.name().equals(endpoint.spec().name());
     }
 
-    private void register() {
+    /** Sets which new connections reach the JVM. Until it first admits all, it is a starting backend. */
+    void admit(BackendAdmission wanted) {
         lock.lock();
         try {
-            if (!isExiting) {
+            if (isExiting || endpoint.socketHost().isClosed()) {
+                return;
+            }
+            if (isRegistered && wanted != admission) {
+                network.services().setAdmission(endpoint.spec().name(), wanted);
+                admission = wanted;
+            } else if (!isRegistered && wanted == BackendAdmission.ALL) {
                 network.services().assign(endpoint.spec().name(), List.of(service));
                 isRegistered = true;
                 LOG.debug(
@@ -107,7 +112,7 @@ final class ServiceBackend {
     }
 
     /** Withdraws the backend, and waits until its listeners can close without resetting a connection. */
-    void drain(OverlayNode node) throws InterruptedException {
+    void drain() throws InterruptedException {
         withdraw();
         SocketHost sockets = endpoint.socketHost();
         if (!isRegistered || sockets.isClosed() || !sockets.withTcp(TcpStack::hasListeners)) {

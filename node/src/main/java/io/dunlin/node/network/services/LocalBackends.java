@@ -3,6 +3,7 @@ package io.dunlin.node.network.services;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Readiness;
+import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.background.RareEvents;
@@ -170,6 +171,16 @@ public final class LocalBackends {
             try (var _ = lock.change()) {
                 Attachment changed = require(endpoint);
                 changed.health().setReadiness(readiness);
+                reannounce(changed);
+            }
+        }
+    }
+
+    public void setAdmission(String endpoint, BackendAdmission admission) {
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                Attachment changed = require(endpoint);
+                changed.health().setAdmission(admission);
                 reannounce(changed);
             }
         }

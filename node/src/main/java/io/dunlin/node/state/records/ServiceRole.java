@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param state whether the backend receives flows
  * @param drain the drain timeout while the backend is draining, and otherwise zero. Each node measures it from when it
  *     learns of the drain, so clocks need not be synchronized
- * @param readiness the closed ports of a healthy backend, or whether an unhealthy one is starting. In all other cases it
+ * @param readiness the closed ports of a healthy backend, whether an unhealthy one is starting, or
+ *     {@link Readiness#UNHEALTHY} for a draining one that is not even a last resort. In all other cases it
  *     is {@link Readiness#READY}, and the state alone decides
  */
 public record ServiceRole(String service, int weight, Backend.State state, Duration drain, Readiness readiness) {
-    static final Duration MAX_DRAIN = Duration.ofDays(1);
+    public static final Duration MAX_DRAIN = Duration.ofDays(1);
 
     public ServiceRole {
         LegalName.check("service", service);
@@ -33,8 +34,11 @@ public record ServiceRole(String service, int weight, Backend.State state, Durat
         }
         drain = state == Backend.State.DRAINING ? Duration.ofMillis(drain.toMillis()) : Duration.ZERO;
         state = state == Backend.State.HEALTHY && !readiness.isReady() ? Backend.State.UNHEALTHY : state;
-        boolean isRelevant =
-                state == Backend.State.HEALTHY || state == Backend.State.UNHEALTHY && readiness.isStarting();
+        boolean isRelevant = switch (state) {
+            case HEALTHY -> true;
+            case DRAINING -> readiness.equals(Readiness.UNHEALTHY);
+            case UNHEALTHY -> readiness.isStarting();
+        };
         readiness = isRelevant ? readiness : Readiness.READY;
     }
 

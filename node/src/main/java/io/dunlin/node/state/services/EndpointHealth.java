@@ -2,6 +2,7 @@ package io.dunlin.node.state.services;
 
 import io.dunlin.lb.Backend.State;
 import io.dunlin.lb.Readiness;
+import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.platform.Platform;
@@ -13,8 +14,9 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backend state of a local endpoint, which combines two independent inputs: an operator's drain request, and either
- * the reported readiness or the result of the health check. Guarded by the node's lock, except for the probe itself.
+ * The backend state of a local endpoint, which combines independent inputs: an operator's drain request, the
+ * workload's admission, and either the reported readiness or the result of the health check.
+ * Guarded by the node's lock, except for the probe itself.
  */
 public final class EndpointHealth implements HealthChecks.Target {
     private final Platform platform;
@@ -24,6 +26,7 @@ public final class EndpointHealth implements HealthChecks.Target {
     /** The requested drain timeout, or null if the endpoint is not draining. */
     private @Nullable Duration drain;
 
+    private BackendAdmission admission = BackendAdmission.ALL;
     private boolean isHealthy = true;
 
     /** Whether the endpoint announces services that it has not been assigned to yet, and so must not receive flows. */
@@ -60,6 +63,10 @@ public final class EndpointHealth implements HealthChecks.Target {
         this.readiness = readiness;
     }
 
+    public void setAdmission(BackendAdmission admission) {
+        this.admission = admission;
+    }
+
     public void setAwaitsAssignment(boolean awaitsAssignment) {
         this.awaitsAssignment = awaitsAssignment;
     }
@@ -75,9 +82,16 @@ public final class EndpointHealth implements HealthChecks.Target {
 
     /** Returns a copy of the backend role with the endpoint's current state: healthy, unhealthy or draining. */
     public ServiceRole of(ServiceRole role) {
-        if (drain != null) {
-            return role.draining(drain);
+        ServiceRole checked = withHealth(role);
+        boolean canServe = checked.state() == State.HEALTHY;
+        if (drain == null && (admission == BackendAdmission.ALL || !canServe)) {
+            return checked;
         }
+        ServiceRole draining = role.draining(drain == null ? ServiceRole.MAX_DRAIN : drain);
+        return canServe && admission != BackendAdmission.NONE ? draining : draining.readiness(Readiness.UNHEALTHY);
+    }
+
+    private ServiceRole withHealth(ServiceRole role) {
         if (awaitsAssignment) {
             return role.state(State.HEALTHY).readiness(Readiness.STARTING);
         }

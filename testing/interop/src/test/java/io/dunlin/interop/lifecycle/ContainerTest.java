@@ -18,6 +18,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what a JVM in a container needs: probes, mounted secrets, and diagnosis with nothing but its JDK. */
 @Tag("slow")
@@ -66,6 +68,34 @@ class ContainerTest {
         web.send("exit");
         await(() -> get(host, "/readyz").contains("draining"));
         assertThat(get(host, "/livez")).contains("200 OK");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "private, 0.0.0.0, 19465",
+        "private, 0.0.0.0, http://localhost:19465/ready",
+        "private, 127.0.0.1, http://localhost:19465/ready",
+        "listen=overlay, 0.0.0.0, http://localhost:19465/ready"
+    })
+    void theApplicationSaysWhenItIsReadyAlthoughItsSharedThreadsAreBusy(String exposure, String bound, String ready) {
+        Host host = lab.loopbackHost();
+        Child web = host.java(ProbedServer.class, bound, "19465")
+                .agent(exposure + ",service=web,allow-from=api,ready=" + ready + ",status-port=" + host.address()
+                        + ":9464,key-file=" + host.write("key", StartFailureTest.KEY))
+                .start();
+        web.awaitLine("exporting on");
+        await(() -> get(host, "/readyz").contains("does not listen on port 19465"));
+        web.send("200");
+        await(() -> get(host, "/readyz").contains("200 OK"));
+        if (ready.startsWith("http")) {
+            web.send("503");
+            await(() -> get(host, "/readyz").contains("/ready answers with status 503"));
+        } else {
+            assertThat(host.overlayNode("status").run()).contains("everything is up");
+        }
+        assertThat(get(host, "/livez")).contains("200 OK");
+        web.closeInput();
+        assertThat(web.awaitSuccess().lines().filter("a carrier is busy"::equals)).hasSizeLessThan(2);
     }
 
     @Test

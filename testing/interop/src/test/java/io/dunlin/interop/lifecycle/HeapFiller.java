@@ -34,7 +34,7 @@ public final class HeapFiller {
         var names = new TreeSet<String>();
         Thread.getAllStackTraces().keySet().forEach(thread -> names.add(thread.getName()));
         names.removeIf(name -> !name.startsWith("dunlin-")
-                || name.matches(".*(warm-up|trim|lookup|seed|dial|accept|reconcile-service|policy-writer).*"));
+                || name.matches(".*(warm-up|trim|lookup|seed|dial|accept|reconcile-service|policy-writer|answer).*"));
         return names;
     }
 }

@@ -1,0 +1,111 @@
+package io.dunlin.overlay.ready;
+
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.overlay.input.OneLine;
+import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.vxlan.threads.BlockingThreads;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repeats a {@link ReadinessCheck}. One thread runs the checks, one at a time and without any lock, while another waits
+ * for them in rounds. A check that blocks therefore holds up nothing else. Thread-safe.
+ */
+public final class CheckLoop {
+    private static final PrintableLog LOG = PrintableLog.of(CheckLoop.class);
+    private static final long ROUND_MILLIS = 1000;
+
+    private final String name;
+    private final ReadinessCheck check;
+    private final SocketHost sockets;
+    private final BooleanSupplier isNeeded;
+    private final Consumer<CheckResults> listener;
+    private final ExecutorService checker;
+
+    // Confined to the thread that runs the rounds.
+    private CheckResults results = CheckResults.NONE;
+    private @Nullable Future<Optional<String>> pending;
+
+    /**
+     * Prepares the checks.
+     *
+     * @param isNeeded ends the loop by returning false
+     * @param listener receives the results after every round
+     */
+    public CheckLoop(
+            String name, ReadinessCheck check, SocketHost sockets, BooleanSupplier isNeeded, Consumer<CheckResults> listener) {
+        this.name = name;
+        this.check = check;
+        this.sockets = sockets;
+        this.isNeeded = isNeeded;
+        this.listener = listener;
+        this.checker = BlockingThreads.pool("dunlin-readiness-check-" + name, 1);
+    }
+
+    /** Runs the first round on this thread, so that an application that is already ready serves from the start. */
+    public void start() throws InterruptedException {
+        round();
+        BlockingThreads.builder().name("dunlin-readiness-" + name).start(RestartingLoop.of(this::run));
+    }
+
+    private void run() {
+        while (isNeeded.getAsBoolean()) {
+            try {
+                if (pending == null) {
+                    Thread.sleep(check.interval());
+                }
+                if (isNeeded.getAsBoolean()) {
+                    round();
+                }
+            } catch (InterruptedException _) {
+                // Only the application interrupts this thread, and its readiness must not freeze because of that.
+            }
+        }
+        checker.shutdownNow();
+    }
+
+    private void round() throws InterruptedException {
+        Future<Optional<String>> running = pending == null ? checker.submit(() -> check.whyNotReady(sockets)) : pending;
+        pending = running;
+        CheckResults before = results;
+        try {
+            results = before.afterAnswer(running.get(ROUND_MILLIS, TimeUnit.MILLISECONDS), check.failureThreshold());
+            pending = null;
+        } catch (TimeoutException _) {
+            results = before.afterSilence("it is still running");
+        } catch (ExecutionException e) {
+            pending = null;
+            onFailure(Objects.requireNonNullElse(e.getCause(), e));
+        }
+        listener.accept(results);
+        if (results.isUnresponsive() && !before.isUnresponsive()) {
+            LOG.warn("node {}: {}", name, results.fault().orElseThrow());
+        }
+        if (!results.whyNotReady().equals(before.whyNotReady())) {
+            LOG.info("node {}: {}", name, results.whyNotReady().map("not ready: "::concat).orElse("ready"));
+        }
+    }
+
+    private void onFailure(Throwable failure) {
+        // A callback can throw IOException too, if it is written in another language.
+        if (failure instanceof OutOfMemoryError || (failure instanceof IOException && check instanceof UrlCheck)) {
+            results = results.afterSilence(OneLine.of(failure));
+            return;
+        }
+        CheckResults thrown = CheckResults.thrown(failure);
+        if (!thrown.fault().equals(results.fault())) {
+            LOG.error("node {}: the readiness check has failed, so the program is not ready", name, failure);
+        }
+        results = thrown;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.overlay.attach;
+
+import org.jspecify.annotations.NullMarked;
