@@ -61,7 +61,7 @@ public final class NetworkServices {
     /**
      * Returns a snapshot of the {@linkplain #setReadiness readiness} of a service's backends, on all nodes. It gives the
      * closed ports of a healthy backend, and {@link Readiness#STARTING} for a backend that is unhealthy because it is
-     * starting, and {@link Readiness#UNHEALTHY} for a draining backend that must get no new flows at all.
+     * starting, and says whether a backend is a {@linkplain Readiness#isLastResort last resort}.
      * For any other backend it gives {@link Readiness#READY}, and the backend's state alone decides. Watchers
      * are notified of changes. Lock-free.
      */

@@ -7,6 +7,7 @@ import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.nio.OverlaySelectorProvider;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
+import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.Caller;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
@@ -244,7 +245,7 @@ public final class Overlay implements Closeable {
      * A drained program cannot return to its service.
      */
     public void drain() {
-        member.drainService();
+        member.drainService(BackendAdmission.NONE);
     }
 
     /**

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.Readiness;
+import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeOptions;
 import java.io.IOException;
@@ -54,7 +55,7 @@ class OverlayReadinessTest {
                     Socket accepted = listener.accept()) {
                 assertThat(web.health().isReady()).isTrue();
                 isReady.set(false);
-                awaitBackend(app, Backend.State.DRAINING, Readiness.UNHEALTHY);
+                awaitBackend(app, Backend.State.DRAINING, Readiness.READY);
                 assertThat(web.health().whyNotReady()).contains("the application reports that it is not ready");
                 assertThatThrownBy(() -> app.socketFactory().createSocket("web", 80)).isInstanceOf(ConnectException.class);
                 client.getOutputStream().write(42);
@@ -82,9 +83,9 @@ class OverlayReadinessTest {
         try (Overlay web = program("web1", 1).service("web").readyWhen(isReady::get).start()) {
             await(() -> web.health().isReady());
             isReady.set(false);
-            awaitBackend(web, Backend.State.DRAINING, Readiness.UNHEALTHY);
+            awaitBackend(web, Backend.State.DRAINING, Readiness.READY);
             web.network().services().resume("web1");
-            awaitBackend(web, Backend.State.DRAINING, Readiness.UNHEALTHY);
+            awaitBackend(web, Backend.State.DRAINING, Readiness.READY);
             web.network().services().drain("web1", Duration.ofHours(1));
             isReady.set(true);
             await(() -> web.health().whyNotReady().orElse("").startsWith("not a healthy backend"));
@@ -108,6 +109,21 @@ class OverlayReadinessTest {
             assertThat(web.health().isReady()).isTrue();
         } finally {
             blocked.complete(true);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void peersCallALastResortUntilAnOperatorDrainsIt() throws IOException {
+        try (Overlay web = program("web1", 1).service("web").start();
+                ServerSocket _ = web.serverSocketFactory().createServerSocket(80);
+                Overlay app = program("app", 2).join(web.joinAddress()).start()) {
+            web.network().services().setAdmission("web1", BackendAdmission.LAST_RESORT);
+            awaitBackend(app, Backend.State.DRAINING, Readiness.READY.asLastResort());
+            app.socketFactory().createSocket("web", 80).close();
+            web.network().services().drain("web1", Duration.ofHours(1));
+            awaitBackend(app, Backend.State.DRAINING, Readiness.READY);
+            assertThatThrownBy(() -> app.socketFactory().createSocket("web", 80)).isInstanceOf(ConnectException.class);
         }
     }
 

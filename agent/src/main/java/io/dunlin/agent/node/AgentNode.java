@@ -14,6 +14,7 @@ import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
@@ -309,11 +310,11 @@ public final class AgentNode {
         return summary;
     }
 
-    /** Stops new connections to the JVM's service from reaching it, and waits until its listeners can close. */
+    /** Makes the JVM its service's last resort, since shutdown hooks may still serve, and waits until its listeners can close. */
     public void drainService() {
         Member current = member;
         if (current != null) {
-            current.drainService();
+            current.drainService(BackendAdmission.LAST_RESORT);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.overlay.attach;
 
+import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
@@ -170,7 +171,7 @@ final class Attachment implements Closeable {
     /** Releases the address, unless it is kept for the next JVM. Closing the node removes the endpoint in any case. */
     @Override
     public void close() throws IOException {
-        backend().ifPresent(ServiceBackend::withdraw);
+        backend().ifPresent(own -> own.withdraw(BackendAdmission.NONE));
         Endpoint attached = endpoint;
         if (attached != null && !keepsAddress) {
             attached.close();

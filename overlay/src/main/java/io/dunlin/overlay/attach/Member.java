@@ -5,6 +5,7 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Subnet;
+import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.NetworkSpec;
@@ -344,13 +345,13 @@ public final class Member implements Closeable {
         resources.add(resource);
     }
 
-    /** Implements {@link io.dunlin.overlay.Overlay#drain}. */
-    public void drainService() {
+    /** Implements {@link io.dunlin.overlay.Overlay#drain}, after which the program gets only the remaining connections. */
+    public void drainService(BackendAdmission remaining) {
         readiness.onDraining();
         Optional<ServiceBackend> backend = Optional.ofNullable(attachment).flatMap(Attachment::backend);
         try {
             if (running != null && backend.isPresent()) {
-                backend.get().drain();
+                backend.get().drain(remaining);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // The backend is withdrawn, and only the wait was cut short.

@@ -24,9 +24,6 @@ final class ServiceBackend {
     private static final PrintableLog LOG = PrintableLog.of(ServiceBackend.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** The longest time that a backend can drain. The JVM's exit ends it sooner. */
-    private static final Duration DRAIN_TIME = Duration.ofDays(1);
-
     /** The time for the last connections to arrive, and for the application to read their requests. */
     private static final Duration SETTLE_TIME = Duration.ofMillis(250);
 
@@ -98,12 +95,13 @@ final class ServiceBackend {
         }
     }
 
-    /** Stops new connections from reaching the JVM. Existing ones continue. Does not wait. */
-    void withdraw() {
+    /** Limits the new connections for good. Existing ones continue, and an unready JVM stays excluded. Does not wait. */
+    void withdraw(BackendAdmission remaining) {
         lock.lock();
         try {
-            if (isRegistered && !isExiting && !endpoint.socketHost().isClosed()) {
-                network.services().drain(endpoint.spec().name(), DRAIN_TIME);
+            if (isRegistered && admission != BackendAdmission.NONE && !endpoint.socketHost().isClosed()) {
+                network.services().setAdmission(endpoint.spec().name(), remaining);
+                admission = remaining;
             }
             isExiting = true;
         } finally {
@@ -112,8 +110,8 @@ final class ServiceBackend {
     }
 
     /** Withdraws the backend, and waits until its listeners can close without resetting a connection. */
-    void drain() throws InterruptedException {
-        withdraw();
+    void drain(BackendAdmission remaining) throws InterruptedException {
+        withdraw(remaining);
         SocketHost sockets = endpoint.socketHost();
         if (!isRegistered || sockets.isClosed() || !sockets.withTcp(TcpStack::hasListeners)) {
             return;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * version 3, used if either of these fields is set, even without a service, adds:
  * additional services: count (1), each: length (1), name │ reservation: length (1), name; empty if the addresses are allocated to the endpoint's own name
  * version 4, used if a flag is set or a backend has closed TCP ports, even without a service, adds:
- * flags (1): 1 starting, 2 user-space TCP, 4 movable, 8 draining and no last resort │ closed ports: count (1), each: first (2), last (2)
+ * flags (1): 1 starting, 2 user-space TCP, 4 movable, 8 last resort while draining │ closed ports: count (1), each: first (2), last (2)
  * version 5, used for an endpoint with labels, even without a service, adds:
  * labels: count (1), each, sorted by key: length (1), key │ length (1), value
  * </pre>
@@ -75,7 +75,7 @@ public record EndpointRecord(
     private static final int STARTING = 1;
     private static final int USER_SPACE_TCP = 2;
     private static final int MOVABLE = 4;
-    private static final int NO_LAST_RESORT = 8;
+    private static final int LAST_RESORT = 8;
 
     /**
      * The maximum number of additional services that an endpoint can be a backend of. The limit ensures that the
@@ -204,7 +204,7 @@ public record EndpointRecord(
         if (version >= WITH_READINESS) {
             out.number(
                             (readiness.isStarting() ? STARTING : 0)
-                                    | (readiness.equals(Readiness.UNHEALTHY) ? NO_LAST_RESORT : 0)
+                                    | (readiness.isLastResort() ? LAST_RESORT : 0)
                                     | (hasUserSpaceTcp ? USER_SPACE_TCP : 0)
                                     | (isMovable ? MOVABLE : 0),
                             1)
@@ -248,8 +248,8 @@ public record EndpointRecord(
         if (version >= WITH_READINESS) {
             Readiness readiness = readReadiness(in, (flags & STARTING) != 0);
             if (role != null) {
-                boolean isExcluded = role.state() == Backend.State.DRAINING && (flags & NO_LAST_RESORT) != 0;
-                role = role.readiness(isExcluded ? Readiness.UNHEALTHY : readiness);
+                boolean isLastResort = role.state() == Backend.State.DRAINING && (flags & LAST_RESORT) != 0;
+                role = role.readiness(isLastResort ? readiness.asLastResort() : readiness);
             }
         }
         Map<String, String> labels = version >= WITH_LABELS ? readLabels(in) : Map.of();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param drain the drain timeout while the backend is draining, and otherwise zero. Each node measures it from when it
  *     learns of the drain, so clocks need not be synchronized
  * @param readiness the closed ports of a healthy backend, whether an unhealthy one is starting, or
- *     {@link Readiness#UNHEALTHY} for a draining one that is not even a last resort. In all other cases it
+ *     whether a draining one is a last resort. In all other cases it
  *     is {@link Readiness#READY}, and the state alone decides
  */
 public record ServiceRole(String service, int weight, Backend.State state, Duration drain, Readiness readiness) {
@@ -36,7 +36,7 @@ public record ServiceRole(String service, int weight, Backend.State state, Durat
         state = state == Backend.State.HEALTHY && !readiness.isReady() ? Backend.State.UNHEALTHY : state;
         boolean isRelevant = switch (state) {
             case HEALTHY -> true;
-            case DRAINING -> readiness.equals(Readiness.UNHEALTHY);
+            case DRAINING -> readiness.isLastResort();
             case UNHEALTHY -> readiness.isStarting();
         };
         readiness = isRelevant ? readiness : Readiness.READY;

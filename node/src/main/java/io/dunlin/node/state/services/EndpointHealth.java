@@ -82,13 +82,15 @@ public final class EndpointHealth implements HealthChecks.Target {
 
     /** Returns a copy of the backend role with the endpoint's current state: healthy, unhealthy or draining. */
     public ServiceRole of(ServiceRole role) {
+        if (drain != null) {
+            return role.draining(drain);
+        }
         ServiceRole checked = withHealth(role);
-        boolean canServe = checked.state() == State.HEALTHY;
-        if (drain == null && (admission == BackendAdmission.ALL || !canServe)) {
+        if (admission == BackendAdmission.ALL || checked.state() != State.HEALTHY) {
             return checked;
         }
-        ServiceRole draining = role.draining(drain == null ? ServiceRole.MAX_DRAIN : drain);
-        return canServe && admission != BackendAdmission.NONE ? draining : draining.readiness(Readiness.UNHEALTHY);
+        ServiceRole draining = role.draining(ServiceRole.MAX_DRAIN);
+        return admission == BackendAdmission.NONE ? draining : draining.readiness(checked.readiness().asLastResort());
     }
 
     private ServiceRole withHealth(ServiceRole role) {
