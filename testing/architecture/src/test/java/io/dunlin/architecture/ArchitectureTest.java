@@ -160,6 +160,7 @@ class ArchitectureTest {
                                 "io.dunlin.cluster..",
                                 "io.dunlin.ipam..",
                                 "io.dunlin.vxlan.host",
+                                "io.dunlin.vxlan.threads",
                                 "io.microraft..",
                                 "org.bouncycastle..",
                                 "org.slf4j")
