@@ -14,6 +14,7 @@ import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
@@ -101,6 +102,8 @@ public final class AgentNode {
         var started = new Member(settings(file, wanted.spec().name()), wanted, progress);
         resources.add(started);
         member = started;
+        started.readiness().startBeforeMain();
+        options.ready().ifPresent(started.readiness()::use);
         if (options.statusPort().isPresent()) {
             new AgentStatus(started, modules).open(options.statusPort().get());
         }
@@ -116,7 +119,7 @@ public final class AgentNode {
                 new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::warn);
         started.own(firewall::close);
         var overlay =
-                new EndpointOverlay(parts.network(), parts.endpoint(), firewall, options.names(), started::ignorePort);
+                new EndpointOverlay(parts.network(), parts.endpoint(), firewall, options.names(), started.readiness()::ignorePort);
         started.own(overlay::close);
         openControl(started, parts, wanted, overlay);
         started.awaitPeers(parts);
@@ -307,11 +310,11 @@ public final class AgentNode {
         return summary;
     }
 
-    /** Stops new connections to the JVM's service from reaching it, and waits until its listeners can close. */
+    /** Makes the JVM its service's last resort, since shutdown hooks may still serve, and waits until its listeners can close. */
     public void drainService() {
         Member current = member;
         if (current != null) {
-            current.drainService();
+            current.drainService(BackendAdmission.LAST_RESORT);
         }
     }
 
