@@ -1,5 +1,6 @@
 package io.dunlin.cli;
 
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.cli.output.Terminal;
 import io.dunlin.cli.service.ImageArguments;
 import io.dunlin.daemon.errors.ExitCode;
@@ -23,6 +24,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
+        System.setProperty(BlockingThreads.VIRTUAL_PROPERTY, "true");
         System.exit(run(new FileOutputStream(FileDescriptor.out), System.err, Terminal::detect, arguments));
     }
 

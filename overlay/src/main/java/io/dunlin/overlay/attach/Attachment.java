@@ -84,7 +84,7 @@ final class Attachment implements Closeable {
             }
         }
         endpoint = attached;
-        attached.socketHost().usePlatformTimerThread();
+        var _ = attached.socketHost(); // The stack now belongs to the program.
         while (service != null) {
             try {
                 define(service);

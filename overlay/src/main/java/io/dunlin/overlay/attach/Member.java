@@ -125,9 +125,6 @@ public final class Member implements Closeable {
         this.settings = settings;
         this.wanted = wanted;
         this.progress = progress;
-        if (!settings.isGuest()) {
-            BlockingThreads.shareJvmWithApplication();
-        }
         this.rules = new MemberRules(wanted);
     }
 

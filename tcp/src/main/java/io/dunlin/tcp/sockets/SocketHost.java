@@ -142,7 +142,8 @@ public final class SocketHost implements AutoCloseable {
 
     /**
      * Moves the TCP timers from a virtual thread to a platform daemon thread, so that retransmissions are not delayed
-     * when the application's virtual threads keep all carrier threads busy. Idempotent.
+     * when the application's virtual threads keep all carrier threads busy. Idempotent, and needed only with
+     * {@code -Dio.dunlin.virtualThreads=true}.
      */
     public void usePlatformTimerThread() {
         timer.moveToPlatformThread();

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * A lock for short critical sections that the data path shares with the application's threads.
  *
  * <p>A {@link ReentrantLock} wakes only the first thread of its queue. If that is a virtual thread and all carriers are
- * pinned or busy, it never runs. The threads behind it then wait forever, although they include those that pin the carriers. In
+ * pinned, it never runs. The threads behind it then wait forever, although they include those that pin the carriers. In
  * this lock, a virtual thread never joins the queue, in {@link #lock} or after a condition's signal: it polls. Platform
  * threads use the lock as usual.
  */
@@ -24,9 +24,9 @@ public final class BargingLock extends ReentrantLock {
 
     BargingLock() {}
 
-    /** Returns such a lock if an application can occupy all carriers, and otherwise an ordinary one. */
+    /** Returns such a lock if this JDK pins virtual threads, and otherwise a {@link RetryingLock}. */
     public static ReentrantLock ifNeeded() {
-        return BlockingThreads.avoidsCarriers() ? new BargingLock() : new ReentrantLock();
+        return BlockingThreads.MONITORS_PIN ? new BargingLock() : new RetryingLock();
     }
 
     @Override
