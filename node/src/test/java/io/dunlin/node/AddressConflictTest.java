@@ -43,6 +43,9 @@ class AddressConflictTest {
             new MemoryPlatform((from, to) -> from.equals(to) || !cutOff.contains(from) && !cutOff.contains(to));
     private final List<OverlayNode> nodes = new ArrayList<>();
 
+    /** The member that new nodes contact in addition to the first. */
+    private String seed = "192.0.2.1";
+
     @AfterEach
     void stopNodes() throws IOException {
         for (OverlayNode node : nodes.reversed()) {
@@ -221,7 +224,51 @@ class AddressConflictTest {
 
         assertThat(fatal(nodes.get(0))).isEmpty();
         assertThat(first.services().status("web").orElseThrow().spec().vips()).isEqualTo(vips);
-        assertThat(client.explain("db:80").cause().orElseThrow()).contains("other members are in an older one");
+        assertThat(client.explain("db:80").cause().orElseThrow()).contains("other members are in an older or larger one");
+    }
+
+    @Test
+    void oneOldMemberYieldsToALargerNetworkAndNewcomersJoinThatOne() throws Exception {
+        String larger = "10.8.0.0/28";
+        start(true);
+        seed = "192.0.2.2";
+        OverlayNetwork second = start(false, larger, NodeOptions.DEFAULT.selfAssigning());
+        OverlayNetwork third = start(false, larger, NodeOptions.DEFAULT.selfAssigning());
+        Endpoint web = second.attach(EndpointSpec.named("web").sockets());
+        Endpoint client = third.attach(EndpointSpec.named("client").sockets());
+        awaitRoute(third, web);
+        awaitRoute(second, client);
+
+        cutOff.clear();
+        await(() -> nodes.stream().anyMatch(node -> !fatal(node).isEmpty()));
+
+        assertThat(fatal(nodes.get(1)) + fatal(nodes.get(2))).isEmpty();
+        assertThat(fatal(nodes.get(0))).contains(larger);
+        awaitRoute(start(false, larger, NodeOptions.DEFAULT.selfAssigning()), web);
+        try (ServerSocket _ = web.serverSocketFactory().createServerSocket(PORT)) {
+            connect(client, web).close();
+        }
+    }
+
+    @Test
+    void anEndpointThatOutranksAVirtualIpStaysLiveUntilTheServiceCanMove() throws Exception {
+        OverlayNetwork first = start(false);
+        OverlayService service = first.service(ServiceSpec.named("web"));
+        for (int i = 0; i < 12; i++) {
+            first.attach(EndpointSpec.named("e" + i).inMemory());
+        }
+        OverlayNetwork second = start(true);
+        Endpoint fixed = second.attach(EndpointSpec.named("fixed")
+                .address(service.vips().getFirst().toString())
+                .sockets());
+
+        cutOff.clear();
+        await(() -> nodes.get(1).health().problems().toString().contains("virtual IP of service web"));
+        assertThat(fatal(nodes.get(1))).isEmpty();
+
+        first.endpoints().getLast().close();
+        awaitRoute(first, fixed);
+        await(() -> !nodes.get(1).health().problems().toString().contains("virtual IP"));
     }
 
     @Test
@@ -337,7 +384,7 @@ class AddressConflictTest {
                 .dataPath(host)
                 .workers(1)
                 .pools(PoolsConfig.DEFAULT.patience(brief))
-                .gossip(nodes.isEmpty() ? gossip : gossip.join("192.0.2.1"));
+                .gossip(nodes.isEmpty() ? gossip : gossip.join("192.0.2.1", seed));
         nodes.add(new OverlayNode(config, options, null, platform, System::nanoTime));
         return nodes.getLast().network(NetworkSpec.named("net").subnet(subnet).encrypted());
     }

@@ -25,18 +25,30 @@ public record AddressProblems(NodeLock lock, NodeMembership membership, NodeNetw
         return problems;
     }
 
+    @SuppressWarnings("GuardedBy") // The assignment has the same lock, which the caller holds.
     private void collect(AttachedNetwork network, List<Problem> problems) {
         String name = network.state().name();
         SelfAssignment assignment = network.reservations().assignment();
         for (Attachment endpoint : network.state().endpoints()) {
             EndpointRecord record = endpoint.record();
+            String subject = "endpoint " + name + "/" + endpoint.name();
             String remedy = record.isMovable() ? ", and " + assignment.full() : ": give one of them another address";
             assignment
                     .lossOf(endpoint)
                     .ifPresent(loss -> problems.add(new Problem(
                             record.hasUserSpaceTcp() ? Problem.FATAL : Problem.ERROR,
-                            "endpoint " + name + "/" + endpoint.name(),
+                            subject,
                             "its address " + loss + remedy)));
+            if (membership.managers().isEmpty()) {
+                assignment
+                        .conflicts()
+                        .obstacleTo(record)
+                        .ifPresent(obstacle -> problems.add(new Problem(
+                                Problem.ERROR,
+                                subject,
+                                "its address " + obstacle
+                                        + ", which has yet to move: if this lasts, give one of them another address")));
+            }
         }
         for (ServiceRecord service : network.services().records()) {
             assignment

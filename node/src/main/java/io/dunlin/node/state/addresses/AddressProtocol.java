@@ -189,7 +189,7 @@ final class AddressProtocol {
         return knowsCluster
                 && !isDirty
                 && outbox.size() == 0
-                && !definitions.hasPendingJoins()
+                && !definitions.hasPending()
                 && !requests.hasPending();
     }
 

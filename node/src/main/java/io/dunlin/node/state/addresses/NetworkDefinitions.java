@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * If it is not found, the node creates a tentative network, announces it, and waits for conflicts before using it, as
  * in address conflict detection (RFC 5227). If an older network has the same VNI or subnet, the node picks new values;
  * if an older network has the same name, the node joins that network. Conflicts that arise during a partition are
- * detected and reported after it heals, and the newer network must then be recreated.
+ * detected and reported after it heals, and the {@linkplain RivalNetworks losing network} must then be recreated.
  *
  * <p>A complete specification takes effect immediately. If several nodes announce the same network, the oldest
  * definition determines the owner.
@@ -43,6 +43,7 @@ final class NetworkDefinitions {
     private final AddressCluster cluster;
     private final AddressTimes times;
     private final Outbox outbox;
+    private final RivalNetworks rivals;
 
     private final Map<String, PendingJoin> pendingJoins = new LinkedHashMap<>();
     private final Map<String, Open> open = new ConcurrentSkipListMap<>();
@@ -91,6 +92,7 @@ final class NetworkDefinitions {
         this.cluster = cluster;
         this.times = times;
         this.outbox = outbox;
+        this.rivals = new RivalNetworks(times);
     }
 
     /** Announces the networks that this node owned before it restarted. */
@@ -121,6 +123,7 @@ final class NetworkDefinitions {
             drop(network);
         }
         supersessions.remove(network);
+        rivals.endLead(network);
         if (open.remove(network) == null) {
             return;
         }
@@ -208,8 +211,8 @@ final class NetworkDefinitions {
 
     // Periodic work.
 
-    boolean hasPendingJoins() {
-        return !pendingJoins.isEmpty();
+    boolean hasPending() {
+        return !pendingJoins.isEmpty() || rivals.hasLead();
     }
 
     void tick(long now) {
@@ -237,11 +240,13 @@ final class NetworkDefinitions {
         }
         lastSnapshot = rows;
         remoteRecords.clear();
+        rivals.resetCounts();
         for (Row row : rows) {
             if (!row.owner().equals(self) && LegalName.isLegal(row.key())) {
-                NetworkRecord.decode(row.value())
-                        .ifPresent(record ->
-                                remoteRecords.merge(row.key(), record, (one, two) -> one.isOlderThan(two) ? one : two));
+                NetworkRecord.decode(row.value()).ifPresent(record -> {
+                    remoteRecords.merge(row.key(), record, (one, two) -> one.isOlderThan(two) ? one : two);
+                    rivals.count(row.key(), record);
+                });
             }
         }
         remoteRecords.forEach((network, record) -> {
@@ -371,29 +376,13 @@ final class NetworkDefinitions {
         if (here == null) {
             return;
         }
-        if (oldest != null
-                && oldest.isOlderThan(here.record())
-                && !oldest.isCompatibleWith(here.record())
-                && !here.isVniExplicit()) {
-            supersessions.put(
-                    name,
-                    "it has " + here.record().describe() + ", but other members are in an older one with "
-                            + oldest.describe()
-                            + ": restart this node to join that one, and configure the same subnet on all members");
+        if (oldest != null && oldest.isOlderThan(here.record()) && !oldest.isCompatibleWith(here.record())) {
+            contest(name, here, oldest, now);
         } else {
             supersessions.remove(name);
-        }
-        if (oldest != null && oldest.isOlderThan(here.record())) {
-            if (oldest.isCompatibleWith(here.record())) {
-                ledger.learn(name, oldest);
-                open.put(name, new Open(oldest, now, here.isVniExplicit()));
-                announce(name, oldest);
-            } else {
-                warnOnce(
-                        name + " twice " + oldest.owner(),
-                        "there are two networks {}: the local one is newer ({}), and stays separate until it is closed and opened again",
-                        name,
-                        here.record().describe() + "; the older one: " + oldest.describe());
+            rivals.endLead(name);
+            if (oldest != null && oldest.isOlderThan(here.record())) {
+                adopt(name, new Open(oldest, now, here.isVniExplicit()));
             }
         }
         for (Map.Entry<String, NetworkRecord> other : remoteRecords.entrySet()) {
@@ -405,6 +394,44 @@ final class NetworkDefinitions {
                         other.getKey() + " (" + other.getValue().describe() + ")");
             }
         }
+    }
+
+    /** Yields to an older network with which the local one cannot merge, unless the local one is larger. */
+    private void contest(String name, Open here, NetworkRecord oldest, long now) {
+        NetworkRecord own = here.record();
+        NetworkRecord winner = here.isVniExplicit() ? oldest : rivals.winnerOver(name, own).orElse(null);
+        if (winner == null) {
+            supersessions.remove(name);
+            if (rivals.lead(name, now)) {
+                rivals.endLead(name);
+                adopt(name, new Open(own.datedBefore(oldest), now, false));
+                warnOnce(
+                        name + " larger " + oldest.owner(),
+                        "there are two networks {}: the local one is larger, so the members of the other ({}) must restart",
+                        name,
+                        oldest.describe());
+            }
+            return;
+        }
+        rivals.endLead(name);
+        if (!here.isVniExplicit()) {
+            supersessions.put(
+                    name,
+                    "it has " + own.describe() + ", but other members are in an older or larger one with "
+                            + winner.describe()
+                            + ": restart this node to join that one, and configure the same subnet on all members");
+        }
+        warnOnce(
+                name + " twice " + winner.owner(),
+                "there are two networks {}: the local one is newer or smaller ({}), and stays separate until it is closed and opened again",
+                name,
+                own.describe() + "; the other one: " + winner.describe());
+    }
+
+    private void adopt(String name, Open changed) {
+        ledger.learn(name, changed.record());
+        open.put(name, changed);
+        announce(name, changed.record());
     }
 
     /** Removes networks that have been unused by all known nodes for longer than the reclamation period. */

@@ -75,6 +75,12 @@ public record NetworkRecord(
         return OLDEST_FIRST.compare(this, other) < 0;
     }
 
+    /** Returns a copy that is a millisecond older than another definition. */
+    public NetworkRecord datedBefore(NetworkRecord other) {
+        return new NetworkRecord(
+                vni, subnets, isEncrypted, isInternal, hasMulticast, owner, other.createdAtMillis - 1, isOwnerless);
+    }
+
     /** Returns whether the two definitions are interoperable: they have the same VNI, subnets and encryption. */
     public boolean isCompatibleWith(NetworkRecord other) {
         return vni.equals(other.vni)

@@ -4,6 +4,7 @@ import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.node.state.addresses.HolderNames;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.vxlan.wire.Cidr;
@@ -49,7 +50,7 @@ public record AddressConflicts(
      */
     public Optional<String> lossOf(Claim own) {
         for (IpAddress address : own.endpoint().addresses()) {
-            Optional<String> loss = serviceAt(address, _ -> true)
+            Optional<String> loss = serviceAt(address, service -> !outranks(own.endpoint(), service, address))
                     .or(() -> endpointAt(
                             address,
                             other -> !other.owner().equals(own.owner()) && PRECEDENCE.compare(other, own) < 0));
@@ -65,12 +66,23 @@ public record AddressConflicts(
         var name = NameInNetwork.of(vni, service.spec().name());
         for (IpAddress vip : service.vips()) {
             Optional<String> loss = serviceAt(vip, other -> !other.equals(name))
-                    .or(() -> endpointAt(vip, other -> !other.endpoint().isMovable() && isDerived(name, vip)));
+                    .or(() -> endpointAt(vip, other -> outranks(other.endpoint(), name, vip)));
             if (loss.isPresent()) {
                 return loss;
             }
         }
         return Optional.empty();
+    }
+
+    /** Names a service that has lost its virtual IP to the endpoint, but receives the packets until it has moved. */
+    public Optional<String> obstacleTo(EndpointRecord endpoint) {
+        return endpoint.addresses().stream()
+                .flatMap(address -> serviceAt(address, service -> outranks(endpoint, service, address)).stream())
+                .findFirst();
+    }
+
+    private boolean outranks(EndpointRecord endpoint, NameInNetwork service, IpAddress address) {
+        return !endpoint.isMovable() && isDerived(service, address);
     }
 
     /** Any other virtual IP may have been configured on the service's creator, and therefore stays. */
