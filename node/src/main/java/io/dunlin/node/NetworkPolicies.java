@@ -12,6 +12,8 @@ import java.util.Map;
  * until it is replaced, as long as any node is attached to the network or has {@linkplain NodeOptions#policyFile(java.nio.file.Path)
  * stored} it. If nodes set different policies concurrently,
  * all converge on the latest one. In a swarm, the managers decide the policies of the swarm's services.
+ *
+ * <p>A node can enforce {@linkplain #setOwn its own policy} in place of this shared one.
  */
 public final class NetworkPolicies {
     private final ServicePolicies enforced;
@@ -28,13 +30,36 @@ public final class NetworkPolicies {
      * @param policy the new policy, or {@link AccessPolicy#OPEN} to remove all rules
      * @throws IllegalArgumentException if the name is invalid
      * @throws IllegalStateException if a node whose version ignores rules is attached to the network, the service
-     *     belongs to a swarm, the network has too many rules, or the network is closed
+     *     belongs to a swarm, this node has its own policy for it, the network has too many rules,
+     *     or the network is closed
      */
     public void set(String service, AccessPolicy policy) {
         enforced.set(service, policy);
     }
 
-    /** Returns the policy that this node knows for a service, which is {@link AccessPolicy#OPEN} if it has no rules. */
+    /**
+     * Makes this node's backends of a service enforce exactly the given policy, whatever other nodes set. They ignore the
+     * shared policies of all their services. The policy affects no other node, is not stored, and ends with the network.
+     *
+     * @param policy the policy, or {@link AccessPolicy#OPEN} to accept everything
+     * @throws IllegalArgumentException if the name is invalid
+     * @throws IllegalStateException if the service belongs to a swarm, or the network is closed
+     */
+    public void setOwn(String service, AccessPolicy policy) {
+        enforced.setOwn(service, policy);
+    }
+
+    /**
+     * Like {@link #set}, but ends this node's {@linkplain #setOwn own policy} for the service in the same step, if it has
+     * one. If the method throws, nothing has changed.
+     *
+     * @return the previous shared policy
+     */
+    public AccessPolicy share(String service, AccessPolicy policy) {
+        return enforced.share(service, policy);
+    }
+
+    /** Returns the policy that this node applies for a service, which is {@link AccessPolicy#OPEN} if it has no rules. */
     public AccessPolicy get(String service) {
         return enforced.get(service);
     }

@@ -12,14 +12,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.dunlin.gossip.Gossip;
+import io.dunlin.gossip.Table;
 import io.dunlin.gossip.TableLimits;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.node.state.records.NodeRecord;
+import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -219,6 +223,53 @@ class NetworkPoliciesTest {
 
             one.policies().setManaged(Map.of("db", AccessPolicy.OPEN));
             assertAllowed(stranger, IPV4 + 2, db);
+        }
+    }
+
+    @Test
+    void gossipNeitherLoosensNorAddsToANodesOwnPolicy() throws IOException {
+        OverlayNetwork one = nodes.start(1).network(NETWORK);
+        OverlayNetwork two = nodes.start(2).network(NETWORK);
+        one.policies().setOwn("DB", API);
+        Endpoint stranger = two.attach(endpoint("stranger", 4).sockets());
+        Endpoint backend = one.attach(endpoint("db.1", 2).sockets());
+        one.services().assign("db.1", List.of("db", "alias"));
+        for (String service : List.of("db", "alias")) {
+            two.policies().set(service, AccessPolicy.allowFrom("endpoint=stranger", "outside"));
+        }
+        awaitEndpoints(one, two);
+        await(() -> one.policies().all().containsKey("alias"));
+        try (ServerSocket db = listen(backend)) {
+            assertRefused(stranger, IPV4 + 2, db);
+            InetAddress outside = IpAddress.parse("192.0.2.1").toInetAddress();
+            assertThat(one.policies().outsideClients(backend).wouldAdmit(IpProtocol.TCP, 5432, outside))
+                    .isFalse();
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> one.policies().set("db", AccessPolicy.OPEN))
+                    .withMessageContaining("its own rules");
+
+            one.policies().setOwn("db", API.audit());
+            assertAllowed(stranger, IPV4 + 2, db);
+            assertThat(one.policies().audited("db")).isPositive();
+        }
+    }
+
+    @Test
+    void aPolicyIsTakenOverIfTheLongestRunningNodeDoesNotAnnounceIt() throws IOException {
+        OverlayNode writer = nodes.start(1);
+        writer.network(NETWORK).policies().set("db", API);
+        try (Gossip idle = Gossip.start(nodes.gossip("idle").tables(TableLimits.DEFAULT))) {
+            Table networks = idle.tables().table(NetworkRecord.TABLE);
+            await(() -> !networks.rows().isEmpty());
+            networks.put("backend", networks.rows().first().value()).join();
+            OverlayNode heir = nodes.start(2);
+            awaitPolicy(heir.network(NETWORK), API);
+            await(() -> networks.rows().size() == 3);
+
+            writer.close();
+
+            await(() -> idle.tables().table(PolicyRecord.TABLE).rows().stream()
+                    .anyMatch(row -> row.owner().equals(heir.name())));
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 /**
  * The options that say who may call the JVM, and how it appears to the servers that it calls.
  *
- * @param policy the access rules of the JVM's service. {@link AccessPolicy#OPEN} leaves the service's rules as they are
+ * @param policy the access rules of the JVM's service
  * @param ruleMode what those rules apply to
  * @param labels the labels of the JVM's endpoint
  */

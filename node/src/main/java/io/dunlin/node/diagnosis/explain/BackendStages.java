@@ -43,7 +43,10 @@ record BackendStages(NodeView node, Flow flow, Reply<BackendAnswer> reply, boole
         if (flow.client().isIngress() && rules().hasSubnetRule(flow.backend())) {
             String why = "the rules admit outside clients only by their address, which this attempt does not have";
             report.unchecked(Stage.RULE, why);
-            report.doubt(why, "compare the client's address with \"overlay-node service inspect " + service() + "\"");
+            String where = rules().hasOwnRules(flow.backend())
+                    ? "the rules with which " + flow.backend().endpoint() + " was started"
+                    : "\"overlay-node service inspect " + service() + "\"";
+            report.doubt(why, "compare the client's address with " + where);
         } else {
             fail(report, Stage.RULE, denial(), grant());
         }
@@ -67,7 +70,7 @@ record BackendStages(NodeView node, Flow flow, Reply<BackendAnswer> reply, boole
                 + " to use port " + port;
     }
 
-    /** Returns the command that adds the narrowest rule that outlives the client's task. */
+    /** Returns how to add the narrowest rule that outlives the client's task. */
     String grant() {
         Identity client = flow.client();
         String source;
@@ -80,6 +83,10 @@ record BackendStages(NodeView node, Flow flow, Reply<BackendAnswer> reply, boole
         } else {
             return "rules cannot name this client, because the managers do not vouch for it: run it as a task, or"
                     + " with a scoped token that names its service, in an encrypted network";
+        }
+        if (rules().hasOwnRules(flow.backend())) {
+            return "restart " + flow.backend().endpoint() + ", which enforces its own rules, with the further rule "
+                    + source + ":" + flow.port();
         }
         return "overlay-node service update " + service() + " --allow-from-add " + source + ":" + flow.port();
     }

@@ -1,13 +1,11 @@
 package io.dunlin.node.network.services;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.dunlin.gossip.PutResult;
 import io.dunlin.gossip.Row;
-import io.dunlin.gossip.Table;
-import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.Problem;
+import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.packet.policy.Guards;
@@ -16,15 +14,18 @@ import io.dunlin.node.packet.policy.ServiceRules;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
-import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.node.state.services.GossipedPolicies;
-import io.dunlin.node.state.services.OutdatedNodes;
+import io.dunlin.node.state.services.OwnPolicies;
+import io.dunlin.node.state.services.PolicyAnnouncements;
 import io.dunlin.node.state.services.PolicyStore;
+import io.dunlin.node.state.services.Seniority;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,16 +35,17 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the gossiped and the managed access policies of one network, and enforces them for its local endpoints.
- * Thread-safe.
+ * Merges the shared, the node's own and the managed access policies of one network, and enforces them for its local
+ * endpoints. Thread-safe.
  */
 public final class ServicePolicies {
     private final NodeEnvironment env;
     private final NodeLock lock;
-    private final NodeMembership membership;
+    private final PolicyTable table;
     private final NetworkState network;
     private final PolicyStore policyStore;
 
@@ -52,6 +54,9 @@ public final class ServicePolicies {
 
     @GuardedBy("lock")
     private final GossipedPolicies gossiped;
+
+    @GuardedBy("lock")
+    private final OwnPolicies own;
 
     @GuardedBy("lock")
     private final EndpointGuards endpointGuards;
@@ -68,6 +73,9 @@ public final class ServicePolicies {
     @GuardedBy("lock")
     private boolean isClosed;
 
+    @GuardedBy("lock")
+    private boolean isReviewScheduled;
+
     private volatile ServiceRules snapshot = ServiceRules.NONE;
 
     public ServicePolicies(
@@ -79,44 +87,76 @@ public final class ServicePolicies {
             PolicyStore policyStore) {
         this.env = env;
         this.lock = lock;
-        this.membership = membership;
+        this.table = new PolicyTable(env, membership, network);
         this.network = network;
         this.guards = guards;
         this.policyStore = policyStore;
-        this.gossiped = new GossipedPolicies(env.name(), network.vni(), this::announce);
+        this.gossiped = new GossipedPolicies(env.name(), network.vni(), table);
+        this.own = new OwnPolicies(env.name(), network.vni(), table);
         this.endpointGuards = new EndpointGuards(env, guards, network.vni());
     }
 
-    /** Replaces the policy of a service, and writes it to disk unless the caller holds the lock. */
+    /** Replaces the shared policy of a service, and writes it to disk unless the caller holds the lock. */
     public void set(String service, AccessPolicy policy) {
+        synchronized (lock) {
+            if (own.get(nameOf(service)).isPresent()) {
+                throw new IllegalStateException("this node enforces its own rules for service \"" + service
+                        + "\": change them in its program, or set the shared rules on another node");
+            }
+            if (!share(service, policy).equals(policy)) {
+                table.warnOfOwnPolicies(nameOf(service));
+            }
+        }
+        flush();
+    }
+
+    /** Implements {@link io.dunlin.node.NetworkPolicies#share}. */
+    public AccessPolicy share(String service, AccessPolicy policy) {
         String name = nameOf(service);
         Objects.requireNonNull(policy, "policy");
+        AccessPolicy before;
         synchronized (lock) {
             try (var _ = lock.change()) {
                 network.requireOpen();
                 learn();
-                if (!policy.equals(policyOf(name))) {
-                    requireSettable(service, policy);
+                before = sharedPolicyOf(name);
+                if (!policy.equals(before)) {
+                    requireUnmanaged(service);
+                    table.requireSupport(service, policy);
                     gossiped.set(name, policy, env.wallClock().getAsLong());
-                    changed();
+                    policyStore.save(network.name(), gossiped);
                 }
+                own.remove(name);
+                guardAll();
             }
         }
+        flush();
+        return before;
+    }
+
+    private void flush() {
         if (!Thread.holdsLock(lock)) {
             policyStore.flush();
         }
     }
 
+    public void setOwn(String service, AccessPolicy policy) {
+        Objects.requireNonNull(policy, "policy");
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                network.requireOpen();
+                requireUnmanaged(service);
+                own.set(nameOf(service), policy);
+                guardAll();
+            }
+        }
+    }
+
     @GuardedBy("lock")
-    private void requireSettable(String service, AccessPolicy policy) {
+    private void requireUnmanaged(String service) {
         if (managed.containsKey(nameOf(service))) {
             throw new IllegalStateException("service \"" + service
                     + "\" belongs to the swarm: change its rules by updating the service on a manager");
-        }
-        List<String> outdated = policy.isOpen() ? List.of() : outdatedNodes();
-        if (!outdated.isEmpty()) {
-            throw new IllegalStateException(
-                    "cannot set the rules of service \"" + service + "\": " + describeOutdated(outdated));
         }
     }
 
@@ -141,6 +181,7 @@ public final class ServicePolicies {
         synchronized (lock) {
             var services = new TreeSet<>(gossiped.services());
             services.addAll(managed.keySet());
+            services.addAll(own.services());
             return Collections.unmodifiableMap(withRules(services));
         }
     }
@@ -185,7 +226,7 @@ public final class ServicePolicies {
     public void open() {
         synchronized (lock) {
             policyStore.restore(network.name(), gossiped);
-            snapshot = new ServiceRules(all());
+            guardAll();
             learn();
         }
     }
@@ -197,15 +238,31 @@ public final class ServicePolicies {
     @SuppressWarnings("ReferenceEquality") // the table returns the same snapshot until a row changes
     public void learn() {
         synchronized (lock) {
-            Table table = table();
-            if (table == null || isClosed) {
+            SortedSet<Row> rows = table.rows().orElse(null);
+            Seniority seniority = table.seniority().orElse(null);
+            if (isClosed || rows == null || seniority == null || (rows == learnedRows && !gossiped.needsReview(seniority))) {
                 return;
             }
-            SortedSet<Row> rows = table.rows();
-            if (rows != learnedRows) {
-                learnedRows = rows;
-                if (gossiped.learn(rows, this::hasLocalBackend)) {
-                    changed();
+            learnedRows = rows;
+            var local = new HashSet<String>();
+            network.endpoints().forEach(endpoint -> local.addAll(servicesOf(endpoint)));
+            if (gossiped.learn(rows, local::contains)) {
+                changed();
+            }
+            if (gossiped.review(rows, local::contains, seniority, env.nanoClock().getAsLong()) && !isReviewScheduled) {
+                BlockingThreads.builder().name("dunlin-policy-review").start(RestartingLoop.of(this::reviewLater));
+                isReviewScheduled = true;
+            }
+        }
+    }
+
+    private void reviewLater() {
+        LockSupport.parkNanos(PolicyAnnouncements.TURN.toNanos()); // An early review only schedules another.
+        synchronized (lock) {
+            isReviewScheduled = false;
+            if (!isClosed) {
+                try (var _ = lock.change()) {
+                    learn();
                 }
             }
         }
@@ -222,6 +279,7 @@ public final class ServicePolicies {
             }
             learn();
             endpointGuards.update(endpoint, policiesOf(endpoint));
+            learnedRows = null; // The local backends decide which policies this node announces.
         }
     }
 
@@ -243,6 +301,7 @@ public final class ServicePolicies {
                 clients.freeze();
             }
             endpointGuards.remove(endpoint);
+            learnedRows = null;
         }
     }
 
@@ -254,6 +313,7 @@ public final class ServicePolicies {
         synchronized (lock) {
             isClosed = true;
             gossiped.withdraw();
+            own.withdraw();
             policyStore.detached(network.name());
         }
     }
@@ -264,15 +324,14 @@ public final class ServicePolicies {
         boolean hasRules;
         synchronized (lock) {
             details.addAll(gossiped.faults());
-            hasRules = !all().isEmpty();
+            hasRules = !sharedPolicies().isEmpty();
         }
-        List<String> outdated = hasRules ? outdatedNodes() : List.of();
-        if (!outdated.isEmpty()) {
-            details.addFirst(describeOutdated(outdated));
+        if (hasRules) {
+            table.describeOutdated().ifPresent(details::addFirst);
         }
         return details.isEmpty()
                 ? List.of()
-                : List.of(new Problem(Problem.SERVICE, subject(), String.join("; ", details)));
+                : List.of(new Problem(Problem.SERVICE, table.subject(), String.join("; ", details)));
     }
 
     @GuardedBy("lock")
@@ -288,20 +347,25 @@ public final class ServicePolicies {
 
     @GuardedBy("lock")
     private void guardAll() {
-        snapshot = new ServiceRules(all());
+        Set<String> ofSwarm = managed.keySet();
+        snapshot = new ServiceRules(
+                sharedPolicies(),
+                (node, service) -> ofSwarm.contains(service) ? Optional.empty() : table.ownPolicyOf(node, service));
         network.endpoints().forEach(endpoint -> endpointGuards.update(endpoint, policiesOf(endpoint)));
     }
 
     @GuardedBy("lock")
     private Map<String, AccessPolicy> policiesOf(Attachment endpoint) {
         Map<String, AccessPolicy> policies = withRules(servicesOf(endpoint));
-        // An endpoint admits the union of its services' rules, so a gossiped policy could loosen a managed one.
-        Set<String> owned = managed.keySet();
+        // An endpoint admits the union of its services' rules, so a gossiped policy could loosen a managed or own one.
+        Set<String> ofSwarm = managed.keySet();
         boolean isManaged = policies.entrySet().stream()
                 .anyMatch(entry ->
-                        owned.contains(entry.getKey()) && !entry.getValue().isAudit());
+                        ofSwarm.contains(entry.getKey()) && !entry.getValue().isAudit());
         if (isManaged) {
-            policies.keySet().retainAll(owned);
+            policies.keySet().retainAll(ofSwarm);
+        } else if (!Collections.disjoint(own.services(), servicesOf(endpoint))) {
+            policies.keySet().retainAll(own.services());
         }
         return policies;
     }
@@ -316,58 +380,26 @@ public final class ServicePolicies {
 
     @GuardedBy("lock")
     private AccessPolicy policyOf(String name) {
+        return managed.getOrDefault(name, own.get(name).orElse(gossiped.get(name)));
+    }
+
+    @GuardedBy("lock")
+    private AccessPolicy sharedPolicyOf(String name) {
         return managed.getOrDefault(name, gossiped.get(name));
     }
 
-    private boolean hasLocalBackend(String service) {
-        return network.endpoints().stream()
-                .anyMatch(endpoint -> servicesOf(endpoint).contains(service));
+    @GuardedBy("lock")
+    private Map<String, AccessPolicy> sharedPolicies() {
+        var policies = new HashMap<>(managed);
+        gossiped.services().forEach(service -> policies.put(service, sharedPolicyOf(service)));
+        policies.values().removeIf(AccessPolicy::isOpen);
+        return policies;
     }
 
     private static List<String> servicesOf(Attachment endpoint) {
         return endpoint.record().services().stream()
                 .map(service -> service.toLowerCase(Locale.ROOT))
                 .toList();
-    }
-
-    private List<String> outdatedNodes() {
-        return membership
-                .member()
-                .map(member -> OutdatedNodes.attachedTo(network.vni(), member))
-                .orElse(List.of());
-    }
-
-    private String describeOutdated(List<String> nodes) {
-        return "these nodes run a version that ignores rules, so their backends accept everything: "
-                + String.join(", ", nodes) + "; upgrade them, or detach them from network \""
-                + network.name() + "\"";
-    }
-
-    private void announce(String key, @Nullable Bytes value) {
-        Table table = table();
-        if (table == null) {
-            return;
-        }
-        if (value == null) {
-            var _ = table.remove(key);
-            return;
-        }
-        var _ = table.put(key, value).thenAccept(result -> {
-            if (result instanceof PutResult.Refused(String reason)) {
-                env.errors().record("cannot announce the " + subject(), new IllegalStateException(reason));
-            }
-        });
-    }
-
-    private @Nullable Table table() {
-        return membership
-                .member()
-                .map(member -> member.table(PolicyRecord.TABLE))
-                .orElse(null);
-    }
-
-    private String subject() {
-        return "policies of network " + network.name();
     }
 
     private static String nameOf(String service) {

@@ -4,9 +4,10 @@ import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.state.identity.Identity;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -17,45 +18,75 @@ public final class ServiceRules {
     public static final ServiceRules NONE = new ServiceRules(Map.of());
 
     private final Map<String, AccessPolicy> policies;
+    private final OwnPolicyLookup own;
     private final Map<String, CompiledRules> compiled = new ConcurrentHashMap<>();
 
-    /** Creates a snapshot of the policies, which are keyed by the lower-case names of their services. */
+    /** Finds the policy that a node enforces for a service in place of the shared one. */
+    @FunctionalInterface
+    public interface OwnPolicyLookup {
+        Optional<AccessPolicy> find(String node, String service);
+    }
+
+    /** Creates a snapshot for a network in which no node has its own policies. */
     public ServiceRules(Map<String, AccessPolicy> policies) {
+        this(policies, (_, _) -> Optional.empty());
+    }
+
+    /** Creates a snapshot of the shared policies, which are keyed by the lower-case names of their services. */
+    public ServiceRules(Map<String, AccessPolicy> policies, OwnPolicyLookup own) {
         this.policies = Map.copyOf(policies);
+        this.own = own;
     }
 
     /** Returns the services of a backend whose rules are enforced. */
     public List<String> guarding(Identity backend) {
-        return backend.services().stream()
-                .filter(service ->
-                        !policyOf(service).isOpen() && !policyOf(service).isAudit())
-                .toList();
+        return List.copyOf(enforcedAt(backend).keySet());
+    }
+
+    /** Returns whether the backend ignores the shared policies. */
+    public boolean hasOwnRules(Identity backend) {
+        return !ownPoliciesOf(backend).isEmpty();
     }
 
     /** Returns whether the backend has enforced rules, none of which allows the source to use the port. */
     public boolean denies(Identity source, IpAddress from, Identity backend, int protocol, int port) {
-        List<String> services = guarding(backend);
+        Map<String, AccessPolicy> enforced = enforcedAt(backend);
         int target = PortSet.target(protocol, port);
-        return !services.isEmpty()
+        return !enforced.isEmpty()
                 && !source.equals(backend)
-                && services.stream()
-                        .map(service -> rulesOf(service).forEndpoint(source, from.high(), from.low(), target))
-                        .allMatch(Objects::isNull);
+                && enforced.entrySet().stream()
+                        .map(each -> compile(each.getKey(), each.getValue()))
+                        .allMatch(rules -> rules.forEndpoint(source, from.high(), from.low(), target) == null);
     }
 
     /** Returns whether the backend admits some clients by their address. */
     public boolean hasSubnetRule(Identity backend) {
-        return guarding(backend).stream()
-                .flatMap(service -> policyOf(service).rules().stream())
+        return enforcedAt(backend).values().stream()
+                .flatMap(policy -> policy.rules().stream())
                 .anyMatch(rule -> rule.kind() == AccessRule.Kind.SUBNET);
     }
 
-    private AccessPolicy policyOf(String service) {
-        return policies.getOrDefault(service, AccessPolicy.OPEN);
+    private Map<String, AccessPolicy> enforcedAt(Identity backend) {
+        Map<String, AccessPolicy> found = ownPoliciesOf(backend);
+        if (found.isEmpty()) {
+            backend.services().forEach(service -> found.put(service, policies.getOrDefault(service, AccessPolicy.OPEN)));
+        }
+        found.values().removeIf(policy -> policy.isOpen() || policy.isAudit());
+        return found;
     }
 
-    private CompiledRules rulesOf(String service) {
-        return compiled.computeIfAbsent(
-                service, name -> new CompiledRules(policyOf(name).rules()));
+    private Map<String, AccessPolicy> ownPoliciesOf(Identity backend) {
+        var found = new LinkedHashMap<String, AccessPolicy>();
+        for (String service : backend.services()) {
+            own.find(backend.node(), service).ifPresent(policy -> found.put(service, policy));
+        }
+        return found;
+    }
+
+    /** Only shared policies are cached, because the others come and go during the life of a snapshot. */
+    private CompiledRules compile(String service, AccessPolicy policy) {
+        return policy.equals(policies.get(service))
+                ? compiled.computeIfAbsent(service, _ -> new CompiledRules(policy.rules()))
+                : new CompiledRules(policy.rules());
     }
 }

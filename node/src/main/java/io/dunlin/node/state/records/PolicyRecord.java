@@ -91,6 +91,11 @@ public record PolicyRecord(Revision revision, boolean isAudit, int part, int par
         return RowKey.of(vni, service + "/" + part);
     }
 
+    /** Returns the key of a part of a node's own policy. No version takes such a row for a shared policy. */
+    public static String ownKey(Vni vni, String service, int part) {
+        return key(vni, service, part) + "/own";
+    }
+
     /** Returns the service whose first part has this key, or empty for any other key. */
     public static Optional<String> serviceOfFirstPart(String key) {
         String name = RowKey.name(key);

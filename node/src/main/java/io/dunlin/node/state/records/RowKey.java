@@ -4,6 +4,7 @@ import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds and parses the gossip table keys of endpoints and services. A key consists of the VNI, a slash, and a name
@@ -30,6 +31,20 @@ public final class RowKey {
     /** Returns the rows of a gossip table that belong to a network. */
     public static SortedSet<Row> ofNetwork(SortedSet<Row> table, Vni vni) {
         return table.subSet(before(prefix(vni)), before(vni.toString() + (char) (SLASH + 1)));
+    }
+
+    /** Returns the rows with a key, beginning with that of the longest-running node. */
+    public static SortedSet<Row> withKey(SortedSet<Row> table, String key) {
+        return table.subSet(before(key), before(key + '\0'));
+    }
+
+    /** Returns the value of one node's row, or null if there is none. */
+    public static @Nullable Bytes valueOf(SortedSet<Row> table, String key, String owner) {
+        return withKey(table, key).stream()
+                .filter(row -> row.owner().equals(owner))
+                .findFirst()
+                .map(Row::value)
+                .orElse(null);
     }
 
     /** Returns a bound for range queries, which sorts before all rows with the given key. */

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>{@link #set} creates a revision that is greater than any that this node knows.
  *   <li>{@link #learn} adopts the greatest revision of which some node announces all parts.
- *   <li>Every node of the network announces what it has set or adopted. A policy therefore outlives its writer, and a
- *       new node receives it together with the endpoints of any node that could call it.
+ *   <li>Every node of the network remembers what it has set or adopted, and {@link #review} keeps a few of them
+ *       announcing it. A policy therefore outlives its writer.
  *   <li>A row that disappears changes nothing. Rules are removed only by a later revision without rules.
  * </ol>
  *
@@ -44,7 +44,7 @@ public final class GossipedPolicies {
 
     private final String self;
     private final Vni vni;
-    private final Announcer announcer;
+    private final PolicyAnnouncements announcements;
     private final Map<String, PolicyRevision> known = new TreeMap<>();
     private final SortedSet<String> malformed = new TreeSet<>();
     private final SortedSet<String> skipped = new TreeSet<>();
@@ -63,7 +63,7 @@ public final class GossipedPolicies {
     public GossipedPolicies(String self, Vni vni, Announcer announcer) {
         this.self = self;
         this.vni = vni;
-        this.announcer = announcer;
+        this.announcements = new PolicyAnnouncements(self, vni, announcer);
     }
 
     public AccessPolicy get(String service) {
@@ -84,6 +84,7 @@ public final class GossipedPolicies {
     /** Adopts and announces stored revisions. Call this before any other revision is known. */
     void restore(Map<String, PolicyRevision> stored) {
         stored.forEach(this::adopt);
+        stored.forEach(announcements::announce);
     }
 
     /**
@@ -103,6 +104,7 @@ public final class GossipedPolicies {
                     + " MB for a network's policies: remove the rules of unused services");
         }
         adopt(service, after);
+        announcements.announce(service, after);
         forgetOldRemovals();
     }
 
@@ -128,6 +130,9 @@ public final class GossipedPolicies {
             }
             if (fits(service, newer) || hasLocalBackend.test(service)) {
                 adopt(service, newer);
+                if (announcements.contains(service) || hasLocalBackend.test(service)) {
+                    announcements.announce(service, newer);
+                }
                 hasChanged = true;
             } else {
                 skipped.add(service);
@@ -135,6 +140,20 @@ public final class GossipedPolicies {
         }
         forgetOldRemovals();
         return hasChanged;
+    }
+
+    /**
+     * Starts and ends this node's {@linkplain PolicyAnnouncements announcements}. Call this after {@link #learn}.
+     *
+     * @return whether this node awaits its turn to announce a policy, and must therefore review again
+     */
+    public boolean review(SortedSet<Row> table, Predicate<String> hasLocalBackend, Seniority seniority, long nowNanos) {
+        return announcements.review(known, table, hasLocalBackend, seniority, nowNanos);
+    }
+
+    /** Returns whether a review is necessary although no row has changed. */
+    public boolean needsReview(Seniority seniority) {
+        return announcements.needsReview(seniority);
     }
 
     /** Returns the revision that starts with the given row, if it is complete and newer than the known one. */
@@ -152,15 +171,7 @@ public final class GossipedPolicies {
             return null;
         }
         return PolicyRevision.assemble(
-                        revision, part -> valueOf(table, PolicyRecord.key(vni, service, part), first.owner()))
-                .orElse(null);
-    }
-
-    private static @Nullable Bytes valueOf(SortedSet<Row> table, String key, String owner) {
-        return table.subSet(RowKey.before(key), RowKey.before(key + '\0')).stream()
-                .filter(row -> row.owner().equals(owner))
-                .findFirst()
-                .map(Row::value)
+                        revision, part -> RowKey.valueOf(table, PolicyRecord.key(vni, service, part), first.owner()))
                 .orElse(null);
     }
 
@@ -172,22 +183,7 @@ public final class GossipedPolicies {
 
     private void adopt(String service, PolicyRevision after) {
         PolicyRevision before = known.put(service, after);
-        weight += after.weight();
-        for (int part = 0; part < after.rows().size(); part++) {
-            announcer.announce(
-                    PolicyRecord.key(vni, service, part), after.rows().get(part));
-        }
-        if (before != null) {
-            release(service, before, after.rows().size());
-        }
-    }
-
-    /** Withdraws the rows of a replaced revision, starting at the first one that was not overwritten. */
-    private void release(String service, PolicyRevision replaced, int firstPart) {
-        weight -= replaced.weight();
-        for (int part = firstPart; part < replaced.rows().size(); part++) {
-            announcer.announce(PolicyRecord.key(vni, service, part), null);
-        }
+        weight += after.weight() - (before == null ? 0 : before.weight());
     }
 
     /** Returns whether a removal is too old to keep. Adopting it would make the nodes announce it to each other forever. */
@@ -211,14 +207,15 @@ public final class GossipedPolicies {
     private void forget(String service) {
         PolicyRevision forgotten = known.remove(service);
         if (forgotten != null) {
-            release(service, forgotten, 0);
+            weight -= forgotten.weight();
+            announcements.withdraw(service);
             lastForgotten = isForgotten(forgotten.revision()) ? lastForgotten : forgotten.revision();
         }
     }
 
     /** Withdraws this node's rows, because it leaves the network. The policies remain known. */
     public void withdraw() {
-        known.forEach((service, current) -> release(service, current, 0));
+        known.keySet().forEach(announcements::withdraw);
     }
 
     /** Returns what keeps this node from applying the policies as they were written, for the health report. */

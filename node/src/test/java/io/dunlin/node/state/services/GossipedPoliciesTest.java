@@ -10,7 +10,12 @@ import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.node.state.records.PolicyRecord.Revision;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +29,45 @@ class GossipedPoliciesTest {
 
     private final TreeSet<Row> table = new TreeSet<>(
             Comparator.comparing(Row::key).thenComparingLong(Row::generation).thenComparing(Row::owner));
+    private final Map<GossipedPolicies, String> names = new LinkedHashMap<>();
+    private final Set<String> suspects = new HashSet<>();
     private final GossipedPolicies one = node("n1");
     private final GossipedPolicies two = node("n2");
     private int writes;
+    private long now;
 
     private GossipedPolicies node(String name) {
-        return new GossipedPolicies(name, VNI, (key, value) -> write(name, key, value));
+        var node = new GossipedPolicies(name, VNI, (key, value) -> write(name, key, value));
+        names.put(node, name);
+        return node;
+    }
+
+    private void leave(GossipedPolicies node) {
+        node.withdraw();
+        names.remove(node);
+    }
+
+    /** The nodes have one generation, so their names order them. */
+    private Seniority seniority(GossipedPolicies node) {
+        List<Row> attached = names.values().stream()
+                .map(name -> new Row("network", "net", Bytes.EMPTY, name, 1, 1))
+                .toList();
+        return new Seniority(Objects.requireNonNull(names.get(node)), 1, attached, name -> !suspects.contains(name));
+    }
+
+    /** Lets all nodes react to the same state of the table, until it no longer changes. */
+    private void settle() {
+        int before;
+        do {
+            before = writes;
+            var snapshot = new TreeSet<>(table);
+            names.keySet().forEach(node -> learn(node, snapshot));
+        } while (writes != before);
+    }
+
+    private void learn(GossipedPolicies node, TreeSet<Row> snapshot) {
+        var _ = node.learn(snapshot, "local"::equals);
+        var _ = node.review(snapshot, "local"::equals, seniority(node), now);
     }
 
     private void write(String owner, String key, @Nullable Bytes value) {
@@ -42,7 +80,7 @@ class GossipedPoliciesTest {
     }
 
     private GossipedPolicies learn(GossipedPolicies node) {
-        var _ = node.learn(new TreeSet<>(table), "local"::equals);
+        learn(node, new TreeSet<>(table));
         return node;
     }
 
@@ -71,10 +109,87 @@ class GossipedPoliciesTest {
     void aPolicyOutlivesItsWriterAndReachesLaterNodes() {
         one.set("db", API, 1);
         learn(two);
-        one.withdraw();
+        leave(one);
+        learn(two);
         assertThat(table).extracting(Row::owner).containsExactly("n2");
         assertThat(learn(two).get("db")).isEqualTo(API);
         assertThat(learn(node("n1")).get("db")).isEqualTo(API);
+    }
+
+    @Test
+    void onlyTheLongestRunningNodeAndTheBackendsKeepAnnouncing() {
+        GossipedPolicies three = node("n3");
+        three.set("db", API, 1);
+        three.set("local", API, 1);
+        settle();
+        assertThat(table)
+                .extracting(row -> row.owner() + " " + row.key())
+                .containsExactly("n1 4096/db/0", "n1 4096/local/0", "n2 4096/local/0", "n3 4096/local/0");
+    }
+
+    @Test
+    void aRollingUpdateLosesNoPolicyAndMovesEachOncePerStep() {
+        IntStream.range(10, 30).forEach(i -> node("n3" + i));
+        IntStream.range(0, 10).forEach(i -> two.set("s" + i, API, 1));
+        settle();
+        for (int i = 30; i < 60; i++) {
+            leave(names.keySet().iterator().next());
+            GossipedPolicies newcomer = node("n3" + i);
+            writes = 0;
+            settle();
+            assertThat(writes).isEqualTo(10);
+            assertThat(table).hasSize(10);
+            assertThat(newcomer.services()).hasSize(10);
+        }
+    }
+
+    @Test
+    void aSuspectedNodeIsNotReliedOn() {
+        one.set("db", API, 1);
+        settle();
+        assertThat(two.needsReview(seniority(two))).isFalse();
+        suspects.add("n1");
+        assertThat(two.needsReview(seniority(two))).isTrue();
+        settle();
+        assertThat(table).extracting(Row::owner).containsExactly("n1", "n2");
+        suspects.clear();
+        settle();
+        assertThat(table).extracting(Row::owner).containsExactly("n1");
+    }
+
+    @Test
+    void aPolicyThatTheLongestRunningNodeHasMissedIsAnnouncedByTheNext() {
+        one.set("db", API, 1);
+        settle();
+        leave(one);
+        GossipedPolicies ignorant = node("n0");
+        settle();
+        assertThat(table).isEmpty();
+        now += PolicyAnnouncements.TURN.toNanos();
+        settle();
+        assertThat(ignorant.get("db")).isEqualTo(API);
+        assertThat(table).extracting(Row::owner).containsExactly("n0");
+    }
+
+    @Test
+    void aWriterAnnouncesUntilAnotherNodeHasAllParts() {
+        two.set("db", large("x"), 1);
+        int parts = table.size();
+        write("n1", table.first().key(), table.first().value());
+        learn(two);
+        assertThat(table).hasSize(parts + 1);
+    }
+
+    @Test
+    void aNodesOwnPolicyIsReadableButNeverAdopted() {
+        var own = new OwnPolicies("n2", VNI, (key, value) -> write("n2", key, value));
+        own.set("db", large("x"));
+        assertThat(OwnPolicies.announcedBy("n2", VNI, "db", table)).contains(large("x"));
+        assertThat(learn(one).services()).isEmpty();
+        assertThat(one.faults()).isEmpty();
+        own.set("db", WEB);
+        own.withdraw();
+        assertThat(table).isEmpty();
     }
 
     @Test
@@ -83,7 +198,8 @@ class GossipedPoliciesTest {
         learn(two);
         one.set("db", AccessPolicy.OPEN, 2);
         GossipedPolicies three = learn(node("n3"));
-        one.withdraw();
+        leave(one);
+        suspects.add("n2");
         assertThat(learn(three).get("db")).isEqualTo(AccessPolicy.OPEN);
         assertThat(learn(two).get("db")).isEqualTo(AccessPolicy.OPEN);
     }

@@ -1,0 +1,98 @@
+package io.dunlin.node.network.services;
+
+import io.dunlin.gossip.PutResult;
+import io.dunlin.gossip.Row;
+import io.dunlin.gossip.Table;
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.network.endpoints.NetworkState;
+import io.dunlin.node.runtime.NodeEnvironment;
+import io.dunlin.node.state.NodeMembership;
+import io.dunlin.node.state.records.NetworkRecord;
+import io.dunlin.node.state.records.PolicyRecord;
+import io.dunlin.node.state.services.GossipedPolicies;
+import io.dunlin.node.state.services.OutdatedNodes;
+import io.dunlin.node.state.services.OwnPolicies;
+import io.dunlin.node.state.services.Seniority;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the policies of one network to gossip. Without gossip, all results are empty. Thread-safe. */
+record PolicyTable(NodeEnvironment env, NodeMembership membership, NetworkState network)
+        implements GossipedPolicies.Announcer {
+    private static final PrintableLog LOG = PrintableLog.of(PolicyTable.class);
+
+    Optional<SortedSet<Row>> rows() {
+        return table().map(Table::rows);
+    }
+
+    Optional<Seniority> seniority() {
+        return membership.member().map(member -> new Seniority(
+                env.name(), member.generation(), member.table(NetworkRecord.TABLE).rows(network.name()), member::isAlive));
+    }
+
+    Optional<AccessPolicy> ownPolicyOf(String node, String service) {
+        return rows().flatMap(rows -> OwnPolicies.announcedBy(node, network.vni(), service, rows));
+    }
+
+    /** Warns if a change of the shared policy does not reach all backends. */
+    void warnOfOwnPolicies(String service) {
+        List<String> nodes = table().stream()
+                .flatMap(table -> table.rows(PolicyRecord.ownKey(network.vni(), service, 0)).stream())
+                .map(Row::owner)
+                .filter(node -> !node.equals(env.name()))
+                .toList();
+        if (!nodes.isEmpty()) {
+            LOG.warn("the shared rules of service {} do not apply on nodes that enforce their own: {}", service, nodes);
+        }
+    }
+
+    /** Throws if a node of the network would ignore a shared policy. */
+    void requireSupport(String service, AccessPolicy policy) {
+        Optional<String> outdated = policy.isOpen() ? Optional.empty() : describeOutdated();
+        if (outdated.isPresent()) {
+            throw new IllegalStateException("cannot set the rules of service \"" + service + "\": " + outdated.get());
+        }
+    }
+
+    /** Names the network's nodes that ignore rules, with the remedy. */
+    Optional<String> describeOutdated() {
+        List<String> nodes = membership
+                .member()
+                .map(member -> OutdatedNodes.attachedTo(network.vni(), member))
+                .orElse(List.of());
+        return nodes.isEmpty()
+                ? Optional.empty()
+                : Optional.of("these nodes run a version that ignores rules, so their backends accept everything: "
+                        + String.join(", ", nodes) + "; upgrade them, or detach them from network \""
+                        + network.name() + "\"");
+    }
+
+    @Override
+    public void announce(String key, @Nullable Bytes value) {
+        Table table = table().orElse(null);
+        if (table == null) {
+            return;
+        }
+        if (value == null) {
+            var _ = table.remove(key);
+            return;
+        }
+        var _ = table.put(key, value).thenAccept(result -> {
+            if (result instanceof PutResult.Refused(String reason)) {
+                env.errors().record("cannot announce the " + subject(), new IllegalStateException(reason));
+            }
+        });
+    }
+
+    String subject() {
+        return "policies of network " + network.name();
+    }
+
+    private Optional<Table> table() {
+        return membership.member().map(member -> member.table(PolicyRecord.TABLE));
+    }
+}

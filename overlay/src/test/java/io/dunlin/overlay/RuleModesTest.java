@@ -1,0 +1,103 @@
+package io.dunlin.overlay;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.LinkOptions;
+import io.dunlin.node.NodeOptions;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.ServerSocket;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** Tests how far the access rules of a program reach. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
+class RuleModesTest {
+    private static final int PORT = 5432;
+    private static final AccessPolicy API = AccessPolicy.allowFrom("api");
+    private static final AccessPolicy TYPO = AccessPolicy.allowFrom("apo");
+
+    private static Overlay.Builder program(String service, int host) {
+        return Overlay.named(service + host)
+                .service(service)
+                .address("127.0.186." + host)
+                .key(new byte[32])
+                .nodeOptions(NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy()));
+    }
+
+    private static Overlay.Builder db(int host, Overlay seed) {
+        return program("db", host).join(seed.joinAddress());
+    }
+
+    private static AccessPolicy rulesAt(Overlay member) {
+        return member.network().policies().get("db");
+    }
+
+    private static void call(Overlay client, Overlay server) throws IOException {
+        try (ServerSocket _ = server.serverSocketFactory().createServerSocket(PORT)) {
+            client.socketFactory().createSocket(server.address(), PORT).close();
+        }
+    }
+
+    @Test
+    void aMistakeInOwnRulesStaysInItsReplicaAndIsExplained() throws Exception {
+        try (Overlay api = program("api", 1).start();
+                Overlay shared = db(2, api).allowFrom("api").start();
+                Overlay mistyped = db(3, api).ownRules().allowFrom("apo").start()) {
+            call(api, shared);
+            assertThatThrownBy(() -> call(api, mistyped))
+                    .isInstanceOf(ConnectException.class)
+                    .hasMessageContaining("no access rule of service db");
+            assertThat(api.endpoint().explain("db3:" + PORT).toString())
+                    .contains("restart db3, which enforces its own rules");
+            assertThat(rulesAt(api)).isEqualTo(API);
+        }
+    }
+
+    @Test
+    void aReplicaWithoutOwnRulesIsOpenDespiteTheSharedOnes() throws IOException {
+        try (Overlay api = program("api", 1).start()) {
+            api.network().policies().set("db", TYPO);
+            try (Overlay open = db(2, api).ownRules().start()) {
+                call(api, open);
+                assertThatThrownBy(() -> api.socketFactory().createSocket(open.address(), PORT + 1))
+                        .hasMessageNotContaining("access rule");
+                assertThat(rulesAt(api)).isEqualTo(TYPO);
+            }
+        }
+    }
+
+    @Test
+    void sharedRulesApplyToAllReplicasUntilOneClearsThem() throws IOException {
+        try (Overlay api = program("api", 1).start();
+                Overlay mistyped = db(2, api).allowFrom("apo").start()) {
+            await(() -> rulesAt(api).equals(TYPO));
+            try (Overlay _ = db(3, api).clearRules().start()) {
+                await(() -> rulesAt(mistyped).isOpen() && rulesAt(api).isOpen());
+            }
+            call(api, mistyped);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aFailedStartChangesNoRules() throws IOException {
+        try (Overlay db = program("db", 1).subnet("10.231.0.0/29").allowFrom("api").start()) {
+            for (int i = 0; i < 3; i++) {
+                db.network().attach(EndpointSpec.named("filler" + i).inMemory());
+            }
+            assertThatThrownBy(db(2, db).allowFrom("apo").timeout(Duration.ofSeconds(1))::start)
+                    .hasMessageContaining("no free address");
+            assertThat(rulesAt(db)).isEqualTo(API);
+        }
+    }
+}
