@@ -20,6 +20,7 @@ import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.join.Cluster;
+import io.dunlin.overlay.join.PeerConfirmation;
 import io.dunlin.overlay.join.PeerSync;
 import io.dunlin.overlay.join.Resources;
 import io.dunlin.overlay.settings.ConfiguredNode;
@@ -40,6 +41,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -225,7 +227,10 @@ public final class Member implements Closeable {
                 throw new IOException(problem.subject() + ": " + problem.detail());
             }
         }
-        rules.afterStart(attached.network());
+        if (rules.afterStart(attached.network())) {
+            // The change must outlive a program that exits at once.
+            var _ = PeerConfirmation.of(attached.node()).await(Duration.ZERO);
+        }
         logStart(attached);
         running = attached;
         readiness.onJoined();
