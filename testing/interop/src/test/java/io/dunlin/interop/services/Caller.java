@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -76,6 +77,17 @@ final class Caller {
         for (int i = 0; i < 3; i++) {
             repeat(this::callPooled);
         }
+    }
+
+    void startWhenResolved() throws IOException {
+        while (cached == null) {
+            try {
+                cached = resolve();
+            } catch (UnknownHostException notYet) {
+                LockSupport.parkNanos(INTERVAL_NANOS);
+            }
+        }
+        start();
     }
 
     void burst(int calls) {

@@ -35,6 +35,7 @@ public final class Member {
             switch (words.get(0)) {
                 case "hold" -> caller.hold(words.subList(1, words.size()));
                 case "start" -> caller.start();
+                case "start-when-resolved" -> caller.startWhenResolved();
                 case "burst" -> caller.burst(Integer.parseInt(words.get(1)));
                 case "compute" -> compute(Integer.parseInt(words.get(1)));
                 case "stop" -> caller.stop();

@@ -87,24 +87,37 @@ final class Scenario implements AutoCloseable {
         });
     }
 
-    /**
-     * Pauses a backend until it has been declared failed, a new client has started, and that client has called for this
-     * long. The pause thus outlasts failure detection on any machine.
-     */
-    void startClientDuringPause(int seconds) throws Exception {
+    /** Pauses a backend, starts a client at once, and lets it call for this long. */
+    void startClientEarlyInPause(int seconds) throws Exception {
+        Twins victim = anyBackend();
+        compare("start of a client while " + victim + " is paused", () -> {
+            victim.signal("STOP");
+            resumeAfterNewClient(victim, seconds);
+        }, Kind.SHUTDOWN_HOOK);
+    }
+
+    /** Does the same once the backend has been declared failed, so the pause outlasts failure detection on any machine. */
+    void startClientLateInPause(int seconds) throws Exception {
         Twins victim = anyBackend();
         compare("start of a client while " + victim + " is paused and declared failed", () -> {
             victim.signal("STOP");
             awaitDeclaredFailed(victim);
-            Twins newcomer = deployment.startClient();
-            newcomer.run("start");
-            Thread.sleep(Duration.ofSeconds(seconds));
-            victim.signal("CONT");
-            deployment.terminate(newcomer);
-            newcomer.run("stop");
-            release(newcomer);
-            newcomer.awaitExit();
+            resumeAfterNewClient(victim, seconds);
         }, Kind.SHUTDOWN_HOOK);
+    }
+
+    private void resumeAfterNewClient(Twins paused, int seconds) throws InterruptedException {
+        Twins newcomer = deployment.startClient();
+        // An accepted difference: a new member learns nothing about failed members, and thus about a service that only
+        // they provide. It must repeat its first lookup.
+        newcomer.send(backends == 1 ? "start-when-resolved" : "start");
+        Thread.sleep(Duration.ofSeconds(seconds));
+        paused.signal("CONT");
+        newcomer.await(Member.DONE);
+        deployment.terminate(newcomer);
+        newcomer.run("stop");
+        release(newcomer);
+        newcomer.awaitExit();
     }
 
     /** Waits until the latest news of the member in the client's log is its failure. */

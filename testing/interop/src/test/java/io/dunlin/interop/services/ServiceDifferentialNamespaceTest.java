@@ -33,10 +33,11 @@ class ServiceDifferentialNamespaceTest {
     private void compare(int backends) throws Exception {
         try (var scenario = new Scenario(lab, backends, ",grace-period=2s,wait=90s")) {
             scenario.run(
-                    () -> scenario.startClientDuringPause(5),
+                    () -> scenario.startClientLateInPause(5),
                     () -> scenario.pause(List.of(scenario.client()), scenario.between(2, 4)),
                     () -> scenario.overload(scenario.anyBackend(), 6),
-                    () -> scenario.bursts(1, 1));
+                    () -> scenario.bursts(1, 1),
+                    scenario::replaceBackend);
         }
     }
 }
