@@ -20,6 +20,12 @@ public final class OverlayService implements AutoCloseable {
         return service.facade().get(OverlayService.class, () -> new OverlayService(service));
     }
 
+    /** Returns the node's record of this service. Applications cannot call this method. */
+    @SuppressWarnings("exports")
+    public LocalServices.Announced announced() {
+        return service;
+    }
+
     /** Returns the service's name. */
     public String name() {
         return spec().name();

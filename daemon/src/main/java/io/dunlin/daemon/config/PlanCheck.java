@@ -4,6 +4,7 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.reconcile.Origin;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.InnerMtu;
 import io.dunlin.vxlan.wire.Cidr;
@@ -77,7 +78,7 @@ public final class PlanCheck {
         associations();
         var names = new HashMap<String, String>();
         var vnis = new HashMap<Integer, String>();
-        var ports = new HashMap<String, String>();
+        var ports = new HashMap<String, DesiredNetwork.Port>();
         for (var network : plan.networks()) {
             String name = network.spec().name();
             String first = names.put(name, network.errorPrefix());
@@ -102,9 +103,9 @@ public final class PlanCheck {
     /**
      * Checks the published ports of a network.
      *
-     * @param taken the host ports in use so far, each mapped to its service
+     * @param taken the host ports in use so far, by name
      */
-    private static void ports(DesiredNetwork network, Map<String, String> taken) {
+    private static void ports(DesiredNetwork network, Map<String, DesiredNetwork.Port> taken) {
         for (var port : network.ports()) {
             String owner = "service \"" + port.spec().service() + "\"";
             PublishedPort requested = port.spec().port();
@@ -112,10 +113,12 @@ public final class PlanCheck {
                 throw new BadInput(port.errorPrefix() + owner + " publishes " + requested
                         + " without a host port: specify one, as in 8080:80 (only swarm managers assign host ports)");
             }
-            String other = taken.put(port.name(), owner);
-            if (other != null) {
+            DesiredNetwork.Port other = taken.put(port.name(), port);
+            // The managers check a swarm's ports. Two of them share a number only while a removed service drains.
+            if (other != null
+                    && !(port.origin().equals(Origin.SWARM) && other.origin().equals(Origin.SWARM))) {
                 throw new BadInput(port.errorPrefix() + "port " + port.name() + " of " + owner
-                        + " is already in use by " + other + ": choose another port");
+                        + " is already in use by service \"" + other.spec().service() + "\": choose another port");
             }
         }
     }

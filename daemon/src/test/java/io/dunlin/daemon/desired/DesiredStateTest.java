@@ -159,7 +159,7 @@ class DesiredStateTest {
     @Test
     void aNodeJoinsTheNetworksOfPublishedSwarmServices() {
         var ops = new ResourceId(Kind.NETWORK, "ops", "ops");
-        var port = new ResourceId(Kind.PORT, "ops", "8080/tcp");
+        var port = new ResourceId(Kind.PORT, "ops", "8080/tcp of api");
         assertThat(wanted.withSwarmServices(swarm("api")).network("ops")).isEmpty();
         DesiredState published = wanted.withSwarmServices(swarm("api", PublishedPort.tcp(8080, 80)));
         assertThat(StateDiff.between(wanted.networks(), published.networks()).added())

@@ -9,6 +9,7 @@ import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.node.edge.mesh.HostPort;
 import io.dunlin.node.edge.mesh.IngressEndpoint;
+import io.dunlin.node.edge.mesh.ReplyPaths;
 import io.dunlin.node.edge.mesh.ServedPort;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.EndpointRequest;
@@ -44,6 +45,7 @@ public final class PublishedPorts {
     private final ServiceCatalog services;
     private final DataPaths dataPaths;
     private final HostLoops hostLoops;
+    private final ReplyPathQueries replyPaths;
     private final List<OpenPort> open = new CopyOnWriteArrayList<>();
 
     @GuardedBy("this")
@@ -60,7 +62,8 @@ public final class PublishedPorts {
             Reservations reservations,
             ServiceCatalog services,
             DataPaths dataPaths,
-            HostLoops hostLoops) {
+            HostLoops hostLoops,
+            ReplyPathQueries replyPaths) {
         this.node = node;
         this.lock = lock;
         this.network = network;
@@ -69,6 +72,7 @@ public final class PublishedPorts {
         this.services = services;
         this.dataPaths = dataPaths;
         this.hostLoops = hostLoops;
+        this.replyPaths = replyPaths;
     }
 
     public OpenPort open(String service, PublishedPort port) throws IOException {
@@ -111,7 +115,12 @@ public final class PublishedPorts {
             String service, PublishedPort port, EventLoop loop, Function<IngressEndpoint, HostPort> newHostPort)
             throws IOException {
         Attachment from = acquireIngress();
-        var endpoint = new IngressEndpoint(from.socketHost(), network.spec().subnets());
+        int vni = network.vni().value();
+        var paths = new ReplyPaths(
+                () -> Optional.ofNullable(services.table().getAcquire().service(vni, service)),
+                replyPaths.in(vni),
+                services.nanoClock());
+        var endpoint = new IngressEndpoint(from.socketHost(), network.spec().subnets(), paths::needsSourceNat);
         return new ServedPort(
                 service,
                 node,

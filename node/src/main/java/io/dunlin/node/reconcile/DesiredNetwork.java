@@ -178,6 +178,14 @@ public record DesiredNetwork(
             return (port.published() == 0 ? "for " + spec.service() + ":" + port.target() : port.published()) + "/"
                     + port.protocolName();
         }
+
+        /**
+         * Returns what identifies the port. For a swarm's port it includes the service, because the port of a removed
+         * service keeps its connections while a successor listens on the same number.
+         */
+        String key() {
+            return origin.equals(Origin.SWARM) ? name() + " of " + spec.service() : name();
+        }
     }
 
     /** A published port and the name of its target service. */

@@ -7,6 +7,7 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OpenPort;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.RemoteEndpoint;
+import io.dunlin.node.edge.mesh.ServedPort;
 import io.dunlin.node.reconcile.loops.AttachedEndpoint;
 import io.dunlin.node.reconcile.loops.EndpointReconciler;
 import io.dunlin.node.reconcile.loops.PortReconciler;
@@ -254,6 +255,24 @@ final class JoinedNetwork {
         public Optional<String> staleReason() {
             return port.trouble();
         }
+    }
+
+    /** See {@link NetworkReconciler#drainService}. Thread-safe. */
+    boolean drain(String service) {
+        network.services().own(service).ifPresent(own -> own.announced().withdraw());
+        boolean hasConnections = network.services().status(service).stream()
+                .flatMap(status -> status.backends().stream())
+                .anyMatch(backend -> backend.flows() > 0);
+        for (OpenPort port : network.ports().all()) {
+            if (port instanceof ServedPort served && port.service().equalsIgnoreCase(service)) {
+                try {
+                    hasConnections |= served.drain();
+                } catch (IOException e) {
+                    LOG.warn(log, "port " + port.port() + " cannot be drained: " + e.getMessage());
+                }
+            }
+        }
+        return hasConnections;
     }
 
     /** Records that a change has left the network in place only because it is in use. Returns true the first time. */

@@ -213,6 +213,18 @@ public final class NetworkReconciler {
         }
     }
 
+    /**
+     * Prepares the removal of a service: withdraws it from gossip, and frees its published ports. Its connections continue
+     * until it leaves the desired state. Idempotent, and does not wait for a change in progress.
+     *
+     * @return whether the service has connections through this node
+     */
+    public boolean drainService(String network, String service) {
+        return networks.entrySet().stream()
+                .filter(each -> each.getKey().equalsIgnoreCase(network))
+                .anyMatch(each -> each.getValue().drain(service));
+    }
+
     /** A service may still exist on other nodes. Leaving a network is logged as a whole, without its services. */
     private void logRemovedServices(StateDiff diff) {
         diff.removed().stream()

@@ -50,7 +50,7 @@ public record StateDiff(List<ResourceId> removed, List<ResourceId> added, List<R
                 case DesiredNetwork.Service _ -> Kind.SERVICE;
                 case DesiredNetwork.Port _ -> Kind.PORT;
             };
-            return new ResourceId(kind, network, part.name());
+            return new ResourceId(kind, network, part instanceof DesiredNetwork.Port port ? port.key() : part.name());
         }
     }
 

@@ -85,7 +85,7 @@ class SharedHostPortsTest {
     @Test
     void thePortPassesToTheNextServiceOnceTheLastTaskHasStopped() {
         offerCapacity(swarm.leader);
-        try (var _ = new SwarmServices(swarm.leader, all -> offered = all, _ -> {})) {
+        try (var _ = new SwarmServices(swarm.leader, all -> offered = all, (_, _) -> false, _ -> {})) {
             swarm.commit(swarm.leader, create("two", ON_HOST, 1));
             TaskEntry first = schedule().getFirst();
             swarm.commit(swarm.leader, create("one", ON_HOST, 1));

@@ -61,7 +61,13 @@ final class BalancerConnection implements EventLoop.Handler {
         this.forwarder = forwarder;
         this.onDone = onDone;
         socket.watch(SelectionKey.OP_READ, this);
-        loop.schedule(HEADER_TIMEOUT, this::end);
+        loop.schedule(HEADER_TIMEOUT, this::expire);
+    }
+
+    /** Reads once more before it gives up, because the header may have arrived while this process was paused. */
+    private void expire() {
+        ready();
+        end();
     }
 
     @Override

@@ -152,10 +152,20 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         return all.get(first % all.size());
     }
 
-    /** Closes the port and resets its connections. If there are many, later tasks of the loop reset most of them. */
-    public final void close() throws IOException {
+    /** Stops listening for good, but keeps the connections. */
+    final void drain() throws IOException {
         isClosed = true;
         stopListening();
+    }
+
+    /** Returns whether the port has connections that continue while it does not listen. */
+    boolean hasConnections() {
+        return false;
+    }
+
+    /** Closes the port and resets its connections. If there are many, later tasks of the loop reset most of them. */
+    public final void close() throws IOException {
+        drain();
         closeClients();
     }
 

@@ -7,6 +7,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /**
  * The node's ingress endpoint in an overlay network. The node uses this endpoint to connect to backends on behalf of
@@ -14,10 +15,16 @@ import java.util.Optional;
  *
  * @param overlay the endpoint's user-space socket stack
  * @param subnets the network's subnets, whose addresses are reserved for its endpoints
+ * @param needsSourceNat tests whether a target is {@linkplain ReplyPaths known} to be unable to answer a client's address
  */
-public record IngressEndpoint(SocketHost overlay, List<Cidr> subnets) {
+public record IngressEndpoint(SocketHost overlay, List<Cidr> subnets, BiPredicate<IpAddress, Target> needsSourceNat) {
     public IngressEndpoint {
         subnets = List.copyOf(subnets);
+    }
+
+    /** Creates an endpoint whose targets can answer every client. */
+    IngressEndpoint(SocketHost overlay, List<Cidr> subnets) {
+        this(overlay, subnets, (_, _) -> false);
     }
 
     /**
@@ -45,6 +52,12 @@ public record IngressEndpoint(SocketHost overlay, List<Cidr> subnets) {
             return Optional.ofNullable(
                     tcp.connectFrom(address, client.getPort(), target.address(), target.port(), () -> {}));
         });
+    }
+
+    /** Connects to the target from the client's address and a free port. Returns empty if there is none. */
+    Optional<TcpConnection> connectFromFreePort(IpAddress client, Target target) {
+        return overlay.withTcp(
+                tcp -> Optional.ofNullable(tcp.connectFrom(client, 0, target.address(), target.port(), () -> {})));
     }
 
     /** Connects to the target from the ingress endpoint's address. Returns empty if no local port is free. */

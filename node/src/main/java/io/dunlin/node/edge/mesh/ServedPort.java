@@ -205,6 +205,20 @@ public final class ServedPort implements OpenPort {
         return own.or(ingressError);
     }
 
+    /** Frees the port's number for another service, and returns whether it still has connections. Idempotent. */
+    public boolean drain() throws IOException {
+        List<HostPort> all;
+        synchronized (this) {
+            all = List.copyOf(ports.values());
+        }
+        return loop.call(() -> {
+            for (HostPort each : all) {
+                each.drain();
+            }
+            return all.stream().anyMatch(HostPort::hasConnections);
+        });
+    }
+
     @Override
     public void close() throws IOException {
         List<HostPort> all;

@@ -6,8 +6,11 @@ import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.TcpState;
 import io.dunlin.tcp.sockets.SocketRelay;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -18,11 +21,13 @@ import org.jspecify.annotations.Nullable;
  * the thread of its {@link EventLoop}.
  */
 final class TcpClient implements EventLoop.Handler {
-    /**
-     * The connect timeout for a backend connection that preserves the client's source address. The backend may never
-     * respond if its node runs an earlier release, or if the client's address is assigned to the backend's host.
-     */
-    private static final Duration CONNECT_FALLBACK_TIMEOUT = Duration.ofSeconds(1);
+    /** The silence after which the node asks whether the backend can answer the client's address at all. */
+    private static final Duration FIRST_CHECK = Duration.ofSeconds(1);
+
+    /** The bounds of the pause between further checks, which doubles. */
+    private static final Duration MIN_PAUSE = Duration.ofMillis(50);
+
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
     private final RelayContext context;
     private final ClientSocket client;
@@ -35,7 +40,7 @@ final class TcpClient implements EventLoop.Handler {
     private final AtomicBoolean isRelaying = new AtomicBoolean();
 
     private volatile TcpConnection backend;
-    private @Nullable ReconnectTask reconnectTask;
+    private @Nullable Handshake handshake;
     private boolean isClosed;
 
     /**
@@ -73,42 +78,69 @@ final class TcpClient implements EventLoop.Handler {
     }
 
     /**
-     * Schedules a fallback to source NAT. If the connection attempt from the client's address times out, it is retried
-     * from the ingress endpoint's address. It is also retried if it is refused, because its backend may have been
-     * stopped while the attempt was waiting. No client data is lost: the relay keeps it until a backend has answered.
+     * Follows a connection attempt from the client's address, and replaces it in two cases. No client data is lost,
+     * because the relay keeps it until a backend has answered.
+     * <ul>
+     *   <li>A refused attempt is repeated once from another port of the client's address. The client may use its own
+     *       port through another node, or the backend may have been stopped while the attempt was waiting.
+     *   <li>If the target is known to be unable to answer that address, the ingress endpoint's address is used. Silence
+     *       alone changes nothing.
+     * </ul>
      */
-    void reconnectOnTimeout(IngressEndpoint ingress, Target target) {
-        var retry = new ReconnectTask();
-        retry.action = () -> {
-            boolean isUnanswered = context.overlay()
-                    .withTcp(_ -> backend.state() == TcpState.SYN_SENT || backend.failure() == TcpFailure.REFUSED);
-            Optional<TcpConnection> other = isUnanswered ? ingress.connect(target) : Optional.empty();
-            if (other.isPresent()) {
-                abort(context, backend);
-                backend = other.get();
-                relay.begin();
-                watchBackend();
-            }
-        };
-        reconnectTask = retry;
-        context.loop().schedule(CONNECT_FALLBACK_TIMEOUT, retry);
+    void followHandshake(IngressEndpoint ingress, IpAddress source, Target target) {
+        handshake = new Handshake(this, ingress, source, target);
+        context.loop().schedule(FIRST_CHECK, handshake);
     }
 
     /**
      * A timer task with a clearable reference to the client connection. Most connections close before the task runs.
      * Clearing the reference keeps the timer from retaining memory that has already been returned to the memory budget.
      */
-    private static final class ReconnectTask implements Runnable {
-        private @Nullable Runnable action;
+    private static final class Handshake implements Runnable {
+        private final IngressEndpoint ingress;
+        private final IpAddress source;
+        private final Target target;
+        private @Nullable TcpClient owner;
+        private Duration pause = MIN_PAUSE;
+        private boolean mayChangePort = true;
+
+        Handshake(TcpClient owner, IngressEndpoint ingress, IpAddress source, Target target) {
+            this.owner = owner;
+            this.ingress = ingress;
+            this.source = source;
+            this.target = target;
+        }
 
         @Override
         public void run() {
-            Runnable due = action;
-            action = null;
-            if (due != null) {
-                due.run();
+            if (owner != null) {
+                owner.check(this);
             }
         }
+    }
+
+    private void check(Handshake attempt) {
+        boolean isWaiting = context.overlay().withTcp(_ -> backend.state() == TcpState.SYN_SENT);
+        if (!isWaiting && !reconnectIfRefused()) {
+            return;
+        }
+        if (attempt.ingress.needsSourceNat().test(attempt.source, attempt.target)
+                && replaceBackend(attempt.ingress.connect(attempt.target))) {
+            handshake = null;
+        } else {
+            context.loop().schedule(attempt.pause, attempt);
+            attempt.pause = Collections.min(List.of(attempt.pause.multipliedBy(2), MAX_PAUSE));
+        }
+    }
+
+    private boolean replaceBackend(Optional<TcpConnection> other) {
+        if (other.isPresent()) {
+            abort(context, backend);
+            backend = other.get();
+            relay.begin();
+            watchBackend();
+        }
+        return other.isPresent();
     }
 
     /** Handles a state change of the backend connection. Called on any thread, with the socket stack's lock held. */
@@ -172,13 +204,16 @@ final class TcpClient implements EventLoop.Handler {
         }
     }
 
-    /** Runs the fallback early if the backend has refused the connection. Returns whether a new attempt has begun. */
+    /** Tries another source port if the backend has refused the first. Returns whether a new attempt has begun. */
     private boolean reconnectIfRefused() {
-        TcpConnection attempt = backend;
-        if (reconnectTask != null && context.overlay().withTcp(_ -> attempt.failure() == TcpFailure.REFUSED)) {
-            reconnectTask.run();
+        Handshake attempt = handshake;
+        if (attempt == null
+                || !attempt.mayChangePort
+                || context.overlay().withTcp(_ -> backend.failure() != TcpFailure.REFUSED)) {
+            return false;
         }
-        return !attempt.equals(backend);
+        attempt.mayChangePort = false;
+        return replaceBackend(attempt.ingress.connectFromFreePort(attempt.source, attempt.target));
     }
 
     private boolean transfer() throws IOException {
@@ -220,8 +255,8 @@ final class TcpClient implements EventLoop.Handler {
 
     private void unregister() {
         isClosed = true;
-        if (reconnectTask != null) {
-            reconnectTask.action = null;
+        if (handshake != null) {
+            handshake.owner = null;
         }
         onClosed.accept(this);
     }

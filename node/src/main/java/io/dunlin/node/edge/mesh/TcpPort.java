@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *       address is unusable in the overlay; then it is the ingress endpoint's address. If the client's previous
  *       connection from that port is still closing, the new one waits as a {@link WaitingClient}.
  *   <li>{@link TcpClient} copies bytes between the two connections with a {@link io.dunlin.tcp.sockets.SocketRelay},
- *       after an optional PROXY header for the backend. If the backend does not respond to the client's address within
- *       a second, or refuses the connection, it reconnects from the ingress endpoint's address.
+ *       after an optional PROXY header for the backend. If the backend is silent, and {@link ReplyPaths} finds that
+ *       it cannot answer the client's address, it reconnects from the ingress endpoint's address.
  *   <li>A worker takes the stack's packets through {@link io.dunlin.node.packet.path.OutboundPath}, where only the
  *       ingress endpoint and the egress gateway may use foreign source addresses. For a virtual IP, the
  *       {@link io.dunlin.lb.Balancer} selects a backend and rewrites the destination. The packet goes to a local
@@ -65,7 +65,7 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
 
     /**
      * The first and the last pause of a {@link WaitingClient}. The pause doubles, so the client waits half a second in
-     * total before it is forwarded from the ingress endpoint's address.
+     * total before it is forwarded from another port of its address.
      */
     private static final Duration FIRST_REUSE_PAUSE = Duration.ofMillis(1);
 
@@ -203,14 +203,18 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
         }
         if (!port.options().snat() && ingress.canPreserveSource(request.from(), request.target())) {
             Optional<TcpConnection> asClient = ingress.connectAs(request.from(), request.target());
-            if (asClient.isPresent()) {
-                relay(request, asClient.get()).reconnectOnTimeout(ingress, request.target());
-                return;
-            }
-            if (pause.compareTo(LAST_REUSE_PAUSE) <= 0) {
+            if (asClient.isEmpty() && pause.compareTo(LAST_REUSE_PAUSE) <= 0) {
                 connectLater(request, pause);
                 return;
             }
+            IpAddress source = IpAddress.of(request.from().getAddress());
+            asClient = asClient.or(() -> ingress.connectFromFreePort(source, request.target()));
+            if (asClient.isPresent()) {
+                relay(request, asClient.get()).followHandshake(ingress, source, request.target());
+            } else {
+                request.client().reset();
+            }
+            return;
         }
         Optional<TcpConnection> backend = ingress.connect(request.target());
         if (backend.isPresent()) {
@@ -251,6 +255,11 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
         }
         clients.add(proxied);
         return proxied;
+    }
+
+    @Override
+    boolean hasConnections() {
+        return !clients.isEmpty();
     }
 
     @Override

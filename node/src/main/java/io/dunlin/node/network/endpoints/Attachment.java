@@ -151,6 +151,11 @@ public final class Attachment {
         }
     }
 
+    /** Returns whether policy routing rules lead this endpoint's replies through its device. */
+    public boolean hasReplyRoutes() {
+        return (spec.service() != null || hasReplyRoutes.get()) && !(device instanceof MemoryDevice);
+    }
+
     /** Waits for the given time. Returns false as soon as the endpoint is being detached. */
     public boolean staysAttachedFor(Duration time) throws InterruptedException {
         return !detaching.await(time.toNanos(), TimeUnit.NANOSECONDS);
@@ -165,7 +170,7 @@ public final class Attachment {
     /** Reverts the changes to the workload's namespace that do not disappear with the device. */
     public void cleanUp() {
         stopBackgroundWork();
-        if ((spec.service() != null || hasReplyRoutes.get()) && !(device instanceof MemoryDevice)) {
+        if (hasReplyRoutes()) {
             platform.removeReplyRoutes(spec);
         }
     }

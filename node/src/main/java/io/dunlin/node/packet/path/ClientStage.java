@@ -97,7 +97,7 @@ final class ClientStage {
     /**
      * Returns whether the packet that {@link #isFromClient} or {@link #isFromIngress} has just rejected is a valid SYN
      * that cannot be tracked, usually because the client uses the same port through another node. It needs a RST, which
-     * makes its ingress node connect from its own address without waiting for a timeout.
+     * makes its ingress node connect from another port.
      */
     boolean isRefused() {
         return isRefused;

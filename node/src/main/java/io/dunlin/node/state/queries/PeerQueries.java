@@ -39,7 +39,17 @@ public final class PeerQueries {
     /** The subject of a query. The position of a constant is its code on the wire. */
     public enum Topic {
         FLOWS,
-        EXPLAIN
+        EXPLAIN,
+        REPLY_PATH
+    }
+
+    /** The node has received the query and will not answer it, as opposed to being busy or silent. */
+    public static final class RefusedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private RefusedException(String node, Bytes reason) {
+            super("node " + node + " refused: " + PrintableText.of(reason.text()));
+        }
     }
 
     /** Answers the queries of one topic. It may block briefly. */
@@ -164,7 +174,7 @@ public final class PeerQueries {
             } else if (response.kind() == Kind.ANSWER) {
                 query.answer().complete(response.content());
             } else {
-                query.fail("refused: " + PrintableText.of(response.content().text()));
+                query.answer().completeExceptionally(new RefusedException(query.node(), response.content()));
             }
         });
     }

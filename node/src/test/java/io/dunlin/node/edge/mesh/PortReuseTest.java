@@ -110,13 +110,13 @@ class PortReuseTest {
     }
 
     @Test
-    void theClientGetsTheIngressAddressIfTheEarlierConnectionStaysOpen() throws IOException {
+    void theClientGetsAnotherPortOfItsAddressIfTheEarlierConnectionStaysOpen() throws IOException {
         for (int i = 0; i < 9; i++) {
             assertThat(sources()).containsExactly(CLIENT);
             endPause();
         }
 
-        assertThat(sources()).containsExactlyInAnyOrder(CLIENT, INGRESS);
+        assertThat(sources()).containsExactly(CLIENT, CLIENT);
         assertThat(pauses).isEmpty();
     }
 

@@ -23,18 +23,21 @@ import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the retry of a refused backend connection. The clock stands still, so no timeout can cause the retry. */
+/** Tests which backend connections are replaced. The clock stands still unless a test moves it. */
 class TcpClientTest {
     private static final IpAddress INGRESS = IpAddress.parse("192.0.2.1");
     private static final IpAddress BACKEND = IpAddress.parse("192.0.2.2");
@@ -49,6 +52,9 @@ class TcpClientTest {
     private final SocketHost backend = host(backendDevice, BACKEND);
     private final PacketBatch batch = new PacketBatch(64, 65_535);
     private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final AtomicLong now = new AtomicLong();
+    private final AtomicInteger checks = new AtomicInteger();
+    private volatile boolean needsSourceNat;
     private HostSockets sockets;
     private SocketChannel client;
 
@@ -58,7 +64,7 @@ class TcpClientTest {
 
     @BeforeEach
     void setUp() throws IOException {
-        sockets = HostSockets.start("test", HostSockets.NamespaceRunner.CURRENT, () -> 0, new ErrorLog("test"));
+        sockets = HostSockets.start("test", HostSockets.NamespaceRunner.CURRENT, now::get, new ErrorLog("test"));
         client = SocketChannel.open();
     }
 
@@ -73,7 +79,10 @@ class TcpClientTest {
 
     /** Sends a request whose first backend connection goes to the closed port, and whose retry goes to the given one. */
     private void request(int retryPort) throws IOException {
-        var endpoint = new IngressEndpoint(ingress, List.of());
+        var endpoint = new IngressEndpoint(ingress, List.of(), (_, _) -> {
+            checks.incrementAndGet();
+            return needsSourceNat;
+        });
         var listening = new AtomicReference<ListeningSocket>();
         var handler = new EventLoop.Handler() {
             @Override
@@ -88,7 +97,7 @@ class TcpClientTest {
                                     new byte[0],
                                     first,
                                     _ -> isClosed.set(true))
-                            .reconnectOnTimeout(endpoint, new Target(BACKEND, retryPort));
+                            .followHandshake(endpoint, IpAddress.of(CLIENT.getAddress()), new Target(BACKEND, retryPort));
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
@@ -133,6 +142,29 @@ class TcpClientTest {
         byte[] received = new byte[16];
         int length = backend.withTcp(_ -> accepted.getFirst().read(received, 0, received.length));
         assertThat(new String(received, 0, length, UTF_8)).isEqualTo("hello");
+        assertThat(sources()).containsExactly(IpAddress.of(CLIENT.getAddress()));
+    }
+
+    private List<IpAddress> sources() {
+        return ingress.withTcp(tcp ->
+                tcp.connections().stream().map(TcpConnection::localAddress).toList());
+    }
+
+    /** Lets ten seconds pass on the event loop, and returns true. */
+    private boolean advance() {
+        now.addAndGet(Duration.ofSeconds(10).toNanos());
+        sockets.execute(() -> {});
+        return true;
+    }
+
+    @Test
+    void aSilentBackendSeesAnotherAddressOnlyIfItCannotAnswerTheClients() throws IOException {
+        request(OPEN_PORT);
+        await(() -> advance() && checks.get() >= 6);
+        assertThat(sources()).containsExactly(IpAddress.of(CLIENT.getAddress()));
+
+        needsSourceNat = true;
+        await(() -> advance() && sources().equals(List.of(INGRESS)));
     }
 
     @Test

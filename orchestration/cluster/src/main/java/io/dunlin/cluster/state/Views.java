@@ -64,7 +64,7 @@ public final class Views {
             state.service(task.service()).ifPresent(service -> ofTasks.add(service.network()));
             ofTasks.addAll(state.networksOf(task));
         }
-        List<NetworkEntry> retired = retiredOn(state, node);
+        List<NetworkEntry> retired = retiredFor(state, node);
         List<NetworkEntry> networks = Stream.concat(
                         state.networks().stream()
                                 .filter(network -> published.contains(network.id())
@@ -132,6 +132,31 @@ public final class Views {
                 .toList();
     }
 
+    /**
+     * Returns the removed networks that a node still sees. Its ingress endpoint keeps one too, for the requests that the
+     * stopping tasks are finishing, unless another network has that name.
+     */
+    private static List<NetworkEntry> retiredFor(ClusterState state, String node) {
+        var retired = new ArrayList<>(retiredOn(state, node));
+        for (NetworkEntry network : state.retiredNetworks()) {
+            String ingress = state.node(node).map(NodeEntry::ingressEndpoint).orElse("");
+            if (state.endpoints(network.id(), node).stream()
+                            .anyMatch(endpoint -> endpoint.name().equals(ingress))
+                    && Stream.concat(state.networks().stream(), retired.stream())
+                            .noneMatch(network::hasNameOf)) {
+                retired.add(network);
+            }
+        }
+        return retired;
+    }
+
+    /** Matches the nodes that have an endpoint in a removed network. */
+    private static Predicate<String> inRetiredNetworks(ClusterState state) {
+        return among(state.retiredNetworks().stream()
+                .flatMap(network -> state.nodesIn(network.id()).stream())
+                .toList());
+    }
+
     private static boolean supports(ClusterState state, String node, int level) {
         return state.level() >= level
                 && state.node(node).filter(each -> each.level() >= level).isPresent();
@@ -188,6 +213,10 @@ public final class Views {
      * command is applied, because the command may remove objects that this method needs.
      */
     public static Predicate<String> affected(ClusterState state, Command command) {
+        return affectedDirectly(state, command).or(inRetiredNetworks(state));
+    }
+
+    private static Predicate<String> affectedDirectly(ClusterState state, Command command) {
         return switch (command) {
             case InitSwarm _,
                     SetRole _,

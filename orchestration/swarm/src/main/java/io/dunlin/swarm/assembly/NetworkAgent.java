@@ -45,7 +45,7 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
         this.accepted = new AcceptedServices(all -> {
             var _ = reconciler.change(state -> state.withSwarmServices(all));
         });
-        this.services = new SwarmServices(membership, this::apply, log);
+        this.services = new SwarmServices(membership, this::apply, reconciler::drainService, log);
     }
 
     private void apply(Map<String, List<OfferedService>> all) {

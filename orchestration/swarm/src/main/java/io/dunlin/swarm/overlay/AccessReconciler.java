@@ -2,7 +2,6 @@ package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.ClusterMember;
-import io.dunlin.cluster.state.NodeView;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.background.RestartingLoop;
@@ -119,9 +118,9 @@ final class AccessReconciler {
     }
 
     private Optional<AccessView> view() {
-        Optional<NodeView> view = membership.assignments().map(Assignments::view);
-        if (view.isPresent() && (latest == null || !latest.isOf(view.get()))) {
-            latest = new AccessView(view.get(), Optional.ofNullable(latest));
+        Optional<Assignments> assignments = membership.assignments();
+        if (assignments.isPresent() && (latest == null || !latest.isOf(assignments.get()))) {
+            latest = new AccessView(assignments.get(), Optional.ofNullable(latest));
         }
         return Optional.ofNullable(latest);
     }

@@ -1,5 +1,6 @@
 package io.dunlin.swarm.overlay;
 
+import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.lb.LegalName;
@@ -12,13 +13,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a node's view says about access control: the policies and labels of the services, and the service of each local
  * task. Immutable.
  *
  * <p>A removed service disappears from the view while its tasks are still stopping. It is carried over from the
- * previous view until they have stopped, because they would otherwise be open to everyone in the meantime.
+ * previous view until they have stopped, because they would otherwise be open to everyone in the meantime. Other nodes
+ * keep its labels, by which its tasks may still call other services.
  */
 final class AccessView {
     /**
@@ -41,8 +44,11 @@ final class AccessView {
     /** The services by ID. The removed ones come first, so that a successor with the same name overrides them. */
     private final Map<String, Service> services = new LinkedHashMap<>();
 
-    AccessView(NodeView view, Optional<AccessView> previous) {
-        this.view = view;
+    /** The removed services that have labels, no successor, and tasks on any node. */
+    private final List<ServiceEntry> stopping;
+
+    AccessView(Assignments assignments, Optional<AccessView> previous) {
+        this.view = assignments.view();
         Map<String, Service> before = previous.map(each -> each.services).orElse(Map.of());
         var current = new LinkedHashMap<String, Service>();
         for (ServiceEntry entry : view.services()) {
@@ -63,6 +69,13 @@ final class AccessView {
             }
         }
         services.putAll(current);
+        this.stopping = previous.stream()
+                .flatMap(each -> Stream.concat(each.stopping.stream(), each.view.services().stream()))
+                .filter(entry -> !current.containsKey(entry.id()) && LegalName.isLegal(entry.name()))
+                .filter(entry -> !ServiceCodec.labels(entry).isEmpty())
+                .filter(entry -> view.services().stream().map(ServiceEntry::name).noneMatch(entry.name()::equalsIgnoreCase))
+                .filter(entry -> RemovedServices.hasTasks(assignments, entry))
+                .toList();
     }
 
     private static Service parse(ServiceEntry entry) {
@@ -77,11 +90,13 @@ final class AccessView {
         return view.tasks().orElse(List.of());
     }
 
-    /** Returns whether another view has the same networks, services and tasks, and thus the same access settings. */
-    boolean isOf(NodeView other) {
+    /** Returns whether other assignments have the same networks, services and tasks, and thus the same access settings. */
+    boolean isOf(Assignments assignments) {
+        NodeView other = assignments.view();
         return view.networks().equals(other.networks())
                 && view.services().equals(other.services())
-                && view.tasks().equals(other.tasks());
+                && view.tasks().equals(other.tasks())
+                && stopping.stream().allMatch(entry -> RemovedServices.hasTasks(assignments, entry));
     }
 
     /** Returns the settings of the network with the given VNI, or empty if it is not in the view. */
@@ -94,6 +109,11 @@ final class AccessView {
 
     private Network network(String id) {
         var network = new Network(new HashMap<>(), new HashMap<>(), new HashMap<>());
+        for (ServiceEntry entry : stopping) {
+            if (entry.isIn(id)) {
+                network.labels().put(entry.name().toLowerCase(Locale.ROOT), ServiceCodec.labels(entry));
+            }
+        }
         for (Service service : services.values()) {
             if (service.entry().isIn(id)) {
                 String name = service.entry().name().toLowerCase(Locale.ROOT);

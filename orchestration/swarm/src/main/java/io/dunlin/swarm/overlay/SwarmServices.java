@@ -8,21 +8,24 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.reconcile.OfferedService;
+import io.dunlin.swarm.overlay.RemovedServices.Removed;
 import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.service.stored.PortCodec;
 import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.wire.IpProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -38,16 +41,22 @@ public final class SwarmServices implements AutoCloseable {
     /** The interval at which a failed update is retried if no new assignments arrive. */
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(15);
 
+    /** The interval at which the connections of {@linkplain RemovedServices removed services} are checked. */
+    private static final Duration DRAIN_INTERVAL = Duration.ofMillis(500);
+
     private static final String APPLY_FAILED = "cannot apply the swarm's services on this node";
 
     private final ClusterMember membership;
     private final Consumer<Map<String, List<OfferedService>>> offer;
     private final FailureLog failures;
     private final FailureLog unreadable;
-    private final BlockingQueue<Assignments> latest = new ArrayBlockingQueue<>(1);
+    private final Semaphore updates = new Semaphore(0);
     private final Consumer<Assignments> listener = this::onAssignments;
     private final ParsedServices parsed = new ParsedServices();
     private final Thread thread;
+
+    /** Guarded by this. */
+    private final RemovedServices removed;
 
     /** The view whose services are in effect, or null if the latest attempt failed. Confined to the thread. */
     private @Nullable NodeView applied;
@@ -56,10 +65,15 @@ public final class SwarmServices implements AutoCloseable {
      * Starts delivering updates.
      *
      * @param offer receives all services, keyed by network name; if it throws, it is called again later
+     * @param drain drains a removed service, given its network's name and its own, and returns whether it has connections
      * @param log receives a log line for each failure
      */
     public SwarmServices(
-            ClusterMember membership, Consumer<Map<String, List<OfferedService>>> offer, Consumer<String> log) {
+            ClusterMember membership,
+            Consumer<Map<String, List<OfferedService>>> offer,
+            BiPredicate<String, String> drain,
+            Consumer<String> log) {
+        this.removed = new RemovedServices(drain);
         this.membership = membership;
         this.offer = offer;
         this.failures = new FailureLog(log);
@@ -69,41 +83,74 @@ public final class SwarmServices implements AutoCloseable {
     }
 
     private void onAssignments(Assignments assignments) {
-        latest.clear();
-        var _ = latest.offer(assignments);
+        updates.release();
     }
 
     private void run() {
         try {
             while (true) {
-                Assignments assignments = failures.all().isEmpty()
-                        ? latest.take()
-                        : latest.poll(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-                Optional.ofNullable(assignments).or(membership::assignments).ifPresent(this::apply);
+                if (isDraining()) {
+                    var _ = updates.tryAcquire(DRAIN_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                } else if (!failures.all().isEmpty()) {
+                    var _ = updates.tryAcquire(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                } else {
+                    updates.acquire();
+                }
+                updates.drainPermits();
+                apply();
             }
         } catch (InterruptedException e) {
             // The node is shutting down.
         }
     }
 
-    private void apply(Assignments assignments) {
-        NodeView view = assignments.view();
-        if (applied != null && hasSameEffect(applied, view)) {
-            applied = view;
-            return;
-        }
+    private synchronized boolean isDraining() {
+        return removed.isDraining();
+    }
+
+    private void apply() {
+        NodeView before = applied;
         applied = null;
         try {
-            var skipped = new HashMap<String, String>();
-            Map<String, List<OfferedService>> services = services(view, skipped);
-            unreadable.replace(skipped);
-            offer.accept(services);
+            NodeView view;
+            List<Removed> kept;
+            Map<Removed, String> ended;
+            synchronized (this) {
+                Optional<Assignments> assignments = membership.assignments();
+                if (assignments.isEmpty()) {
+                    return;
+                }
+                view = assignments.get().view();
+                kept = removed.update(assignments.get());
+                ended = removed.takeEnded();
+            }
+            if (before == null || !ended.isEmpty() || !hasSameEffect(before, view)) {
+                var skipped = new HashMap<String, String>();
+                Map<String, List<OfferedService>> services = services(view, kept, skipped);
+                unreadable.replace(skipped);
+                offerAfter(ended, services);
+            }
             failures.clear(APPLY_FAILED);
             applied = view;
         } catch (RuntimeException | VirtualMachineError e) {
             if (!Thread.currentThread().isInterrupted()) {
                 failures.raise(APPLY_FAILED, e);
             }
+        }
+    }
+
+    /** Removes the drained services first, because a successor with the same definition would inherit their closed ports. */
+    private void offerAfter(Map<Removed, String> ended, Map<String, List<OfferedService>> services) {
+        var others = new HashMap<>(services);
+        ended.forEach((old, network) -> others.computeIfPresent(network, (_, all) -> all.stream()
+                .filter(each -> !each.spec().name().equals(old.service().name()))
+                .toList()));
+        try {
+            if (!others.equals(services)) {
+                offer.accept(others);
+            }
+        } finally {
+            offer.accept(services);
         }
     }
 
@@ -131,12 +178,13 @@ public final class SwarmServices implements AutoCloseable {
     }
 
     /** Returns the current services, keyed by network name. */
-    public Map<String, List<OfferedService>> current() {
-        return services(membership.assignments().orElseThrow().view(), new HashMap<>());
+    public synchronized Map<String, List<OfferedService>> current() {
+        Assignments assignments = membership.assignments().orElseThrow();
+        return services(assignments.view(), removed.update(assignments), new HashMap<>());
     }
 
     /** @param skipped receives the reason for each service that cannot be read */
-    private Map<String, List<OfferedService>> services(NodeView view, Map<String, String> skipped) {
+    private Map<String, List<OfferedService>> services(NodeView view, List<Removed> kept, Map<String, String> skipped) {
         parsed.trim(view.services());
         YieldedPorts yielded = YieldedPorts.of(view);
         Map<String, List<OfferedService>> byNetwork = new HashMap<>();
@@ -154,7 +202,22 @@ public final class SwarmServices implements AutoCloseable {
                 }
             }
         }
+        for (Removed each : kept) {
+            List<OfferedService> offered =
+                    Objects.requireNonNull(byId.get(each.attachment().network()));
+            offered(each.service(), each.attachment(), each.yielded(), skipped)
+                    .map(SwarmServices::draining)
+                    .ifPresent(offered::add);
+        }
         return byNetwork;
+    }
+
+    /** Returns what a removed service keeps. Other services may share its aliases, and only TCP ports have connections. */
+    private static OfferedService draining(OfferedService service) {
+        List<PublishedPort> ports = service.published().stream()
+                .filter(port -> port.protocol() == IpProtocol.TCP)
+                .toList();
+        return new OfferedService(service.spec(), ports, List.of());
     }
 
     /** Returns a service as it appears in one of its networks. Only its own network carries its published ports. */
