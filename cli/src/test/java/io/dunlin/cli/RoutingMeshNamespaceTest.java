@@ -131,6 +131,17 @@ class RoutingMeshNamespaceTest {
     }
 
     @Test
+    void aBackendThatHasTheClientsAddressSeesTheIngressAddress() throws Exception {
+        swarm.createNetwork();
+        host(1).command("service", "create", "--network", "backend", "--publish", "8080:80", "web");
+        swarm.serve(1);
+        lab.ip(host(1).workload(), "address", "add", SwarmLab.CLIENT_ADDRESS + "/32", "dev", "lo");
+        for (int number : new int[] {1, 3}) {
+            await(this::logTails, () -> curl(number, 8080).output().contains(" 10.1.0."));
+        }
+    }
+
+    @Test
     void largeDownloadsArriveCompleteAndDrainingLosesNoRequest() throws Exception {
         lab.ip("h3", "address", "add", "2001:db8::3/64", "dev", NamespaceLab.UNDERLAY, "nodad");
         lab.ip(SwarmLab.CLIENT, "address", "add", "2001:db8::10/64", "dev", NamespaceLab.UNDERLAY, "nodad");

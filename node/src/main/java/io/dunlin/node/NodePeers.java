@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import io.dunlin.node.managers.PeerListener;
+import io.dunlin.node.managers.SignsOfLife;
 import io.dunlin.node.nat.PeerStatuses;
 import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.join.LargeCluster;
@@ -100,6 +101,12 @@ public final class NodePeers {
     public Map<String, Boolean> synchronize() throws InterruptedException {
         ClusterMember member = membership.member().orElse(null);
         return member == null ? Map.of() : member.synchronize();
+    }
+
+    /** Returns the failed nodes that may still be alive. Applications cannot call this method. */
+    @SuppressWarnings("exports")
+    public SignsOfLife signsOfLife() {
+        return membership.signsOfLife();
     }
 
     /** Returns the view of a starting program, if the cluster is large. Applications cannot call this method. */

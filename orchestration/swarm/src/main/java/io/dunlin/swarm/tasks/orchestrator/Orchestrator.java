@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -136,7 +137,7 @@ public final class Orchestrator implements AutoCloseable {
      * @param log receives log messages
      */
     public Orchestrator(ClusterMember member, Host host, OverlayNode node, Consumer<String> log) {
-        this(member, host, () -> liveNames(node), log);
+        this(member, host, () -> liveNames(node), node.peers().signsOfLife()::mayBeAlive, log);
         unwatchPeers = node.peers().watch(lost::onGossipChanged);
         lost.start();
         thread.start();
@@ -149,6 +150,15 @@ public final class Orchestrator implements AutoCloseable {
      * @param gossipMembers supplies the names of the nodes that gossip reports up
      */
     public Orchestrator(ClusterMember member, Host host, Supplier<Set<String>> gossipMembers, Consumer<String> log) {
+        this(member, host, gossipMembers, _ -> false, log);
+    }
+
+    Orchestrator(
+            ClusterMember member,
+            Host host,
+            Supplier<Set<String>> gossipMembers,
+            Predicate<String> mayBeAlive,
+            Consumer<String> log) {
         this.member = member;
         this.host = host;
         this.log = log;
@@ -157,7 +167,7 @@ public final class Orchestrator implements AutoCloseable {
         this.rounds = new LeaderRounds(member, host);
         this.lost = new LostNodes(member, host, gossipMembers, schedulerErrors, rounds::wake);
         this.expected = new ExpectedNodes(host, member.node(), gossipMembers);
-        this.reaper = new TemporaryNodeReaper(host, gossipMembers, log);
+        this.reaper = new TemporaryNodeReaper(host, gossipMembers, mayBeAlive, log);
         this.lastSuccess = host.nanoClock().getAsLong();
         this.timers = new TaskTimers(host.nanoClock());
         this.thread = BlockingThreads.builder().name("dunlin-orchestrator").unstarted(RestartingLoop.of(this::run));

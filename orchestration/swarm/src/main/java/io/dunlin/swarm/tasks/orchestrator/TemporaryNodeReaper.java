@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -34,6 +35,9 @@ final class TemporaryNodeReaper {
     /** The least time for which a node must have been {@linkplain LostNodes lost}. It outlasts a change of networks on a laptop. */
     static final Duration GRACE = Duration.ofSeconds(15);
 
+    /** How much longer a node may stay while it is only paused. It is limited, because a successor may need its name. */
+    static final Duration MAX_PAUSE = Duration.ofMinutes(5);
+
     /** How long the rotation after a departure waits for nodes that reach no manager. */
     static final Duration MAX_POSTPONEMENT = Duration.ofHours(12);
 
@@ -41,6 +45,7 @@ final class TemporaryNodeReaper {
 
     private final Host host;
     private final Supplier<Set<String>> gossipMembers;
+    private final Predicate<String> mayBeAlive;
     private final Consumer<String> log;
 
     /** When each lost temporary node was first seen lost, in nanoseconds, by node ID. */
@@ -49,8 +54,13 @@ final class TemporaryNodeReaper {
     /** When a probe last postponed the rotation that is due, in nanoseconds. */
     private OptionalLong postponedAt = OptionalLong.empty();
 
-    /** @param gossipMembers supplies the names of the nodes that gossip reports up */
-    TemporaryNodeReaper(Host host, Supplier<Set<String>> gossipMembers, Consumer<String> log) {
+    /**
+     * @param gossipMembers supplies the names of the nodes that gossip reports up
+     * @param mayBeAlive selects the names of the other nodes that show a sign of life
+     */
+    TemporaryNodeReaper(
+            Host host, Supplier<Set<String>> gossipMembers, Predicate<String> mayBeAlive, Consumer<String> log) {
+        this.mayBeAlive = mayBeAlive;
         this.host = host;
         this.gossipMembers = gossipMembers;
         this.log = log;
@@ -80,7 +90,8 @@ final class TemporaryNodeReaper {
                 GRACE.toNanos(),
                 Heartbeat.gracePeriod(leader.read(ClusterState::heartbeat)).toNanos());
         for (NodeEntry node : vanished) {
-            if (now - lostSince.computeIfAbsent(node.id(), _ -> now) >= graceNanos
+            long limit = graceNanos + (mayBeAlive.test(node.name()) ? MAX_PAUSE.toNanos() : 0);
+            if (now - lostSince.computeIfAbsent(node.id(), _ -> now) >= limit
                     && leader.change(new Command.RemoveTemporaryNode(node.id())) instanceof Outcome.Done) {
                 LOG.info(
                         log,

@@ -359,6 +359,21 @@ class OrchestratorTest {
     }
 
     @Test
+    void aPausedTemporaryNodeStaysForALimitedTime() {
+        orchestrator = new Orchestrator(swarm.leader, swarm.host, () -> gossipMembers, "laptop"::equals, log::add);
+        swarm.commit(swarm.leader, new Command.RaiseLevel(ClusterState.EXTENDED_LEVEL));
+        swarm.commit(swarm.leader, new Command.AddTemporaryNode(NodeEntry.of("t", "laptop", Role.WORKER, 7, 0)));
+        converge();
+        swarm.time.advance(Duration.ofMinutes(1));
+        converge();
+        assertThat(swarm.<Boolean>read(state -> state.wasRemoved("t"))).isFalse();
+
+        swarm.time.advance(TemporaryNodeReaper.MAX_PAUSE);
+        converge();
+        assertThat(swarm.<Boolean>read(state -> state.wasRemoved("t"))).isTrue();
+    }
+
+    @Test
     void theLeaderRemovesAVanishedTemporaryNodeAndLaterRotatesTheKeys() {
         swarm.commit(swarm.leader, new Command.RaiseLevel(ClusterState.EXTENDED_LEVEL));
         swarm.commit(swarm.leader, new Command.AddTemporaryNode(NodeEntry.of("t", "laptop", Role.WORKER, 7, 0)));
