@@ -168,7 +168,7 @@ final class SegmentInput {
     }
 
     private void onSegmentOutsideWindow(Segment segment, long now) {
-        if (segment.has(TcpHeader.FLAG_RST)) {
+        if (segment.has(TcpHeader.FLAG_RST) || isSynAckAnsweredByData(segment)) {
             return;
         }
         if (segment.length() == 0) {
@@ -187,6 +187,20 @@ final class SegmentInput {
         if (isFinAgain && lifecycle.is(TcpState.TIME_WAIT)) {
             lifecycle.enterTimeWait(now);
         }
+    }
+
+    /**
+     * Returns whether the segment repeats the SYN-ACK while the first data is in flight, whose retransmission acknowledges
+     * it. A bare ACK would carry a later sequence number, which does not match a SYN cookie, so a Linux server with a full
+     * backlog would reset the connection. Such duplicates follow every pause of a node that outlasts the SYN's timeout.
+     */
+    private boolean isSynAckAnsweredByData(Segment segment) {
+        return segment.has(TcpHeader.FLAG_SYN)
+                && segment.has(TcpHeader.FLAG_ACK)
+                && lifecycle.isConnected()
+                && segment.sequence + 1 == receiver.next()
+                && segment.acknowledgment == sender.unacknowledged()
+                && segment.acknowledgment != sender.next();
     }
 
     /** Returns whether the segment is a RST that directly follows a received but still unacknowledged FIN. */

@@ -71,6 +71,22 @@ class HandshakeRulesTest {
     }
 
     @Test
+    void aRepeatedSynAckIsAnsweredOnlyWithTheSequenceNumberOfItsCookie() {
+        TcpConnection connection = script.dial();
+        int own = script.next().sequence + 1;
+        script.take(FLAG_SYN | FLAG_ACK, PEER_FIRST, own, 1000, 0).all();
+        assertThat(script.take(FLAG_SYN | FLAG_ACK, PEER_FIRST, own, 1000, 0).next().sequence)
+                .isEqualTo(own);
+
+        assertThat(connection.write(DATA, 0, 10)).isEqualTo(10);
+        script.advanceTime(1);
+        script.all();
+        script.take(FLAG_SYN | FLAG_ACK, PEER_FIRST, own, 1000, 0);
+        script.advanceTime(1000);
+        assertThat(script.all()).isNotEmpty().allMatch(segment -> segment.sequence == own);
+    }
+
+    @Test
     void aNewListenerLeavesExistingConnectionsOnItsPortAlone() {
         TcpConnection dialed = script.dial();
         int own = script.next().sequence + 1;
