@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import io.dunlin.node.network.services.LocalServices;
+import io.dunlin.node.runtime.Drainable;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 
@@ -20,10 +21,10 @@ public final class OverlayService implements AutoCloseable {
         return service.facade().get(OverlayService.class, () -> new OverlayService(service));
     }
 
-    /** Returns the node's record of this service. Applications cannot call this method. */
+    /** Returns this node's announcement of the service. Applications cannot call this method. */
     @SuppressWarnings("exports")
-    public LocalServices.Announced announced() {
-        return service;
+    public Drainable announcement() {
+        return service::drain;
     }
 
     /** Returns the service's name. */

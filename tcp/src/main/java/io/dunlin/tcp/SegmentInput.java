@@ -168,7 +168,11 @@ final class SegmentInput {
     }
 
     private void onSegmentOutsideWindow(Segment segment, long now) {
-        if (segment.has(TcpHeader.FLAG_RST) || isSynAckAnsweredByData(segment)) {
+        if (segment.has(TcpHeader.FLAG_RST)) {
+            return;
+        }
+        if (isSynAckAfterData(segment)) {
+            output.send(TcpHeader.FLAG_ACK, sender.unacknowledged());
             return;
         }
         if (segment.length() == 0) {
@@ -190,11 +194,11 @@ final class SegmentInput {
     }
 
     /**
-     * Returns whether the segment repeats the SYN-ACK while the first data is in flight, whose retransmission acknowledges
-     * it. A bare ACK would carry a later sequence number, which does not match a SYN cookie, so a Linux server with a full
+     * Returns whether the segment repeats the SYN-ACK while the first data is in flight. Its ACK must have the
+     * handshake's sequence number, because a later one does not match a SYN cookie, and a Linux server with a full
      * backlog would reset the connection. Such duplicates follow every pause of a node that outlasts the SYN's timeout.
      */
-    private boolean isSynAckAnsweredByData(Segment segment) {
+    private boolean isSynAckAfterData(Segment segment) {
         return segment.has(TcpHeader.FLAG_SYN)
                 && segment.has(TcpHeader.FLAG_ACK)
                 && lifecycle.isConnected()

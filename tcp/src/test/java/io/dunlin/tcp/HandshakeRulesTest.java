@@ -82,7 +82,6 @@ class HandshakeRulesTest {
         script.advanceTime(1);
         script.all();
         script.take(FLAG_SYN | FLAG_ACK, PEER_FIRST, own, 1000, 0);
-        script.advanceTime(1000);
         assertThat(script.all()).isNotEmpty().allMatch(segment -> segment.sequence == own);
     }
 

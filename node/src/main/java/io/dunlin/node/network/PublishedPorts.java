@@ -9,7 +9,6 @@ import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.node.edge.mesh.HostPort;
 import io.dunlin.node.edge.mesh.IngressEndpoint;
-import io.dunlin.node.edge.mesh.ReplyPaths;
 import io.dunlin.node.edge.mesh.ServedPort;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.EndpointRequest;

@@ -4,8 +4,6 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.EndpointSpec;
-import io.dunlin.node.edge.mesh.ReplyPath;
-import io.dunlin.node.edge.mesh.ReplyPaths;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.state.NodeMembership;

@@ -7,7 +7,6 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OpenPort;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.RemoteEndpoint;
-import io.dunlin.node.edge.mesh.ServedPort;
 import io.dunlin.node.reconcile.loops.AttachedEndpoint;
 import io.dunlin.node.reconcile.loops.EndpointReconciler;
 import io.dunlin.node.reconcile.loops.PortReconciler;
@@ -15,8 +14,10 @@ import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.node.reconcile.loops.ResourceFactory;
 import io.dunlin.node.reconcile.loops.ResourceReconciler;
 import io.dunlin.node.reconcile.loops.ServiceReconciler;
+import io.dunlin.node.runtime.Drainable;
 import io.dunlin.vxlan.io.linux.LinuxException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -259,17 +260,19 @@ final class JoinedNetwork {
 
     /** See {@link NetworkReconciler#drainService}. Thread-safe. */
     boolean drain(String service) {
-        network.services().own(service).ifPresent(own -> own.announced().withdraw());
-        boolean hasConnections = network.services().status(service).stream()
-                .flatMap(status -> status.backends().stream())
-                .anyMatch(backend -> backend.flows() > 0);
+        var parts = new ArrayList<Drainable>();
+        network.services().own(service).ifPresent(own -> parts.add(own.announcement()));
         for (OpenPort port : network.ports().all()) {
-            if (port instanceof ServedPort served && port.service().equalsIgnoreCase(service)) {
-                try {
-                    hasConnections |= served.drain();
-                } catch (IOException e) {
-                    LOG.warn(log, "port " + port.port() + " cannot be drained: " + e.getMessage());
-                }
+            if (port instanceof Drainable part && port.service().equalsIgnoreCase(service)) {
+                parts.add(part);
+            }
+        }
+        boolean hasConnections = false;
+        for (Drainable part : parts) {
+            try {
+                hasConnections |= part.drain();
+            } catch (IOException e) {
+                LOG.warn(log, "a port of service " + service + " cannot be drained: " + e.getMessage());
             }
         }
         return hasConnections;

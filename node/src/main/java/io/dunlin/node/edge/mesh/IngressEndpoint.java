@@ -15,7 +15,7 @@ import java.util.function.BiPredicate;
  *
  * @param overlay the endpoint's user-space socket stack
  * @param subnets the network's subnets, whose addresses are reserved for its endpoints
- * @param needsSourceNat tests whether a target is {@linkplain ReplyPaths known} to be unable to answer a client's address
+ * @param needsSourceNat tests whether a target is known to be unable to answer a client's address
  */
 public record IngressEndpoint(SocketHost overlay, List<Cidr> subnets, BiPredicate<IpAddress, Target> needsSourceNat) {
     public IngressEndpoint {

@@ -9,6 +9,7 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.edge.host.EventLoop;
+import io.dunlin.node.runtime.Drainable;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * has one listening socket. In {@code host} mode without a fixed published port, it listens on one ephemeral port per
  * local backend.
  */
-public final class ServedPort implements OpenPort {
+public final class ServedPort implements OpenPort, Drainable {
     private static final String ALL = "";
 
     /** Releases the resources that an open port holds. */
@@ -206,6 +207,7 @@ public final class ServedPort implements OpenPort {
     }
 
     /** Frees the port's number for another service, and returns whether it still has connections. Idempotent. */
+    @Override
     public boolean drain() throws IOException {
         List<HostPort> all;
         synchronized (this) {

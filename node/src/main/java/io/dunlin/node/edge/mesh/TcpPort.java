@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *       address is unusable in the overlay; then it is the ingress endpoint's address. If the client's previous
  *       connection from that port is still closing, the new one waits as a {@link WaitingClient}.
  *   <li>{@link TcpClient} copies bytes between the two connections with a {@link io.dunlin.tcp.sockets.SocketRelay},
- *       after an optional PROXY header for the backend. If the backend is silent, and {@link ReplyPaths} finds that
+ *       after an optional PROXY header for the backend. If the backend is silent, and {@code ReplyPaths} finds that
  *       it cannot answer the client's address, it reconnects from the ingress endpoint's address.
  *   <li>A worker takes the stack's packets through {@link io.dunlin.node.packet.path.OutboundPath}, where only the
  *       ingress endpoint and the egress gateway may use foreign source addresses. For a virtual IP, the

@@ -1,4 +1,4 @@
-package io.dunlin.node.edge.mesh;
+package io.dunlin.node.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.Service;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.edge.mesh.Target;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;

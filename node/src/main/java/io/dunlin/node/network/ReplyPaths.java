@@ -1,7 +1,8 @@
-package io.dunlin.node.edge.mesh;
+package io.dunlin.node.network;
 
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.Service;
+import io.dunlin.node.edge.mesh.Target;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -17,15 +18,15 @@ import java.util.function.Supplier;
  * Tells a backend that cannot answer a client's address from one that is only slow, by asking the backend's node
  * (docs/adr/0087). Each published port has one instance, which is confined to its event loop and never blocks.
  */
-public final class ReplyPaths {
+final class ReplyPaths {
     /** How long a report is awaited and used, from the time of the query. */
-    public static final Duration LIFETIME = Duration.ofSeconds(10);
+    static final Duration LIFETIME = Duration.ofSeconds(10);
 
     /** The number of backends that stand for a larger service, which bounds the queries. */
     private static final int MAX_BACKENDS = 4;
 
     /** Asks the node of a backend, without blocking. */
-    public interface Source {
+    interface Source {
         /** Passes the report to {@code onReport}, on any thread, unless the node does not answer. */
         void ask(Backend backend, IpAddress client, Consumer<ReplyPath> onReport);
     }
@@ -39,7 +40,7 @@ public final class ReplyPaths {
     private final LongSupplier nanoClock;
     private final Map<Key, Query> queries = new HashMap<>();
 
-    public ReplyPaths(Supplier<Optional<Service>> service, Source source, LongSupplier nanoClock) {
+    ReplyPaths(Supplier<Optional<Service>> service, Source source, LongSupplier nanoClock) {
         this.service = service;
         this.source = source;
         this.nanoClock = nanoClock;
@@ -49,7 +50,7 @@ public final class ReplyPaths {
      * Returns whether the reports so far show that no backend of a target can answer the client, and requests the missing
      * ones. One backend that can is enough, because the load balancer passes an unanswered SYN on to it.
      */
-    public boolean needsSourceNat(IpAddress client, Target target) {
+    boolean needsSourceNat(IpAddress client, Target target) {
         long now = nanoClock.getAsLong();
         queries.values().removeIf(query -> now - query.sentNanos() >= LIFETIME.toNanos());
         List<ReplyPath> paths = service.get().map(each -> backendsOf(each, target)).orElse(List.of()).stream()

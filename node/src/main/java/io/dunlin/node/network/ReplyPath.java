@@ -1,4 +1,4 @@
-package io.dunlin.node.edge.mesh;
+package io.dunlin.node.network;
 
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.state.records.RecordReader;
@@ -16,16 +16,16 @@ import java.util.Optional;
  * @param isRouted whether the backend's namespace routes its replies into the overlay
  * @param ownAddresses the addresses of that namespace, to which a reply is delivered locally
  */
-public record ReplyPath(boolean isRouted, List<IpAddress> ownAddresses) {
+record ReplyPath(boolean isRouted, List<IpAddress> ownAddresses) {
     private static final int MAX_ADDRESSES = 255;
 
     /** The path of a backend that can answer every client. */
-    public static final ReplyPath OPEN = new ReplyPath(true, List.of());
+    static final ReplyPath OPEN = new ReplyPath(true, List.of());
 
     /** The path of a backend whose node cannot report it, such as one of version 0.5.0 or earlier. */
-    public static final ReplyPath UNREPORTED = new ReplyPath(false, List.of());
+    static final ReplyPath UNREPORTED = new ReplyPath(false, List.of());
 
-    public ReplyPath {
+    ReplyPath {
         ownAddresses = ownAddresses.stream().limit(MAX_ADDRESSES).toList();
     }
 
@@ -33,7 +33,7 @@ public record ReplyPath(boolean isRouted, List<IpAddress> ownAddresses) {
         return isRouted && !ownAddresses.contains(client);
     }
 
-    public Bytes encode() {
+    Bytes encode() {
         return new RecordWriter()
                 .number(isRouted ? 1 : 0, 1)
                 .addresses(ownAddresses)
@@ -41,7 +41,7 @@ public record ReplyPath(boolean isRouted, List<IpAddress> ownAddresses) {
     }
 
     /** Decodes untrusted bytes. Returns empty if they are malformed. */
-    public static Optional<ReplyPath> decode(Bytes bytes) {
+    static Optional<ReplyPath> decode(Bytes bytes) {
         var in = new RecordReader(bytes);
         var path = new ReplyPath(in.number(1) != 0, in.addresses(0, MAX_ADDRESSES));
         return in.isMalformed() ? Optional.empty() : Optional.of(path);
