@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import io.dunlin.node.network.services.LocalServices;
+import io.dunlin.node.runtime.Drainable;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 
@@ -18,6 +19,12 @@ public final class OverlayService implements AutoCloseable {
 
     static OverlayService of(LocalServices.Announced service) {
         return service.facade().get(OverlayService.class, () -> new OverlayService(service));
+    }
+
+    /** Returns this node's announcement of the service. Applications cannot call this method. */
+    @SuppressWarnings("exports")
+    public Drainable announcement() {
+        return service::drain;
     }
 
     /** Returns the service's name. */

@@ -171,6 +171,10 @@ final class SegmentInput {
         if (segment.has(TcpHeader.FLAG_RST)) {
             return;
         }
+        if (isSynAckAfterData(segment)) {
+            output.send(TcpHeader.FLAG_ACK, sender.unacknowledged());
+            return;
+        }
         if (segment.length() == 0) {
             // The ACK is rate-limited to prevent an ACK loop, because it may be outside the peer's window too.
             challenge(now);
@@ -187,6 +191,20 @@ final class SegmentInput {
         if (isFinAgain && lifecycle.is(TcpState.TIME_WAIT)) {
             lifecycle.enterTimeWait(now);
         }
+    }
+
+    /**
+     * Returns whether the segment repeats the SYN-ACK while the first data is in flight. Its ACK must have the
+     * handshake's sequence number, because a later one does not match a SYN cookie, and a Linux server with a full
+     * backlog would reset the connection. Such duplicates follow every pause of a node that outlasts the SYN's timeout.
+     */
+    private boolean isSynAckAfterData(Segment segment) {
+        return segment.has(TcpHeader.FLAG_SYN)
+                && segment.has(TcpHeader.FLAG_ACK)
+                && lifecycle.isConnected()
+                && segment.sequence + 1 == receiver.next()
+                && segment.acknowledgment == sender.unacknowledged()
+                && segment.acknowledgment != sender.next();
     }
 
     /** Returns whether the segment is a RST that directly follows a received but still unacknowledged FIN. */

@@ -14,8 +14,10 @@ import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.node.reconcile.loops.ResourceFactory;
 import io.dunlin.node.reconcile.loops.ResourceReconciler;
 import io.dunlin.node.reconcile.loops.ServiceReconciler;
+import io.dunlin.node.runtime.Drainable;
 import io.dunlin.vxlan.io.linux.LinuxException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -254,6 +256,26 @@ final class JoinedNetwork {
         public Optional<String> staleReason() {
             return port.trouble();
         }
+    }
+
+    /** See {@link NetworkReconciler#drainService}. Thread-safe. */
+    boolean drain(String service) {
+        var parts = new ArrayList<Drainable>();
+        network.services().own(service).ifPresent(own -> parts.add(own.announcement()));
+        for (OpenPort port : network.ports().all()) {
+            if (port instanceof Drainable part && port.service().equalsIgnoreCase(service)) {
+                parts.add(part);
+            }
+        }
+        boolean hasConnections = false;
+        for (Drainable part : parts) {
+            try {
+                hasConnections |= part.drain();
+            } catch (IOException e) {
+                LOG.warn(log, "a port of service " + service + " cannot be drained: " + e.getMessage());
+            }
+        }
+        return hasConnections;
     }
 
     /** Records that a change has left the network in place only because it is in use. Returns true the first time. */
