@@ -7,12 +7,10 @@ import java.util.List;
 
 /**
  * Detects that two separate clusters are merging. A merge shows up as a push/pull exchange with disjoint member lists,
- * where both sides have or once had peers. This happens when an IP address is reassigned from a machine in one cluster
- * to a machine in the other.
+ * where both sides have or once had peers.
  *
- * <p>The merge is reported but not prevented. Two partitions of one cluster look exactly the same if they have purged
- * each other's members and then reconnect through a seed, and such partitions must merge. Only distinct cluster labels
- * or encryption keys keep clusters apart.
+ * <p>The caller's {@link JoinGuard} decides whether to merge. The merge is still reported, because the caller may be a
+ * memberlist agent or an earlier version, which joins whoever responds.
  */
 final class ClusterMergeDetector {
     /**

@@ -18,7 +18,7 @@ public enum DropReason {
     TABLE_FULL("member table is full"),
 
     // ---- probes
-    PING_FOR_ANOTHER("ping addressed to a different member"),
+    PING_FOR_ANOTHER("ping or gossip addressed to a different member"),
     UNASKED_ACK("unsolicited or late ack or nack"),
     TOO_MANY_RELAYS("too many concurrent indirect pings"),
 

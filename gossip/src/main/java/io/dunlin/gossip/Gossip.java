@@ -263,6 +263,14 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
+     * Describes each address of a seed or a failed member at which a member of another cluster has responded in the last
+     * five minutes. Such a member has the same key and label, but other peers and other seeds, and is not joined.
+     */
+    public List<String> strangers() {
+        return protocol.strangers();
+    }
+
+    /**
      * Returns the address of a newer process that has this member's name, for as long as that process responds. A member
      * can be replaced in this way while it is paused or partitioned. It should then stop, because its peers know only one
      * address for each name.

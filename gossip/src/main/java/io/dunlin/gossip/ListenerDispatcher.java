@@ -56,11 +56,16 @@ final class ListenerDispatcher implements Observer {
     @Override
     public void merged(List<Member> newMembers) {
         LOG.warn(
-                "gossip {}: two clusters have merged: {} were previously unknown. To keep clusters apart, give each its own label or key",
+                "gossip {}: two clusters have merged: {} were previously unknown. To keep clusters apart, give each its own key, or its own cluster name (the option cluster of a JVM, or gossip.label in node.yaml)",
                 name,
                 newMembers.stream()
                         .map(member -> member.name() + " at " + HostPort.text(member.address()))
                         .collect(Collectors.joining(", ")));
+    }
+
+    @Override
+    public void skipped(String report) {
+        LOG.warn("gossip {}: {}. Give each cluster its own key", name, report);
     }
 
     @Override

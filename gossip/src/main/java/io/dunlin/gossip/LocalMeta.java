@@ -9,10 +9,12 @@ import org.jspecify.annotations.Nullable;
 final class LocalMeta {
     private final Roster roster;
     private final @Nullable TurningKeys keys;
+    private final String clusterName;
     private Bytes application;
     private @Nullable RoutingAnnouncement routing;
 
-    LocalMeta(Roster roster, @Nullable TurningKeys keys, Bytes application) {
+    LocalMeta(Roster roster, @Nullable TurningKeys keys, Bytes application, String clusterName) {
+        this.clusterName = clusterName;
         this.roster = roster;
         this.keys = keys;
         this.application = application;
@@ -29,7 +31,7 @@ final class LocalMeta {
     }
 
     void announce() {
-        Bytes meta = routing == null ? application : routing.appendTo(application);
+        Bytes meta = routing == null ? application : routing.appendTo(application, clusterName);
         roster.updateMeta(keys == null ? meta : keys.announce(meta));
     }
 }

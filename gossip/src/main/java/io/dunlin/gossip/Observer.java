@@ -31,6 +31,9 @@ interface Observer {
      */
     default void merged(List<Member> newMembers) {}
 
+    /** Called once when a member of another cluster is found at the address of a seed or of a former member. */
+    default void skipped(String report) {}
+
     /**
      * Called when a member is reachable only by UDP or only by TCP.
      *

@@ -1,10 +1,13 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.routing.ClusterScope;
 import io.dunlin.gossip.transport.Transport;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.Message;
+import io.dunlin.gossip.wire.Message.IndirectPing;
 import io.dunlin.gossip.wire.Message.NodeState;
+import io.dunlin.gossip.wire.Message.Ping;
 import io.dunlin.gossip.wire.Message.User;
 import io.dunlin.gossip.wire.MessageCodec;
 import io.dunlin.gossip.wire.PacketCodec;
@@ -33,6 +36,7 @@ final class PacketSender {
     private final Layer layer;
     private final KeySelector keys;
     private final DropCounters drops;
+    private final ClusterScope scope;
     private final int space;
 
     PacketSender(
@@ -43,7 +47,9 @@ final class PacketSender {
             Roster roster,
             Layer layer,
             KeySelector keys,
-            DropCounters drops) {
+            DropCounters drops,
+            ClusterScope scope) {
+        this.scope = scope;
         this.transport = transport;
         this.codec = codec;
         this.broadcasts = broadcasts;
@@ -72,6 +78,9 @@ final class PacketSender {
         var parts = new ArrayList<byte[]>();
         for (Message message : messages) {
             parts.add(MessageCodec.encode(message));
+        }
+        if (needsMarker(messages[0], true)) {
+            parts.addFirst(Recipient.marker(to.name(), scope));
         }
         transport.send(to.address(), codec.encode(parts, supportsCrc(to), keys.of(to)));
     }
@@ -104,7 +113,7 @@ final class PacketSender {
             drops.count(DropReason.TOO_LONG, -left + " bytes over the limit", to);
             return;
         }
-        fill(name, parts, left);
+        fill(name, parts, left, needsMarker(message, broadcasts.size() > 0));
         transport.send(to, codec.encode(parts, crc, key));
     }
 
@@ -114,7 +123,7 @@ final class PacketSender {
      */
     boolean sendGossip(NodeState to) {
         var parts = new ArrayList<byte[]>();
-        fill(to.name(), parts, space);
+        fill(to.name(), parts, space, true);
         if (!parts.isEmpty()) {
             transport.send(to.address(), codec.encode(parts, supportsCrc(to), keys.of(to)));
         }
@@ -131,7 +140,32 @@ final class PacketSender {
         return member.versions().protocolMax() >= CRC_PROTOCOL;
     }
 
-    private void fill(@Nullable String to, List<byte[]> parts, int space) {
+    /** A member that relays a ping adds its own updates, so such a request is always marked. */
+    private boolean needsMarker(Message first, boolean hasUpdates) {
+        return first instanceof Ping ? !scope.name().isEmpty() : hasUpdates || first instanceof IndirectPing;
+    }
+
+    /**
+     * Adds queued updates, and the {@link Recipient}'s marker. Only membership updates can merge clusters, so in a gossip
+     * round without them, the marker yields to a layer's message that needs the whole packet.
+     */
+    private void fill(@Nullable String to, List<byte[]> parts, int free, boolean isMarked) {
+        if (to == null || !isMarked || scope.trust() == ClusterScope.Trust.ALL) {
+            addUpdates(to, parts, free);
+            return;
+        }
+        byte[] marker = Recipient.marker(to, scope);
+        int length = marker.length + PacketCodec.COMPOUND_PART;
+        addUpdates(to, parts, broadcasts.size() > 0 || !parts.isEmpty() ? Math.max(0, free - length) : free);
+        for (byte[] part : parts) {
+            length += part.length + PacketCodec.COMPOUND_PART;
+        }
+        if (!parts.isEmpty() && length <= space && parts.size() < PacketCodec.MAX_COMPOUND) {
+            parts.addFirst(marker);
+        }
+    }
+
+    private void addUpdates(@Nullable String to, List<byte[]> parts, int space) {
         int maxMessages = PacketCodec.MAX_COMPOUND - parts.size();
         int left = broadcasts.take(PacketCodec.COMPOUND_PART, space, maxMessages, roster.retransmitLimit(), parts::add);
         layer.gossip(to, PacketCodec.COMPOUND_PART + USER_HEADER, left, data -> {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   alive, suspect, dead    Roster (with MergeRules, Suspicions and BroadcastQueue)
  *   ping, ack, nack         Prober, ProbeRelay (indirect pings) and PendingAcks
- *   push/pull               PushPuller, which Rejoin also uses to reconnect to failed members
+ *   push/pull               PushPuller, which Seeds and Rejoin use through JoinGuard
  *   user messages           Layer
  * </pre>
  * Confined to the thread of its {@link Clock}, except for methods that are documented as thread-safe.
@@ -62,11 +62,14 @@ final class Protocol {
     private final Gossiper gossiper;
     private final PushPuller pushPuller;
     private final BlockedTransportDetector blockedTransports;
+    private final Strangers strangers;
+    private final JoinGuard guard;
     private final Seeds seeds;
     private final Rejoin rejoin;
     private final LayerMembership membership;
     private final LocalMeta meta;
     private final ProtocolHooks routing;
+    private long firstIncarnation;
     private boolean stopped;
 
     Protocol(
@@ -105,8 +108,8 @@ final class Protocol {
                 new EventDispatcher(layer, observer),
                 this::conflicts,
                 routing);
-        this.meta = new LocalMeta(roster, keys, config.meta());
-        this.sender = new PacketSender(config, transport, packets, broadcasts, roster, layer, choice, drops);
+        this.meta = new LocalMeta(roster, keys, config.meta(), routing.scope().name());
+        this.sender = new PacketSender(config, transport, packets, broadcasts, roster, layer, choice, drops, routing.scope());
         this.blockedTransports = new BlockedTransportDetector(observer);
         var streamPings = new StreamPings(transport, streams, choice, roster);
         this.conflicts = new ConflictResolver(
@@ -138,13 +141,28 @@ final class Protocol {
                 drops,
                 new ClusterMergeDetector(this.clock, table, observer),
                 blockedTransports,
-                routing);
+                routing.scope());
         this.gossiper = new Gossiper(profile, this.clock, random, table, roster, sender, pushPuller::checkForBurst);
         broadcasts.onQueued(gossiper::wake);
-        this.seeds = new Seeds(this.clock, random, table, transport, pushPuller);
-        this.rejoin = new Rejoin(profile, this.clock, random, table, pushPuller, seeds);
+        this.strangers = new Strangers(this.clock, observer);
+        this.guard = new JoinGuard(
+                this.clock, table, pushPuller, routing, strangers, this::seeds, this::introduction, this::lastSeen);
+        this.seeds = new Seeds(this.clock, random, table, roster, transport, guard, routing.scope().trust());
+        this.rejoin = new Rejoin(profile, this.clock, random, table, guard, seeds, strangers);
         this.membership = new LayerMembership(
                 config, this.clock, table, roster, sender, transport, streams, choice, blockedTransports, gossiper);
+    }
+
+    private Seeds seeds() {
+        return seeds;
+    }
+
+    private Introduction introduction() {
+        return seeds.introduce(config.name(), firstIncarnation);
+    }
+
+    private ClusterEvidence.@Nullable Sighting lastSeen(String member) {
+        return rejoin.lastSeen(member);
     }
 
     ConflictResolver conflicts() {
@@ -198,8 +216,9 @@ final class Protocol {
         InetSocketAddress bound = transport.start(new Incoming());
         InetSocketAddress address = advertised(bound);
         layer.start(membership);
+        firstIncarnation = Incarnations.initial(clock.currentTimeMillis());
         roster.start(address);
-        routing.started(new RoutedMembership(table, roster, meta, pushPuller, gossiper, layer, drops), address);
+        routing.started(new RoutedMembership(table, roster, meta, guard, gossiper, layer, drops), address);
         prober.start();
         gossiper.start();
         pushPuller.start();
@@ -229,6 +248,11 @@ final class Protocol {
     /** Returns why this member is split from its seeds, or an empty list. Thread-safe. */
     List<String> seedErrors() {
         return seeds.errors();
+    }
+
+    /** Describes the members of other clusters that have been skipped. Thread-safe. */
+    List<String> strangers() {
+        return strangers.reports();
     }
 
     /**
@@ -323,13 +347,23 @@ final class Protocol {
     // ---- incoming messages
 
     private final class Incoming implements Transport.Receiver {
+        /** Whether the rest of the current packet is meant for another member. */
+        private boolean isForAnother;
+
         @Override
         public void packet(InetSocketAddress from, byte[] packet) {
             if (stopped) {
                 return;
             }
-            Refused refused =
-                    packets.decode(packet, (message, key) -> clock.run(() -> handle(message, new Sender(from, key))));
+            isForAnother = false;
+            Refused refused = packets.decode(packet, (message, key) -> {
+                if (Recipient.isAnother(message, config.name(), routing.scope())) {
+                    isForAnother = true;
+                    drops.count(DropReason.PING_FOR_ANOTHER, message instanceof Ping ping ? ping.node() : "", from);
+                } else if (!isForAnother) {
+                    clock.run(() -> handle(message, new Sender(from, key)));
+                }
+            });
             if (refused != null) {
                 drops.count(refused, from);
             }
@@ -361,11 +395,15 @@ final class Protocol {
 
     private void handle(Message message, Sender from) {
         switch (message) {
-            case Ping ping -> answer(ping, from);
+            case Ping ping -> sender.reply(from.as(ping.source()), new Ack(ping.sequence(), Bytes.EMPTY));
             case IndirectPing request -> relay.handle(request, from);
             case Ack ack -> expected(acks.ack(ack.sequence()), from.address());
             case Nack nack -> expected(acks.nack(nack.sequence()), from.address());
-            case Alive alive -> roster.alive(alive, from.address());
+            case Alive alive -> {
+                if (!routing.scope().excludes(alive.meta())) {
+                    roster.alive(alive, from.address());
+                }
+            }
             case Suspect suspect -> roster.suspect(suspect, from.address());
             case Dead dead -> roster.dead(dead, from.address());
             case User user -> layer.message(user.data().array());
@@ -374,12 +412,14 @@ final class Protocol {
         }
     }
 
-    private void answer(Ping ping, Sender from) {
-        if (!roster.isSelf(ping.node()) && !ping.node().isEmpty()) {
-            drops.count(DropReason.PING_FOR_ANOTHER, ping.node(), from.address());
-            return;
+    /** A ping on a stream has no cluster name, so a named member answers only the peers that it knows. */
+    private boolean mayBeForNamesake(Ping ping) {
+        String name = ping.source().node();
+        if (routing.scope().name().isEmpty() || name == null || roster.isSelf(name)) {
+            return false;
         }
-        sender.reply(from.as(ping.source()), new Ack(ping.sequence(), Bytes.EMPTY));
+        ClusterEvidence.Sighting seen = lastSeen(name);
+        return seen == null || !seen.address().equals(ping.source().address());
     }
 
     private void expected(boolean wasExpected, InetSocketAddress from) {
@@ -390,7 +430,11 @@ final class Protocol {
 
     private byte @Nullable [] answer(Message message, Sender from) {
         return switch (message) {
-            case PushPull state -> pushPuller.respond(state, from);
+            case PushPull state ->
+                !state.join() && state.nodes().isEmpty() && state.userState().length() == 0
+                        ? pushPuller.introduce(introduction(), from)
+                        : pushPuller.respond(state, from);
+            case Ping ping when mayBeForNamesake(ping) -> null;
             case Ping ping
             when roster.isSelf(ping.node()) -> streams.encodeReply(new Ack(ping.sequence(), Bytes.EMPTY), from.key());
             // A starting node pings its own name to find out whether it is already running, which is not a fault.

@@ -1,6 +1,6 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.routing.ProtocolHooks;
+import io.dunlin.gossip.routing.ClusterScope;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.Transport;
 import io.dunlin.gossip.wire.Bytes;
@@ -14,9 +14,9 @@ import io.dunlin.gossip.wire.ProtocolException;
 import io.dunlin.gossip.wire.StreamCodec;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +64,8 @@ final class PushPuller {
      */
     private static final int MAX_EXCHANGES = 32;
 
+    private static final PushPull NO_STATE = new PushPull(false, List.of(), Bytes.EMPTY);
+
     private final Profile profile;
     private final Clock clock;
     private final RandomGenerator random;
@@ -76,7 +78,7 @@ final class PushPuller {
     private final DropCounters drops;
     private final ClusterMergeDetector merges;
     private final BlockedTransportDetector blockedTransports;
-    private final ProtocolHooks routing;
+    private final ClusterScope scope;
 
     /**
      * The value of the membership change counter at the start of the current burst detection window. Earlier changes
@@ -87,8 +89,6 @@ final class PushPuller {
     private int watched;
     private int idleLeft;
     private int exchangesLeft;
-
-    private final Set<InetSocketAddress> awaitingRoute = new HashSet<>();
 
     PushPuller(
             Profile profile,
@@ -103,7 +103,7 @@ final class PushPuller {
             DropCounters drops,
             ClusterMergeDetector merges,
             BlockedTransportDetector blockedTransports,
-            ProtocolHooks routing) {
+            ClusterScope scope) {
         this.profile = profile;
         this.clock = clock;
         this.random = random;
@@ -116,7 +116,7 @@ final class PushPuller {
         this.drops = drops;
         this.merges = merges;
         this.blockedTransports = blockedTransports;
-        this.routing = routing;
+        this.scope = scope;
     }
 
     /**
@@ -179,7 +179,7 @@ final class PushPuller {
         if (partner.isEmpty()) {
             done.accept(new Exchange(0, "no other member is alive"));
         } else {
-            exchange(partner.getFirst().address(), partner, keys.of(partner.getFirst()), false, done);
+            exchange(partner.getFirst().address(), localState(false, partner), partner, keys.of(partner.getFirst()), false, done);
         }
     }
 
@@ -188,53 +188,66 @@ final class PushPuller {
      * with the key ring's primary key, which may be the only key that the peer has.
      */
     void join(InetSocketAddress address, Consumer<Exchange> done) {
-        awaitingRoute.add(address);
-        routing.beforeJoin(
-                address,
-                to -> {
-                    awaitingRoute.remove(address);
-                    joinDirectly(to, done);
-                },
-                error -> {
-                    awaitingRoute.remove(address);
-                    done.accept(new Exchange(0, error));
-                });
+        exchange(address, localState(true, List.of()), List.of(), null, true, done);
     }
 
-    /** Returns whether a join through the given address is waiting for a link or for the dial-back check. */
-    boolean isAwaitingRoute(InetSocketAddress address) {
-        return awaitingRoute.contains(address);
+    /**
+     * Joins only the member that has answered a {@link #pull}, whose address may have been reused since. The request lists
+     * that member, and is refused by any other like a periodic exchange.
+     */
+    void joinOnly(NodeState peer, InetSocketAddress address, Consumer<Exchange> done) {
+        var nodes = new ArrayList<>(localState(true, List.of()).nodes());
+        nodes.add(peer);
+        exchange(address, new PushPull(false, nodes, Bytes.EMPTY), List.of(peer), null, true, done);
     }
 
-    /** Joins without waiting for routing's dial-back check. */
-    void joinDirectly(InetSocketAddress address, Consumer<Exchange> done) {
-        exchange(address, List.of(), null, true, done);
+    /** Asks for a peer's state, without merging it or revealing the local one. */
+    void pull(InetSocketAddress address, Consumer<PushPull> answered, Consumer<String> failed) {
+        call(address, NO_STATE, null, answered, failed);
     }
 
     private void exchange(
             InetSocketAddress address,
+            PushPull request,
             List<NodeState> partner,
             KeyRing.@Nullable Key key,
             boolean join,
             Consumer<Exchange> done) {
-        transport.call(
-                address,
-                streams.encode(localState(join, partner), key),
-                true,
-                profile.streamTimeout().toNanos(),
-                result -> {
-                    if (result instanceof Transport.CallResult.Failed) {
-                        blockedTransports.streamFailed(address);
-                    } else {
-                        blockedTransports.streamSucceeded(address);
-                    }
-                    Exchange exchange = switch (result) {
-                        case Transport.CallResult.Reply reply -> reply(reply.message(), join, address);
-                        case Transport.CallResult.Failed failed -> new Exchange(0, failed.why());
-                        case Transport.CallResult.Sent sent -> new Exchange(0, "no response");
-                    };
-                    done.accept(exchange);
-                });
+        Consumer<PushPull> answered = state -> {
+            if (!partner.isEmpty() && !lists(state, partner.getFirst().name(), partner.getFirst().address())) {
+                done.accept(new Exchange(0, "another member has responded"));
+                return;
+            }
+            if (roster.negotiateDelegateVersion(state.nodes()) && join) {
+                join(address, _ -> {}); // retry: the peer rejected our previous delegate version
+            }
+            done.accept(merge(state, join, address));
+        };
+        call(address, request, key, answered, error -> done.accept(new Exchange(0, error)));
+    }
+
+    private static boolean lists(PushPull state, @Nullable String name, @Nullable InetSocketAddress address) {
+        return state.nodes().stream().anyMatch(node -> node.name().equals(name) && node.address().equals(address));
+    }
+
+    private void call(
+            InetSocketAddress address,
+            PushPull request,
+            KeyRing.@Nullable Key key,
+            Consumer<PushPull> answered,
+            Consumer<String> failed) {
+        transport.call(address, streams.encode(request, key), true, profile.streamTimeout().toNanos(), result -> {
+            if (result instanceof Transport.CallResult.Failed) {
+                blockedTransports.streamFailed(address);
+            } else {
+                blockedTransports.streamSucceeded(address);
+            }
+            switch (result) {
+                case Transport.CallResult.Reply reply -> reply(reply.message(), address, answered, failed);
+                case Transport.CallResult.Failed failure -> failed.accept(failure.why());
+                case Transport.CallResult.Sent _ -> failed.accept("no response");
+            }
+        });
     }
 
     private PushPull localState(boolean join, List<NodeState> to) {
@@ -244,30 +257,31 @@ final class PushPuller {
                 join, DelegateVersions.normalize(roster.delegateVersion(), table.states()), Bytes.wrap(more));
     }
 
-    private Exchange reply(Bytes bytes, boolean join, InetSocketAddress from) {
+    private void reply(Bytes bytes, InetSocketAddress from, Consumer<PushPull> answered, Consumer<String> failed) {
         Message message;
         try {
             message = streams.decodeReply(bytes.array());
         } catch (ProtocolException e) {
             drops.count(e.reason(), from);
-            return new Exchange(0, e.getMessage());
+            failed.accept(String.valueOf(e.getMessage()));
+            return;
         }
-        return switch (message) {
-            case PushPull state -> {
-                if (roster.negotiateDelegateVersion(state.nodes()) && join) {
-                    joinDirectly(from, _ -> {}); // retry: the peer rejected our previous delegate version
-                }
-                yield merge(state, join, from);
-            }
+        switch (message) {
+            case PushPull state -> answered.accept(state);
             case Refusal refusal -> {
                 drops.count(DropReason.PEER_REFUSED, refusal.error(), from);
-                yield new Exchange(0, refusal.error());
+                failed.accept(refusal.error());
             }
             default -> {
                 drops.count(DropReason.UNEXPECTED_MESSAGE, message.getClass().getSimpleName(), from);
-                yield new Exchange(0, "unexpected message type in the response");
+                failed.accept("unexpected message type in the response");
             }
-        };
+        }
+    }
+
+    /** Responds to a {@link #pull}. */
+    byte[] introduce(Introduction self, Sender from) {
+        return streams.encodeReply(new PushPull(false, localState(false, List.of()).nodes(), self.encode()), from.key());
     }
 
     /**
@@ -275,10 +289,21 @@ final class PushPuller {
      * peer's state was merged.
      */
     byte[] respond(PushPull state, Sender from) {
+        if (isForPredecessor(state)) {
+            return streams.encodeReply(NO_STATE, from.key());
+        }
         roster.negotiateDelegateVersion(state.nodes());
         byte[] reply = streams.encodeReply(localState(state.join(), possibleSenders(state, from)), from.key());
         merge(state, state.join(), null);
         return reply;
+    }
+
+    /** Returns whether a periodic exchange is meant for another member, which had this member's address. */
+    private boolean isForPredecessor(PushPull state) {
+        InetSocketAddress own = roster.source().address();
+        return !state.join()
+                && !lists(state, roster.source().node(), own)
+                && state.nodes().stream().anyMatch(node -> node.address().equals(own));
     }
 
     /**
@@ -304,6 +329,10 @@ final class PushPuller {
             drops.count(DropReason.VERSIONS, mismatch, peer);
             return new Exchange(0, mismatch);
         }
+        Optional<String> conflict = scope.conflict(table.states(), state.nodes());
+        if (conflict.isPresent()) {
+            return new Exchange(0, conflict.get());
+        }
         merges.inspect(state.nodes());
         long changesBefore = roster.changes();
         int sent = table.live();
@@ -312,7 +341,9 @@ final class PushPuller {
             if (local != null && MemberTable.isLive(local) && local.incarnation() <= remote.incarnation()) {
                 sent--;
             }
-            roster.merge(remote, peer);
+            if (!scope.excludes(remote.meta())) {
+                roster.merge(remote, peer);
+            }
         }
         if (state.userState().length() > 0) {
             layer.remoteState(state.userState().array(), join, peer);

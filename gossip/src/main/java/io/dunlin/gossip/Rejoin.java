@@ -1,19 +1,24 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.ClusterEvidence.Sighting;
 import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.wire.Message.NodeState;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reconnects the cluster after a network partition. Periodically attempts a push/pull exchange with one failed member,
  * and with the {@link Seeds} that are not live members. Failed members are retried for three days. Seeds are retried
  * indefinitely, so even partitions that have purged each other's members reconnect through a seed. If no seed is a live
- * member, the seeds may all have been replaced, so the members that failed last are contacted too.
+ * member, the seeds may all have been replaced, so the members that failed last are contacted too. An address
+ * that has passed to another cluster is forgotten.
  *
  * <p>The cost is low at any cluster size: each member skips most rounds at random, so the cluster as a whole makes only
  * a few attempts per interval. If a partition has cut off at least half of the members, every member makes an attempt
@@ -43,26 +48,29 @@ final class Rejoin implements Observer {
     private final Clock clock;
     private final RandomGenerator random;
     private final MemberTable table;
-    private final PushPuller pushPuller;
+    private final JoinGuard guard;
     private final Map<String, Failed> failed = new LinkedHashMap<>();
     private final Seeds seeds;
+    private final Strangers strangers;
 
     Rejoin(
             Profile profile,
             Clock clock,
             RandomGenerator random,
             MemberTable table,
-            PushPuller pushPuller,
-            Seeds seeds) {
+            JoinGuard guard,
+            Seeds seeds,
+            Strangers strangers) {
+        this.strangers = strangers;
         this.profile = profile;
         this.clock = clock;
         this.random = random;
         this.table = table;
-        this.pushPuller = pushPuller;
+        this.guard = guard;
         this.seeds = seeds;
     }
 
-    private record Failed(InetSocketAddress address, long sinceNanos) {}
+    private record Failed(InetSocketAddress address, long incarnation, long sinceNanos) {}
 
     void start() {
         clock.schedule(random.nextLong(intervalNanos()), this::runRound);
@@ -72,16 +80,29 @@ final class Rejoin implements Observer {
         return failed.size();
     }
 
+    /** Returns where a current or failed member was last seen, or null if it is unknown. */
+    @Nullable
+    Sighting lastSeen(String name) {
+        NodeState current = table.get(name);
+        if (current != null) {
+            return new Sighting(current.address(), current.incarnation());
+        }
+        Failed former = failed.get(name);
+        return former == null ? null : new Sighting(former.address(), former.incarnation());
+    }
+
     @Override
     public void joined(Member member) {
         failed.remove(member.name());
+        strangers.clear(member.address());
         seeds.joined(member.address());
     }
 
     @Override
     public void departed(Member member) {
         if (member.state() == Member.State.DEAD) {
-            failed.put(member.name(), new Failed(member.address(), clock.nanoTime()));
+            long incarnation = Objects.requireNonNull(table.get(member.name())).incarnation();
+            failed.put(member.name(), new Failed(member.address(), incarnation, clock.nanoTime()));
             if (failed.size() > MAX_REMEMBERED) {
                 failed.remove(failed.keySet().iterator().next());
             }
@@ -99,7 +120,7 @@ final class Rejoin implements Observer {
         evictExpired();
         if (!failed.isEmpty() && shouldAttempt(Math.max(ATTEMPTS, failed.size()))) {
             var all = new ArrayList<>(failed.values());
-            pushPuller.join(all.get(random.nextInt(all.size())).address(), exchange -> {});
+            guard.join(all.get(random.nextInt(all.size())).address(), JoinGuard.Origin.FORMER_MEMBER, _ -> {});
         }
         boolean isTurn = !seeds.isEmpty() && shouldAttempt(ATTEMPTS);
         seeds.follow(isTurn ? Seeds.MAX_CONTACTS : 0);
@@ -107,9 +128,9 @@ final class Rejoin implements Observer {
             List<InetSocketAddress> last = failed.values().stream()
                     .skip(Math.max(0, failed.size() - LAST_FAILED))
                     .map(Failed::address)
-                    .filter(address -> !pushPuller.isAwaitingRoute(address))
+                    .filter(address -> !guard.isAwaitingRoute(address))
                     .toList();
-            last.forEach(address -> pushPuller.join(address, exchange -> {}));
+            last.forEach(address -> guard.join(address, JoinGuard.Origin.FORMER_MEMBER, _ -> {}));
         }
     }
 
@@ -119,6 +140,6 @@ final class Rejoin implements Observer {
 
     private void evictExpired() {
         long now = clock.nanoTime();
-        failed.values().removeIf(member -> now - member.sinceNanos() > REMEMBERED_FOR.toNanos());
+        failed.values().removeIf(member -> now - member.sinceNanos() > REMEMBERED_FOR.toNanos() || strangers.isReported(member.address()));
     }
 }

@@ -1,6 +1,5 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.envelope.NodeIds;
 import io.dunlin.gossip.envelope.RoutingAnnouncement;
 import io.dunlin.gossip.forwarding.RoutingDrop;
 import io.dunlin.gossip.routing.ProtocolHooks;
@@ -13,7 +12,7 @@ record RoutedMembership(
         MemberTable table,
         Roster roster,
         LocalMeta meta,
-        PushPuller pushPuller,
+        JoinGuard guard,
         Gossiper gossiper,
         Layer layer,
         DropCounters drops)
@@ -35,7 +34,7 @@ record RoutedMembership(
 
     @Override
     public void exchangeWith(String peer) {
-        pushPuller.joinDirectly(NodeIds.linkPeer(NodeIds.of(peer)), exchange -> {
+        guard.joinLinkPeer(peer, exchange -> {
             if (exchange.error() == null) {
                 // No packet flows until the other nodes know this one, so the regular rounds are not awaited.
                 gossiper.gossip();

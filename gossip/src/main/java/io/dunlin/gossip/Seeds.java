@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.routing.ClusterScope;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.transport.Transport;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -23,7 +25,7 @@ import java.util.stream.Collectors;
  * <ol>
  *   <li>A join resolves each seed, and exchanges the state with its addresses concurrently.
  *   <li>A round of {@link Rejoin} resolves the names again, and contacts the addresses that no live member has. That
- *       merges the halves of a partition, and clusters that have never met.
+ *       merges the halves of a partition, and clusters that have never met. {@link JoinGuard} skips other clusters.
  *   <li>An address that keeps failing is {@linkplain #errors reported} if it is evidence of a split.
  * </ol>
  */
@@ -38,13 +40,19 @@ final class Seeds {
     private final RandomGenerator random;
     private final MemberTable table;
     private final Transport transport;
-    private final PushPuller pushPuller;
+    private final Roster roster;
+    private final JoinGuard guard;
+    private final ClusterScope.Trust trust;
 
     private List<Seed> seeds = List.of();
 
     /** The errors of a join in which no seed has answered, until another member is known. */
     private List<String> joinErrors = List.of();
 
+    /** The number of seeds for which a join is still calling any address. */
+    private int joining;
+
+    private boolean hasJoined;
     private int contactsLeft;
     private volatile List<String> errors = List.of();
 
@@ -60,6 +68,12 @@ final class Seeds {
         List<InetSocketAddress> addresses;
         boolean isResolving;
 
+        /** Whether another member has been seen at one of the addresses. */
+        boolean isMet;
+
+        /** Whether the local member has responded to its own call. */
+        boolean isOwn;
+
         Seed(InetSocketAddress given) {
             this.given = given;
             this.addresses = List.of(given);
@@ -70,17 +84,21 @@ final class Seeds {
         }
     }
 
-    Seeds(Clock clock, RandomGenerator random, MemberTable table, Transport transport, PushPuller pushPuller) {
+    Seeds(Clock clock, RandomGenerator random, MemberTable table, Roster roster, Transport transport, JoinGuard guard, ClusterScope.Trust trust) {
         this.clock = clock;
         this.random = random;
         this.table = table;
         this.transport = transport;
-        this.pushPuller = pushPuller;
+        this.roster = roster;
+        this.guard = guard;
+        this.trust = trust;
     }
 
     /** Replaces the seeds, and contacts them. A name has answered as soon as one of its addresses has. */
     void join(List<InetSocketAddress> given, Consumer<Protocol.JoinResult> done) {
         seeds = given.stream().distinct().map(Seed::new).toList();
+        joining += seeds.size();
+        hasJoined = false;
         if (seeds.isEmpty()) {
             done.accept(new Protocol.JoinResult(0, List.of()));
             return;
@@ -109,6 +127,7 @@ final class Seeds {
             for (InetSocketAddress address : addresses) {
                 contact(seed, address, exchange -> {
                     awaited.remove(address);
+                    joining -= awaited.isEmpty() ? 1 : 0;
                     String error = exchange.error();
                     if (error != null) {
                         reasons.add(seed.describe(address, error));
@@ -133,6 +152,53 @@ final class Seeds {
                 done.accept(new Protocol.JoinResult(answered, List.copyOf(failed)));
             }
         }
+    }
+
+    private boolean isTrusted(Seed seed) {
+        return !seed.isMet
+                && !seed.isOwn
+                && seed.addresses.size() == 1
+                && (seeds.size() == 1 || trust != ClusterScope.Trust.SOLE_SEED);
+    }
+
+    boolean areAllTrusted() {
+        return seeds.stream().allMatch(this::isTrusted);
+    }
+
+    /** Returns whether this member has neither found a cluster through its seeds, nor founded one. */
+    boolean isSearching() {
+        return !hasJoined && !roster.isLeaving() && (joining > 0 || (!isListedByName() && seeds.stream().noneMatch(seed -> seed.isMet)));
+    }
+
+    void foundCluster() {
+        hasJoined = true;
+    }
+
+    /** Returns whether a seed's name has this member's address, and therefore lists the members of its cluster. */
+    boolean isListedByName() {
+        return seeds.stream().anyMatch(seed -> seed.given.isUnresolved() && seed.addresses.contains(ownAddress()));
+    }
+
+    private InetSocketAddress ownAddress() {
+        return Objects.requireNonNull(roster.source().address());
+    }
+
+    Introduction introduce(String name, long firstIncarnation) {
+        var names = new HashSet<Integer>();
+        var addresses = new HashSet<Integer>();
+        for (Seed seed : seeds) {
+            if (seed.given.isUnresolved()) {
+                names.add(Introduction.digest(seed.given));
+            }
+            for (InetSocketAddress address : seed.addresses) {
+                if (!address.isUnresolved()) {
+                    addresses.add(Introduction.digest(address));
+                } else if (seed.isOwn) {
+                    addresses.add(Introduction.digest(ownAddress()));
+                }
+            }
+        }
+        return new Introduction(name, firstIncarnation, joining > 0 && !hasJoined, hasJoined, names, addresses);
     }
 
     boolean isEmpty() {
@@ -167,7 +233,7 @@ final class Seeds {
     private void contactMissing(Seed seed) {
         Set<InetSocketAddress> live = liveAddresses();
         List<InetSocketAddress> missing = seed.addresses.stream()
-                .filter(address -> !live.contains(address) && !pushPuller.isAwaitingRoute(address))
+                .filter(address -> !live.contains(address) && !guard.isAwaitingRoute(address))
                 .toList();
         for (InetSocketAddress address : sample(missing, contactsLeft)) {
             contactsLeft--;
@@ -196,8 +262,12 @@ final class Seeds {
 
     private void contact(Seed seed, InetSocketAddress address, Consumer<PushPuller.Exchange> done) {
         long begin = clock.nanoTime();
-        pushPuller.join(address, exchange -> {
+        guard.join(address, isTrusted(seed) ? JoinGuard.Origin.TRUSTED_SEED : JoinGuard.Origin.SEED, exchange -> {
             String error = exchange.error();
+            if (error == null) {
+                seed.isOwn = table.live() == 1;
+                seed.isMet |= !seed.isOwn;
+            }
             if (error == null || liveAddresses().contains(address)) {
                 seed.failures.remove(address);
             } else if (seed.addresses.contains(address)) {
@@ -227,6 +297,7 @@ final class Seeds {
         for (Seed seed : seeds) {
             seed.failures.remove(address);
             seed.vacated.remove(address);
+            seed.isMet |= seed.addresses.contains(address);
         }
         if (!errors.isEmpty()) {
             updateErrors();

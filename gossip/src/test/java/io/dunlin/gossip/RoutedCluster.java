@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.gossip.links.Link;
 import io.dunlin.gossip.links.LinkSettings;
 import io.dunlin.gossip.links.Links;
+import io.dunlin.gossip.routing.ClusterScope;
 import io.dunlin.gossip.routing.ProtocolHooks;
 import io.dunlin.gossip.routing.Reachability;
 import io.dunlin.gossip.routing.Router;
@@ -62,6 +63,8 @@ final class RoutedCluster {
 
     /** How a member is configured, and what its network permits. */
     static final class Spec {
+        String name = "";
+        ClusterScope scope = ClusterScope.DEFAULT;
         boolean isRouted = true;
         boolean isBehindNat;
         boolean isFirewalled;
@@ -270,7 +273,7 @@ final class RoutedCluster {
 
         private Node(int number, Spec spec) {
             this.number = number;
-            this.name = "n" + number;
+            this.name = spec.name.isEmpty() ? "n" + number : spec.name;
             this.spec = spec;
             this.host = new SimulatedHost(network, number);
             this.links = new SimulatedLinks(RoutedCluster.this, this);
@@ -279,7 +282,7 @@ final class RoutedCluster {
             TurningKeys keys = hasKey ? new TurningKeys(ring) : null;
             this.tables = new Tables(name, host, own, TableLimits.DEFAULT);
             var options =
-                    new RoutingOptions(this, LinkSettings.NONE, () -> spec.extraSeeds, spec.isPinned, spec.relays);
+                    new RoutingOptions(this, LinkSettings.NONE, () -> spec.extraSeeds, spec.isPinned, spec.relays, spec.scope);
             this.routing = new Router(new Links.Identity(name, "", keys), options, host, own, sockets, links, HEAP);
             this.protocol = new Protocol(
                     ProtocolConfig.of(name, Profile.lan()),

@@ -1,11 +1,13 @@
 package io.dunlin.node;
 
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.lb.LegalName;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,8 @@ public final class NodeOptions {
             LinkOptions.DEFAULT,
             null,
             false,
-            Duration.ofSeconds(15));
+            Duration.ofSeconds(15),
+            "");
 
     private final @Nullable IpAddress advertise;
     private final GatewayRules gateway;
@@ -41,6 +44,7 @@ public final class NodeOptions {
     private final @Nullable Path policyFile;
     private final boolean isSelfAssigning;
     private final Duration gracePeriod;
+    private final String clusterName;
 
     private NodeOptions(
             @Nullable IpAddress advertise,
@@ -52,7 +56,9 @@ public final class NodeOptions {
             LinkOptions links,
             @Nullable Path policyFile,
             boolean isSelfAssigning,
-            Duration gracePeriod) {
+            Duration gracePeriod,
+            String clusterName) {
+        this.clusterName = clusterName;
         this.gracePeriod = gracePeriod;
         this.isSelfAssigning = isSelfAssigning;
         this.policyFile = policyFile;
@@ -80,7 +86,8 @@ public final class NodeOptions {
                 links,
                 policyFile,
                 isSelfAssigning,
-                gracePeriod);
+                gracePeriod,
+                clusterName);
     }
 
     /** Returns the egress rules of the node's gateways. */
@@ -111,7 +118,8 @@ public final class NodeOptions {
                 links,
                 policyFile,
                 isSelfAssigning,
-                gracePeriod);
+                gracePeriod,
+                clusterName);
     }
 
     /**
@@ -141,7 +149,8 @@ public final class NodeOptions {
                 links,
                 policyFile,
                 isSelfAssigning,
-                gracePeriod);
+                gracePeriod,
+                clusterName);
     }
 
     /**
@@ -151,7 +160,7 @@ public final class NodeOptions {
      */
     public NodeOptions selfAssigning() {
         return new NodeOptions(
-                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, true, gracePeriod);
+                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, true, gracePeriod, clusterName);
     }
 
     /** Returns whether the node is {@linkplain #selfAssigning independent} of its networks' owners. */
@@ -180,12 +189,32 @@ public final class NodeOptions {
                 links,
                 policyFile,
                 isSelfAssigning,
-                period);
+                period,
+                clusterName);
     }
 
     /** Returns how long load-balanced connections to a failed node stay open. */
     public Duration gracePeriod() {
         return gracePeriod;
+    }
+
+    /**
+     * Names the node's cluster. Nodes with different names never become peers, even if they have the same key. A node
+     * without a name is compatible with any, so a name can be added in a rolling update. Case is ignored. This option has
+     * no effect in a swarm.
+     *
+     * @throws IllegalArgumentException if the name would not be valid for a network
+     */
+    public NodeOptions clusterName(String name) {
+        LegalName.check("cluster", name);
+        return new NodeOptions(
+                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning,
+                gracePeriod, name.toLowerCase(Locale.ROOT));
+    }
+
+    /** Returns the name of the node's cluster, if it has been given one. */
+    public Optional<String> clusterName() {
+        return clusterName.isEmpty() ? Optional.empty() : Optional.of(clusterName);
     }
 
     /** Sets whether the node may listen on free ports. The default is {@link PortPolicy#AUTO}. */
@@ -200,7 +229,8 @@ public final class NodeOptions {
                 links,
                 policyFile,
                 isSelfAssigning,
-                gracePeriod);
+                gracePeriod,
+                clusterName);
     }
 
     /** Returns whether the node may listen on free ports. */
@@ -220,7 +250,8 @@ public final class NodeOptions {
                 links,
                 policyFile,
                 isSelfAssigning,
-                gracePeriod);
+                gracePeriod,
+                clusterName);
     }
 
     /** Returns the limits on the traffic that the node relays between other members. */
@@ -240,7 +271,8 @@ public final class NodeOptions {
                 Objects.requireNonNull(settings),
                 policyFile,
                 isSelfAssigning,
-                gracePeriod);
+                gracePeriod,
+                clusterName);
     }
 
     /** Returns the settings for TCP links. */
@@ -268,7 +300,8 @@ public final class NodeOptions {
                 links,
                 Objects.requireNonNull(file),
                 isSelfAssigning,
-                gracePeriod);
+                gracePeriod,
+                clusterName);
     }
 
     /** Returns the file in which the node stores access policies, or empty if it stores none. */
@@ -301,7 +334,8 @@ public final class NodeOptions {
                 links,
                 policyFile,
                 isSelfAssigning,
-                gracePeriod);
+                gracePeriod,
+                clusterName);
     }
 
     /**
@@ -354,6 +388,7 @@ public final class NodeOptions {
                 && drainTimeout.equals(that.drainTimeout)
                 && bufferLimit == that.bufferLimit
                 && gracePeriod.equals(that.gracePeriod)
+                && clusterName.equals(that.clusterName)
                 && ports == that.ports
                 && isSelfAssigning == that.isSelfAssigning
                 && relay.equals(that.relay)
@@ -373,7 +408,8 @@ public final class NodeOptions {
                 links,
                 policyFile,
                 isSelfAssigning,
-                gracePeriod);
+                gracePeriod,
+                clusterName);
     }
 
     @Override
@@ -385,6 +421,7 @@ public final class NodeOptions {
                 + (links.equals(LinkOptions.DEFAULT) ? "" : ", links: " + links)
                 + (policyFile == null ? "" : ", policy file " + policyFile)
                 + (gracePeriod.equals(DEFAULT.gracePeriod) ? "" : ", grace period " + gracePeriod)
+                + (clusterName.isEmpty() ? "" : ", cluster " + clusterName)
                 + (isSelfAssigning ? ", self-assigning" : "");
     }
 }

@@ -7,6 +7,7 @@ import io.dunlin.gossip.wire.ProtocolException;
 import java.net.InetSocketAddress;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * What a member that supports routing adds to its metadata. It follows the application's metadata, and precedes the
  * {@link KeyAnnouncement}, which released nodes expect at the end:
  * <pre>
- *   flags (1) │ list of node IDs (8 each) │ list of addresses │ length of these fields (1) │ "DRte" (4)
+ *   flags (1) │ list of node IDs (8 each) │ list of addresses │ [cluster name] │ length of these fields (1) │ "DRte" (4)
  * </pre>
+ * The optional cluster name is a length (1) and ASCII text.
  *
  * @param relays whether the member relays data packets; bit 0 of the flags
  * @param homes the node IDs of an outbound-only member's home nodes
@@ -46,13 +48,21 @@ public record RoutingAnnouncement(boolean relays, List<Long> homes, List<InetSoc
 
     /** Returns the application's metadata with this announcement, or without it if there is no room. */
     public Bytes appendTo(Bytes meta) {
+        return appendTo(meta, "");
+    }
+
+    /** Like {@link #appendTo(Bytes)}, with a cluster name of up to 63 characters if there is room for that too. */
+    public Bytes appendTo(Bytes meta, String clusterName) {
         if (!fitsAfter(meta)) {
             return meta;
         }
-        var out = ByteBuffer.allocate(meta.length() + MAX_LENGTH).put(meta.array());
+        var out = ByteBuffer.allocate(Message.MAX_META - KeyAnnouncement.MAX_LENGTH).put(meta.array());
         out.put((byte) (relays ? 1 : 0)).put((byte) homes.size());
         homes.forEach(out::putLong);
         Fields.putAddresses(out, linkAddresses);
+        if (!clusterName.isEmpty() && out.remaining() > clusterName.length() + TRAILER) {
+            out.put((byte) clusterName.length()).put(clusterName.getBytes(StandardCharsets.US_ASCII));
+        }
         out.put((byte) (out.position() - meta.length())).putInt(MAGIC);
         return Bytes.wrap(Arrays.copyOf(out.array(), out.position()));
     }
@@ -68,12 +78,28 @@ public record RoutingAnnouncement(boolean relays, List<Long> homes, List<InetSoc
         return parse(meta) == null ? meta : Bytes.wrap(Arrays.copyOf(meta.array(), start(meta)));
     }
 
-    private static @Nullable RoutingAnnouncement parse(Bytes meta) {
-        int start = start(meta);
-        if (start < 0) {
-            return null;
+    /** Returns the cluster name in a member's complete metadata, or an empty string. */
+    public static String clusterName(Bytes metadata) {
+        ByteBuffer in = fields(KeyAnnouncement.strip(metadata));
+        if (in == null || read(in) == null || !in.hasRemaining()) {
+            return "";
         }
-        var in = ByteBuffer.wrap(meta.array(), start, meta.length() - TRAILER - start);
+        var name = new byte[Math.min(in.get() & 0xff, in.remaining())];
+        in.get(name);
+        return new String(name, StandardCharsets.US_ASCII);
+    }
+
+    private static @Nullable RoutingAnnouncement parse(Bytes meta) {
+        ByteBuffer in = fields(meta);
+        return in == null ? null : read(in);
+    }
+
+    private static @Nullable ByteBuffer fields(Bytes meta) {
+        int start = start(meta);
+        return start < 0 ? null : ByteBuffer.wrap(meta.array(), start, meta.length() - TRAILER - start);
+    }
+
+    private static @Nullable RoutingAnnouncement read(ByteBuffer in) {
         try {
             return new RoutingAnnouncement(
                     (in.get() & 1) != 0,

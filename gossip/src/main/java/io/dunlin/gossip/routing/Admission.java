@@ -170,12 +170,31 @@ final class Admission {
         dials.dial(List.of(address), null, result -> {
             switch (result) {
                 case Dials.Failed failed -> join.fail.accept(describe(join, failed));
-                case Dials.Connected(PeerLink link) -> {
-                    homes.offer(link);
-                    join.proceed.accept(NodeIds.linkPeer(link.id()));
-                }
+                case Dials.Connected(PeerLink link) -> join.proceed.accept(NodeIds.linkPeer(link.id()));
             }
         });
+    }
+
+    /** Offers the link of a join as a home link, now that its peer is known to belong to this cluster. */
+    void accepted(InetSocketAddress route) {
+        PeerLink link = dialedLink(route);
+        if (link != null && link.role() == PeerLink.Role.JOIN && directory.isOutboundOnly()) {
+            homes.offer(link);
+        }
+    }
+
+    /** Gives up a home node that belongs to another cluster. Any other link is closed when it is idle. */
+    void refused(InetSocketAddress route) {
+        PeerLink link = dialedLink(route);
+        if (link != null && link.role() == PeerLink.Role.HOME) {
+            context.links().close(link);
+        }
+    }
+
+    private @Nullable PeerLink dialedLink(InetSocketAddress route) {
+        return NodeIds.isLinkPeer(route)
+                ? context.links().newest(NodeIds.of(route), each -> each.link().isDialed())
+                : null;
     }
 
     private void dialSeed(Join join) {

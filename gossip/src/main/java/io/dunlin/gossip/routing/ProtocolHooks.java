@@ -34,6 +34,16 @@ public interface ProtocolHooks {
         proceed.accept(seed);
     }
 
+    /** Called before the state is exchanged with an address that {@link #beforeJoin} has provided. */
+    default void joinAccepted(InetSocketAddress route) {}
+
+    /** Called if such an address leads to another cluster. */
+    default void joinRefused(InetSocketAddress route) {}
+
+    default ClusterScope scope() {
+        return ClusterScope.DEFAULT;
+    }
+
     /** What routing needs from the membership protocol. */
     interface Membership extends RoutingDrop.Counter {
         /** Returns whether the member table has an entry for a member, even one that has departed. */

@@ -182,6 +182,21 @@ public final class Router implements Routing, Transport, ProtocolHooks {
         running().admission().admit(seed, proceed, fail);
     }
 
+    @Override
+    public void joinAccepted(InetSocketAddress route) {
+        running().admission().accepted(route);
+    }
+
+    @Override
+    public void joinRefused(InetSocketAddress route) {
+        running().admission().refused(route);
+    }
+
+    @Override
+    public ClusterScope scope() {
+        return options.scope();
+    }
+
     // ---- the node's view
 
     @Override

@@ -5,6 +5,7 @@ import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.links.Link;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.routing.ClusterScope;
 import io.dunlin.gossip.routing.Reachability.Port;
 import io.dunlin.gossip.routing.Routing;
 import io.dunlin.gossip.routing.RoutingOptions;
@@ -143,7 +144,14 @@ public final class NodeTraversal implements PathAgent.Node {
                 LinkSetup.of(options.links()),
                 managers == null ? List::of : managers::linkSeeds,
                 managers != null && managers.isPinned(),
-                relay.isEnabled());
+                relay.isEnabled(),
+                managers == null ? scopeWithoutManagers() : new ClusterScope("", ClusterScope.Trust.ALL));
+    }
+
+    private ClusterScope scopeWithoutManagers() {
+        return new ClusterScope(
+                options.clusterName().orElse(""),
+                options.isSelfAssigning() ? ClusterScope.Trust.SOLE_SEED : ClusterScope.Trust.NEW_SEEDS);
     }
 
     /** Returns the record that describes this node to its peers. */

@@ -15,7 +15,6 @@ import io.dunlin.node.network.endpoints.IsolatedEndpoints;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.endpoints.NodeMulticast;
 import io.dunlin.node.network.endpoints.Reservations;
-import io.dunlin.node.network.endpoints.SelfAssignment;
 import io.dunlin.node.network.services.LocalBackends;
 import io.dunlin.node.network.services.ServicePolicies;
 import io.dunlin.node.network.sockets.NetworkSockets;
@@ -299,13 +298,9 @@ public final class LocalEndpoints {
 
     @GuardedBy("lock")
     private void moveIfLost(Attachment endpoint) {
-        if (endpoint.record().isMovable()) {
-            SelfAssignment assignment = reservations.assignment();
-            Optional<List<IpAddress>> free =
-                    assignment.lossOf(endpoint).flatMap(loss -> assignment.replace(endpoint.name(), loss));
-            if (free.isPresent()) {
-                move(endpoint, free.get());
-            }
+        Optional<List<IpAddress>> free = reservations.assignment().replace(endpoint);
+        if (free.isPresent()) {
+            move(endpoint, free.get());
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,7 +112,7 @@ public final class NodeMembership {
         return lock.await(condition, timeout);
     }
 
-    /** Reports a node that has been replaced, or is split from its seeds. A swarm has its own checks for these. */
+    /** Reports a node that has been replaced, is split from its seeds, or has met another cluster. A swarm has its own checks. */
     public List<Problem> joinProblems() {
         ClusterMember self = member;
         if (self == null || managers != null) {
@@ -128,9 +129,10 @@ public final class NodeMembership {
         String cause = self.members() > 1
                 ? "the cluster may be split, because it cannot reach a seed: "
                 : "it has joined none of its seeds: ";
-        return self.seedErrors().stream()
-                .limit(1)
-                .map(error -> new Problem(Problem.NODE, "this node", cause + error))
+        return Stream.concat(
+                        self.seedErrors().stream().limit(1).map(error -> cause + error),
+                        self.strangers().stream().limit(1))
+                .map(detail -> new Problem(Problem.NODE, "this node", detail))
                 .toList();
     }
 

@@ -27,7 +27,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -58,6 +57,7 @@ final class GossipCluster implements Cluster {
     private final Resources resources;
 
     private boolean isFirst;
+    private boolean isSeed;
     private @Nullable SeedSearch search;
 
     GossipCluster(JoinSettings settings, Progress progress, Resources resources) {
@@ -111,11 +111,11 @@ final class GossipCluster implements Cluster {
         if (gossip != null) {
             InetAddress listen = gossip.listen().address().getAddress();
             InetAddress source = listen == null || listen.isAnyLocalAddress() ? address : listen;
-            isFirst = new SeedSearch(
+            SeedSearch.Found found = new SeedSearch(
                             gossip, Optional.of(source), setup.options().links(), settings, progress)
-                    .run()
-                    .member()
-                    .isEmpty();
+                    .run();
+            isFirst = found.member().isEmpty();
+            isSeed = found.isSeed();
         }
         return setup;
     }
@@ -130,8 +130,8 @@ final class GossipCluster implements Cluster {
         search = new SeedSearch(gossip, given, options.links(), settings, progress);
         SeedSearch.Found found = search.run();
         isFirst = found.member().isEmpty();
-        var seeds = new ArrayList<>(gossip.seeds());
-        found.member().filter(member -> !seeds.contains(member)).ifPresent(member -> seeds.add(0, member));
+        isSeed = found.isSeed();
+        List<HostPort> seeds = search.seedsAfter(found);
         String address = IpAddress.of(found.address()).toString();
         gossip =
                 gossip.seeds(seeds).listen(new HostPort(address, gossip.listen().port()).toString());
@@ -169,7 +169,8 @@ final class GossipCluster implements Cluster {
 
     @Override
     public OverlayNode start(NodeSetup setup) throws IOException {
-        return OverlayNode.start(setup.config(), setup.options().selfAssigning());
+        NodeOptions options = setup.options().selfAssigning();
+        return OverlayNode.start(setup.config(), settings.clusterName().map(options::clusterName).orElse(options));
     }
 
     @Override
@@ -189,7 +190,7 @@ final class GossipCluster implements Cluster {
     @Override
     public String awaitNetwork(OverlayNode node, EndpointSettings endpoint) throws IOException, InterruptedException {
         if (!isFirst && node.config().gossip() != null) {
-            new PeerSync(node, settings, progress).awaitClusterState();
+            new PeerSync(node, settings, progress).awaitClusterState(isSeed);
         }
         if (settings.isGuest()) {
             return existingNetwork(node);

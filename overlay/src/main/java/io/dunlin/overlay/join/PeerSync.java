@@ -1,7 +1,6 @@
 package io.dunlin.overlay.join;
 
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.node.KeysStatus;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.state.join.LargeCluster;
@@ -12,21 +11,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
 
 /**
  * Waits until the node and its peers know the same. The peers confirm this, which is faster and more reliable than
  * allowing gossip a fixed time. One unresponsive peer must not keep a program from starting, so the waits for all peers
- * are bounded.
+ * are bounded, by {@link SyncRules} and {@link PeerConfirmation}.
  */
 public record PeerSync(OverlayNode node, JoinSettings settings, Progress progress) {
     private static final PrintableLog LOG = PrintableLog.of(PeerSync.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
-
-    /** The time to wait for the keys of a peer that has confirmed, in which gossip declares a killed peer dead. */
-    private static final Duration KEY_TIMEOUT = Duration.ofSeconds(15);
-
-    /** The time after which a guest, whose start has no time limit, continues without what it is waiting for. */
-    private static final Duration GUEST_TIMEOUT = Duration.ofSeconds(20);
 
     /** How many peers of a large cluster are asked for its state at once. Each sends a digest of every member. */
     private static final int STATE_SOURCES = 1;
@@ -35,15 +29,17 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
     private static final int CONFIRMATIONS_PER_ROUND = 32;
 
     /** Waits until the node has the state of at least one peer, and thereby knows the cluster's networks. */
-    void awaitClusterState() throws InterruptedException {
-        progress.blockedBy("the cluster responds over TCP, but has not sent its state: either a member is paused or"
+    void awaitClusterState(boolean isSeed) throws InterruptedException {
+        progress.blockedBySlowPeer("the cluster responds over TCP, but has not sent its state: either a member is paused or"
                 + " overloaded, or UDP is blocked on the gossip port (allow it in both directions), or a member behind"
                 + " mapped ports does not advertise its host's address");
         long begin = System.nanoTime();
-        while (!fetchState().containsValue(true) && !givesUp(begin)) {
-            if (hasPassed(begin, PeerConfirmation.PEER_TIMEOUT)
-                    && !node.peers().all().isEmpty()) {
-                break; // The state of a busy cluster may never be equal on two nodes at the same moment.
+        while (true) {
+            boolean isConfirmed = fetchState().containsValue(true);
+            var state = new SyncRules.State(
+                    isConfirmed, !node.peers().all().isEmpty(), !node.pools().networks().isEmpty(), isSeed, settings.isGuest());
+            if (isOver(state.after(since(begin)), "the state of the other nodes")) {
+                break;
             }
             Thread.sleep(POLL_INTERVAL);
         }
@@ -59,7 +55,7 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
 
     /** Waits until the node has the state of its swarm's gossip. */
     void awaitSwarmState() throws InterruptedException {
-        progress.blockedBy("no node of the swarm responds to gossip");
+        progress.blockedBySlowPeer("no node of the swarm responds to gossip");
         if (settings.state().isEmpty()) {
             // A temporary node has just reached a manager, so it has a peer. The result is checked after the attach.
             var _ = PeerConfirmation.of(node).await(PeerConfirmation.JOIN_TIMEOUT);
@@ -101,41 +97,33 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
         }
     }
 
-    /**
-     * Waits for the keys of the live peers, but not a second time for those that have failed to confirm. A connection to
-     * such a peer repeats its SYN until the keys are there.
-     *
-     * @param deferred the peers that are not waited for, once any peer has shown that key agreement works
-     */
     private void awaitKeys(Set<String> confirmed, Set<String> deferred, long begin) throws InterruptedException {
         while (node.keys().isPresent()) {
-            KeysStatus keys = node.keys().get();
-            Set<String> agreed = node.keyProtection().keySet();
-            boolean awaitsAll = agreed.isEmpty() || !hasPassed(begin, PeerConfirmation.STRAGGLER_TIMEOUT);
-            boolean hasKeys = node.peers().all().stream()
+            Set<String> alive = node.peers().all().stream()
                     .filter(peer -> peer.state() == PeerStatus.State.ALIVE)
                     .map(PeerStatus::name)
-                    .filter(peer -> awaitsAll || confirmed.contains(peer))
-                    .filter(peer -> agreed.isEmpty() || !deferred.contains(peer))
-                    .allMatch(agreed::contains);
-            if (keys.epoch() != 0 && hasKeys) {
+                    .collect(Collectors.toSet());
+            var keys = new SyncRules.Keys(
+                    node.keys().get().epoch() != 0, alive, node.keyProtection().keySet(), confirmed, deferred);
+            if (isOver(keys.after(since(begin), progress.isOverdue()), "the keys of some peers")) {
                 break;
             }
-            if ((keys.epoch() != 0 && keys.peers() > 0 && hasPassed(begin, KEY_TIMEOUT)) || givesUp(begin)) {
-                LOG.warn(settings.log(), "starting without " + String.join(" and ", node.waitsFor()));
-                break;
-            }
-            progress.blockedBy("the nodes have not agreed on the keys of the encrypted network");
             Thread.sleep(POLL_INTERVAL);
         }
-        progress.advance();
+    }
+
+    private boolean isOver(SyncRules.Verdict verdict, String awaited) {
+        if (verdict == SyncRules.Verdict.CONTINUE_WITHOUT) {
+            LOG.warn(settings.log(), "starting without " + awaited + ": a member may be paused or overloaded");
+        }
+        return verdict != SyncRules.Verdict.WAIT;
     }
 
     private boolean givesUp(long begin) {
-        return settings.isGuest() && hasPassed(begin, GUEST_TIMEOUT);
+        return settings.isGuest() && since(begin).compareTo(SyncRules.GUEST_TIMEOUT) >= 0;
     }
 
-    private static boolean hasPassed(long begin, Duration time) {
-        return System.nanoTime() - begin >= time.toNanos();
+    private static Duration since(long begin) {
+        return Duration.ofNanos(System.nanoTime() - begin);
     }
 }

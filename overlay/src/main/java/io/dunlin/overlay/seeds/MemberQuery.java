@@ -36,9 +36,11 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
     private static final int CONNECT_MILLIS = 1500;
 
     /** A member that has not begun to respond after this time is overdue. It may be paused. */
-    private static final int OVERDUE_MILLIS = 1000;
+    static final int OVERDUE_MILLIS = 1000;
 
-    private static final int READ_MILLIS = 5000;
+    /** Together with the time until it is overdue, a member gets as long as gossip's own calls allow it. */
+    private static final int READ_MILLIS = 9000;
+
     private static final int FIRST_BUFFER = 4096;
 
     /** The outcome of asking for the member list. */
@@ -64,6 +66,10 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
         /** A member of a swarm listens at the address. */
         record Swarm() implements Answer {}
 
+        /** A running member has this node's name. */
+        record NameInUse(String reason) implements Answer {}
+
+        /** No member of this cluster is at the address. */
         record Unreachable(String reason) implements Answer {}
     }
 

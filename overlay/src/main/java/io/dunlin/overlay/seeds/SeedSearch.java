@@ -2,11 +2,16 @@ package io.dunlin.overlay.seeds;
 
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.links.HostLookup;
+import io.dunlin.gossip.routing.ClusterScope;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Message;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.Reachability;
 import io.dunlin.overlay.seeds.MemberQuery.Answer;
+import io.dunlin.overlay.seeds.SeedRules.Action;
+import io.dunlin.overlay.seeds.SeedRules.Decision;
+import io.dunlin.overlay.seeds.SeedRules.Reply;
+import io.dunlin.overlay.seeds.SeedRules.Target;
 import io.dunlin.overlay.settings.JoinRefusedException;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.Progress;
@@ -28,16 +33,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the cluster before the node starts. All addresses of all seeds are asked at once, and again until one of these
- * holds:
- *
- * <ul>
- *   <li>A seed responds, and no running member has this node's name. The route to that seed gives the underlay address.
- *   <li>No seed responds, and this JVM is one of the seeds itself. It becomes the first node, unless it is a guest. It
- *       does not wait for a seed that is overdue, because gossip follows the seeds, and merges their clusters.
- *   <li>No seed admits the node, and one refuses it in two attempts in a row. One refusal proves nothing, because the seed
- *       may have started between the questions of an attempt.
- * </ul>
+ * Finds the cluster before the node starts. All addresses of all seeds are asked at once, and again until
+ * {@link SeedRules} ends the search. The route to the seed that responds gives the underlay address.
  */
 public final class SeedSearch {
     /** The number of a name's addresses that one attempt asks. Those of this host are asked in addition. */
@@ -47,11 +44,12 @@ public final class SeedSearch {
     private final Optional<InetAddress> given;
     private final MemberQuery query;
     private final SeedProbe probe;
-    private final JoinSettings settings;
+    private final SeedRules rules;
+    private final ClusterScope scope;
     private final Progress progress;
 
-    /** Why the last attempt has failed. */
-    private String obstacle = "";
+    private Action lastAction = Action.RETRY;
+
     /** The address at which a seed has responded, if no member advertises it. */
     private @Nullable InetAddress unadvertisedSeed;
 
@@ -60,23 +58,16 @@ public final class SeedSearch {
      *
      * @param address the underlay address
      * @param member the seed that has responded, or empty if this is the first node
+     * @param isSeed whether the node is one of its own seeds
      */
-    public record Found(InetAddress address, Optional<HostPort> member) {}
+    public record Found(InetAddress address, Optional<HostPort> member, boolean isSeed) {}
 
     /** What the threads of an attempt report. */
     private sealed interface Event {}
 
     private record Resolved(List<Target> targets) implements Event {}
 
-    /** An answer. One that is not final says that the target is overdue, and is followed by another. */
-    private record Reply(Target target, Answer answer, boolean isFinal) implements Event {}
-
-    /**
-     * One address of a seed.
-     *
-     * @param address null if the name does not resolve on this host
-     */
-    private record Target(HostPort seed, @Nullable InetAddress address) {}
+    private record Replied(Reply reply) implements Event {}
 
     /**
      * Prepares a search.
@@ -90,7 +81,9 @@ public final class SeedSearch {
             LinkOptions links,
             JoinSettings settings,
             Progress progress) {
-        this.settings = settings;
+        this.rules = new SeedRules(
+                settings.wording(), config.keyRing() != null, settings.isGuest(), settings.network().name().isPresent());
+        this.scope = new ClusterScope(settings.clusterName().orElse(""), ClusterScope.Trust.SOLE_SEED);
         this.probe = new SeedProbe(links);
         this.config = config;
         this.given = given;
@@ -105,12 +98,12 @@ public final class SeedSearch {
      */
     public Found run() throws IOException, InterruptedException {
         if (config.seeds().isEmpty()) {
-            return new Found(given.isPresent() ? given.get() : Underlay.automatic(), Optional.empty());
+            return new Found(given.isPresent() ? given.get() : Underlay.automatic(), Optional.empty(), true);
         }
         progress.blockedBy("cannot reach the cluster: no response from " + config.seeds());
         Optional<Found> found = attempt();
         while (found.isEmpty()) {
-            progress.retryAfter(obstacle);
+            progress.awaitRetry();
             found = attempt();
         }
         progress.advance();
@@ -133,13 +126,26 @@ public final class SeedSearch {
         }
         for (HostPort seed : config.seeds()) {
             if (resolve(seed).stream()
-                    .anyMatch(target -> observed.getAddress().equals(target.address()) && !isAdvertised(target))) {
+                    .anyMatch(target -> observed.getAddress().equals(target.address()) && !target.isAdvertised())) {
                 throw new JoinRefusedException("this JVM is seen at the address of the seed " + seed
                         + ", but other members cannot dial it: behind mapped ports, set advertise to the host's"
                         + " address on every JVM, here to "
                         + observed.getAddress().getHostAddress());
             }
         }
+    }
+
+    /**
+     * Returns the seeds for gossip. It finds the member that has responded in the same way, except where a loopback seed
+     * stands for another address of this host. Any other address must not outlive its place in a seed's name.
+     */
+    public List<HostPort> seedsAfter(Found found) throws SocketException {
+        var seeds = new ArrayList<>(config.seeds());
+        HostPort member = found.member().orElse(null);
+        if (member != null && !seeds.contains(member) && given.isEmpty() && Underlay.isLocal(member.address().getAddress())) {
+            seeds.addFirst(member);
+        }
+        return seeds;
     }
 
     private Optional<Found> attempt() throws IOException, InterruptedException {
@@ -149,33 +155,32 @@ public final class SeedSearch {
         var targets = new ArrayList<Target>();
         var replies = new HashMap<Target, Reply>();
         int unresolved = seeds.size();
+        Optional<InetAddress> own = Optional.empty();
         while (true) {
+            Answer latest = null;
             switch (events.take()) {
-                case Resolved resolved -> {
+                case Resolved(List<Target> resolved) -> {
                     unresolved--;
-                    targets.addAll(resolved.targets());
+                    targets.addAll(resolved);
                     targets.sort(Comparator.comparingInt(target -> seeds.indexOf(target.seed())));
-                    resolved.targets().forEach(target -> inBackground(() -> ask(target, events::add)));
+                    resolved.forEach(target -> inBackground(() -> ask(target, reply -> events.add(new Replied(reply)))));
+                    own = rules.isGuest() ? own : ownAddressAmong(targets);
                 }
-                case Reply reply -> {
-                    if (reply.answer() instanceof Answer.Members members) {
-                        return join(members);
-                    }
-                    if (reply.answer() instanceof Answer.Linked(HostPort seed, InetAddress source)) {
-                        return Optional.of(new Found(source, Optional.of(seed)));
-                    }
-                    replies.put(reply.target(), reply);
+                case Replied(Reply reply) -> {
+                    latest = reply.answer() instanceof Answer.Members members ? examine(members) : reply.answer();
+                    replies.put(reply.target(), new Reply(reply.target(), latest, reply.isFinal()));
                 }
             }
-            if (unresolved == 0 && replies.size() == targets.size()) {
-                Optional<InetAddress> own = settings.isGuest() ? Optional.empty() : ownAddressAmong(targets);
-                if (own.isPresent() || replies.values().stream().allMatch(Reply::isFinal)) {
-                    return conclude(
-                            targets.stream()
-                                    .map(target -> Objects.requireNonNull(replies.get(target)))
-                                    .toList(),
-                            own);
-                }
+            Decision decision = rules.decide(
+                    targets.stream().map(replies::get).filter(Objects::nonNull).toList(),
+                    unresolved == 0 && replies.size() == targets.size(),
+                    own.isPresent(),
+                    lastAction);
+            if (decision.action() != Action.WAIT) {
+                return conclude(decision, latest, own);
+            }
+            if (!decision.obstacle().isEmpty()) {
+                progress.blockedBySlowPeer(decision.obstacle());
             }
         }
     }
@@ -184,48 +189,20 @@ public final class SeedSearch {
         Thread.ofPlatform().daemon().name("dunlin-seed-query").start(task);
     }
 
-    /** Ends an attempt in which no seed has admitted the node, which may found a cluster at {@code own}. */
-    private Optional<Found> conclude(List<Reply> failures, Optional<InetAddress> own) throws JoinRefusedException {
-        var reasons = new LinkedHashSet<String>();
-        String silence = null;
-        for (Reply failure : failures) {
-            HostPort seed = failure.target().seed();
-            Answer answer = failure.answer();
-            InetAddress address = failure.target().address();
-            String where = address != null && seed.address().isUnresolved() ? address.getHostAddress() + ": " : "";
-            String keyRefused = settings.wording().keyRefused(seed, config.keyRing() != null);
-            if (answer instanceof Answer.Unreachable(String reason)) {
-                reasons.add(seed + " (" + where + reason + ")");
-            } else if (answer instanceof Answer.Unresponsive) {
-                reasons.add(
-                        seed + " (" + where + "connected, but no response: the member may be paused or overloaded)");
-            } else if (!(answer instanceof Answer.Silent)) {
-                return failIfRepeated(
-                        answer instanceof Answer.Swarm ? settings.wording().swarmFound(seed) : keyRefused);
-            } else if (silence == null && !isAdvertised(failure.target())) { // Docker's proxy holds a mapped port.
-                silence = keyRefused;
+    private Optional<Found> conclude(Decision decision, @Nullable Answer latest, Optional<InetAddress> own)
+            throws JoinRefusedException {
+        lastAction = decision.action();
+        switch (lastAction) {
+            case JOIN -> {
+                return Optional.of(join(Objects.requireNonNull(latest), own.isPresent()));
             }
+            case FOUND -> {
+                return Optional.of(new Found(own.orElseThrow(), Optional.empty(), true));
+            }
+            case FAIL -> throw new JoinRefusedException(decision.obstacle());
+            case WAIT, RETRY_PATIENTLY -> progress.blockedBySlowPeer(decision.obstacle());
+            case RETRY, CONFIRM_REFUSAL -> progress.blockedBy(decision.obstacle());
         }
-        if (silence != null) {
-            return awaitRemedy(silence);
-        }
-        obstacle = settings.wording().unreachable(String.join(", ", reasons));
-        return own.map(address -> new Found(address, Optional.empty()));
-    }
-
-    private Optional<Found> failIfRepeated(String refusal) throws JoinRefusedException {
-        if (refusal.equals(obstacle)) {
-            throw new JoinRefusedException(refusal);
-        }
-        obstacle = refusal;
-        return Optional.empty();
-    }
-
-    private Optional<Found> awaitRemedy(String reason) throws JoinRefusedException {
-        if (settings.isGuest()) {
-            return failIfRepeated(reason);
-        }
-        obstacle = reason;
         return Optional.empty();
     }
 
@@ -280,47 +257,58 @@ public final class SeedSearch {
             }
             var targets = new LinkedHashSet<Target>();
             for (InetAddress address : addresses) {
-                var target = new Target(seed, address);
-                if (targets.size() < MAX_ADDRESSES || isAdvertised(target) || Underlay.isLocal(address)) {
+                var target = new Target(seed, address, isAdvertised(seed, address));
+                if (targets.size() < MAX_ADDRESSES || target.isAdvertised() || Underlay.isLocal(address)) {
                     targets.add(target);
                 }
             }
             return List.copyOf(targets);
         } catch (IOException | RuntimeException _) {
-            return List.of(new Target(seed, null)); // It is reported as unknown, unless the proxy reaches it.
+            return List.of(new Target(seed, null, false)); // It is reported as unknown, unless the proxy reaches it.
         }
     }
 
-    private boolean isAdvertised(Target target) {
+    private boolean isAdvertised(HostPort seed, InetAddress address) {
         HostPort advertise = config.advertise();
-        InetAddress address = target.address();
         return advertise != null
-                && address != null
                 && address.equals(advertise.address().getAddress())
-                && target.seed().port() == (advertise.port() == 0 ? config.listen() : advertise).port();
+                && seed.port() == (advertise.port() == 0 ? config.listen() : advertise).port();
     }
 
-    private Optional<Found> join(Answer.Members members) throws JoinRefusedException {
+    /** Returns the answer itself, unless its member list rules out a join. */
+    private Answer examine(Answer.Members members) {
+        Optional<String> conflict = scope.conflict(List.of(), members.all());
+        if (conflict.isPresent()) {
+            return new Answer.Unreachable(conflict.get());
+        }
         for (Message.NodeState member : members.all()) {
             if (member.name().equals(config.name())
                     && member.state() != Message.State.LEFT
                     && member.state() != Message.State.DEAD
                     && query.isRunning(member)) {
-                return awaitRemedy(
+                return new Answer.NameInUse(
                         "the name \"" + config.name() + "\" is in use by the node at " + HostPort.text(member.address())
                                 + ": stop that node, or choose another name (replicas can share a name through the option service)");
             }
         }
+        return members;
+    }
+
+    private Found join(Answer answer, boolean isSeed) {
+        if (answer instanceof Answer.Linked(HostPort seed, InetAddress source)) {
+            return new Found(source, Optional.of(seed), isSeed);
+        }
+        var members = (Answer.Members) answer;
         if (members.all().stream().noneMatch(member -> member.address().equals(members.seed()))) {
             unadvertisedSeed = members.seed().getAddress();
         }
-        return Optional.of(new Found(members.source(), Optional.of(HostPort.parse(HostPort.text(members.seed()), 0))));
+        return new Found(members.source(), Optional.of(HostPort.parse(HostPort.text(members.seed()), 0)), isSeed);
     }
 
     /** Returns the underlay address if one of the seeds is the address and port that this node will listen on or advertise. */
     private Optional<InetAddress> ownAddressAmong(List<Target> seeds) throws SocketException {
         for (Target each : seeds) {
-            if (isAdvertised(each)) {
+            if (each.isAdvertised()) {
                 return Optional.of(given.isPresent() ? given.get() : reachableFrom(seeds));
             }
             InetAddress address = each.address();

@@ -18,6 +18,15 @@ public final class Progress {
      */
     private static final Duration NORMAL_DELAY = Duration.ofMillis(2500);
 
+    /**
+     * How long a peer that accepts connections may delay the start, if the time limit is shorter. It is bounded because
+     * the peer may be another program, which never responds.
+     */
+    private static final Duration SLOW_PEER_LIMIT = Duration.ofMinutes(5);
+
+    /** A limit below this default asks for a quick failure, and is not extended. */
+    private static final Duration USUAL_LIMIT = Duration.ofSeconds(30);
+
     private static final long RETRY_MILLIS = 250;
 
     private final Optional<Duration> limit;
@@ -29,6 +38,11 @@ public final class Progress {
     private @Nullable String obstacle;
     private @Nullable String reported;
     private long blockedAt;
+    private boolean isPeerSlow;
+    private long slowSince;
+
+    /** The time lost to slow peers, which later steps need not make up for. */
+    private long excusedNanos;
 
     /**
      * Starts the clock.
@@ -50,11 +64,36 @@ public final class Progress {
             blockedAt = nanoClock.getAsLong();
         }
         obstacle = reason;
+        excuseSlowPeer();
+    }
+
+    /** Like {@link #blockedBy}, for a peer that is known to be there, and therefore gets more time. */
+    public synchronized void blockedBySlowPeer(String reason) {
+        blockedBy(reason);
+        isPeerSlow = true;
+        slowSince = nanoClock.getAsLong();
+    }
+
+    private void excuseSlowPeer() {
+        if (isPeerSlow) {
+            excusedNanos += nanoClock.getAsLong() - slowSince;
+            isPeerSlow = false;
+        }
+    }
+
+    /** Returns whether the time limit has passed. */
+    public boolean isOverdue() {
+        return limit.isPresent() && Duration.ofNanos(nanoClock.getAsLong() - startedAt).compareTo(limit.get()) >= 0;
     }
 
     /** Records why an attempt has failed, and sleeps until the next one is due. */
     public void retryAfter(String reason) throws InterruptedException {
         blockedBy(reason);
+        awaitRetry();
+    }
+
+    /** Sleeps until the next attempt is due. */
+    public void awaitRetry() throws InterruptedException {
         Thread.sleep(RETRY_MILLIS);
     }
 
@@ -65,6 +104,7 @@ public final class Progress {
 
     /** Records that the current step has finished. */
     public synchronized void advance() {
+        excuseSlowPeer();
         obstacle = null;
     }
 
@@ -83,7 +123,9 @@ public final class Progress {
             return Optional.empty();
         }
         Duration elapsed = Duration.ofNanos(now - startedAt);
-        if (limit.isPresent() && elapsed.compareTo(limit.get()) >= 0) {
+        Optional<Duration> allowed =
+                limit.map(time -> isPeerSlow && time.compareTo(USUAL_LIMIT) >= 0 && time.compareTo(SLOW_PEER_LIMIT) < 0 ? SLOW_PEER_LIMIT : time);
+        if (allowed.isPresent() && elapsed.minusNanos(isPeerSlow ? 0 : excusedNanos).compareTo(allowed.get()) >= 0) {
             throw new IOException(obstacle + " (gave up after " + elapsed.toSeconds() + " s; the option "
                     + wording.option("wait") + " sets the limit)");
         }
@@ -92,6 +134,6 @@ public final class Progress {
         }
         reported = obstacle;
         return Optional.of(
-                limit.map(time -> "waiting up to " + time.toSeconds() + " s: ").orElse("") + obstacle);
+                allowed.map(time -> "waiting up to " + time.toSeconds() + " s: ").orElse("") + obstacle);
     }
 }

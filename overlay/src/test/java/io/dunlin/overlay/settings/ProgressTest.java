@@ -30,6 +30,24 @@ class ProgressTest {
     }
 
     @Test
+    void aSlowPeerGetsFiveMinutes() throws IOException {
+        progress.blockedBySlowPeer("paused");
+        checkAt(299);
+        progress.blockedBySlowPeer("paused");
+        assertThat(lines).containsExactly("waiting up to 300 s: paused");
+        assertThatIOException().isThrownBy(() -> checkAt(300));
+    }
+
+    @Test
+    void theTimeLostToASlowPeerDoesNotCountAgainstOtherObstacles() throws IOException {
+        progress.blockedBySlowPeer("paused");
+        checkAt(60);
+        progress.blockedBy("no address");
+        checkAt(89);
+        assertThatIOException().isThrownBy(() -> checkAt(90));
+    }
+
+    @Test
     void aLastingObstacleIsReportedOnceAndThenFatal() throws IOException {
         progress.blockedBy("no answer");
         checkAt(1);

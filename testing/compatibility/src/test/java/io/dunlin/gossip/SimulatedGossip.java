@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.routing.ClusterScope;
 import io.dunlin.gossip.routing.ProtocolHooks;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.Transport;
@@ -47,7 +48,12 @@ public final class SimulatedGossip {
                 null,
                 tables.layer(),
                 new Observer() {},
-                ProtocolHooks.NONE);
+                new ProtocolHooks() {
+                    @Override
+                    public ClusterScope scope() {
+                        return new ClusterScope("", isInSwarm ? ClusterScope.Trust.ALL : ClusterScope.Trust.SOLE_SEED);
+                    }
+                });
     }
 
     public void join(InetSocketAddress seed) {

@@ -11,6 +11,7 @@ import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.services.AddressConflicts;
+import io.dunlin.node.state.services.AddressMoves;
 import io.dunlin.node.state.services.NameInNetwork;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Obtains the addresses of one network from its owner or, if the node may, chooses them itself (docs/adr/0020). Thread-safe. */
 public record SelfAssignment(
@@ -25,7 +27,7 @@ public record SelfAssignment(
         NodeLock lock,
         NodeMembership membership,
         NetworkState network,
-        @GuardedBy("lock") AddressConflicts conflicts) {
+        @GuardedBy("lock") AddressConflicts conflicts) implements AddressMoves.Ledger {
     private static final PrintableLog LOG = PrintableLog.of(SelfAssignment.class);
 
     /** Returns whether this node may choose addresses, and must then replace those that lose a conflict. */
@@ -51,29 +53,43 @@ public record SelfAssignment(
             AddressConflicts known = conflicts; // The checker cannot see that the predicate runs at once.
             List<IpAddress> chosen = !reserved.isEmpty() && reserved.stream().allMatch(known::isFree)
                     ? reserved
-                    : choose(holder)
+                    : conflicts.choose(node, holder, reserved())
                             .orElseThrow(() -> new IllegalStateException(HolderNames.describe(holder) + ": " + full()));
             return authority.attach(network.name(), holder, chosen);
         }
     }
 
-    /** Claims new addresses for the loser of a conflict, or returns empty if none is free. Does not block. */
-    public Optional<List<IpAddress>> replace(String holder, String loss) {
+    /** Claims new addresses for an endpoint that has lost a conflict, or returns empty if it stays. Does not block. */
+    public Optional<List<IpAddress>> replace(Attachment endpoint) {
+        ClusterMember member = membership.member().orElse(null);
+        if (member == null || membership.managers().isPresent()) {
+            return Optional.empty();
+        }
         synchronized (lock) {
-            Optional<List<IpAddress>> chosen = choose(holder);
-            if (chosen.isPresent()) {
-                membership.addresses().claimStatic(network.name(), Map.of(holder, chosen.get()));
-                LOG.warn("node {}: {} moves to {}, because {}", node, HolderNames.describe(holder), chosen.get(), loss);
-            }
-            return chosen;
+            return new AddressMoves(node, conflicts, this).ofEndpoint(endpoint.name(), member.generation(), endpoint.record());
         }
     }
 
-    @GuardedBy("lock")
-    private Optional<List<IpAddress>> choose(String holder) {
+    /** Claims new virtual IPs for a service that has lost a conflict, or returns empty if it stays. Does not block. */
+    public Optional<ServiceRecord> replace(ServiceRecord service) {
+        synchronized (lock) {
+            return isEnabled() && membership.managers().isEmpty()
+                    ? new AddressMoves(node, conflicts, this).ofService(service)
+                    : Optional.empty();
+        }
+    }
+
+    @Override
+    public Set<IpAddress> reserved() {
         var reserved = new HashSet<IpAddress>();
         membership.addresses().claims(network.name()).values().forEach(reserved::addAll);
-        return conflicts.choose(node, holder, reserved);
+        return reserved;
+    }
+
+    @Override
+    public void move(String holder, List<IpAddress> addresses, String loss) {
+        membership.addresses().claimStatic(network.name(), Map.of(holder, addresses));
+        LOG.warn("node {}: {} moves to {}, because {}", node, HolderNames.describe(holder), addresses, loss);
     }
 
     /** Describes the remedy for a full network. */

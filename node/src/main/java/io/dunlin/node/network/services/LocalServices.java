@@ -306,17 +306,9 @@ public final class LocalServices {
 
     @GuardedBy("lock")
     private void moveIfLost(Announced service) {
-        ServiceRecord own = service.record();
-        String name = own.spec().name();
-        if (!service.isDynamic
-                || !assignment.isEnabled()
-                || !own.equals(known.definitions().oldest(nameOf(own.spec())))) {
-            return;
-        }
-        Optional<List<IpAddress>> free =
-                assignment.lossOf(own).flatMap(loss -> assignment.replace(HolderNames.ofVips(name), loss));
-        if (free.isPresent()) {
-            service.setRecord(own.replacedBy(ServiceConflicts.with(own.spec(), name, free.get()), env.name()));
+        Optional<ServiceRecord> moved = service.isDynamic ? assignment.replace(service.record()) : Optional.empty();
+        if (moved.isPresent()) {
+            service.setRecord(moved.get());
             announce(service.record());
         }
     }

@@ -444,6 +444,11 @@ public final class ClusterMember implements AutoCloseable {
         return gossip.seedErrors();
     }
 
+    /** Describes the nodes of other clusters that have been found at the addresses of seeds or former members. */
+    public List<String> strangers() {
+        return gossip.strangers();
+    }
+
     /** Returns the gossip address of a newer node that has this node's name. */
     public Optional<String> successor() {
         return gossip.successor().map(HostPort::text);

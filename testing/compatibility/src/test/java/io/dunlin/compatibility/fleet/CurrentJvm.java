@@ -4,13 +4,12 @@ import io.dunlin.node.packet.NodeRoutes;
 import io.dunlin.node.packet.path.StandIns;
 import io.dunlin.node.packet.workers.RouteReaders;
 import io.dunlin.node.state.addresses.HolderNames;
-import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.records.EndpointRecord;
-import io.dunlin.node.state.records.RowKey;
-import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.records.ServiceRole;
 import io.dunlin.node.state.services.AddressConflicts;
+import io.dunlin.node.state.services.AddressMoves;
 import io.dunlin.node.state.services.NameInNetwork;
+import io.dunlin.overlay.seeds.SimulatedSeedSearch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +17,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** A JVM that chooses addresses and resolves conflicts with the current code. */
-final class CurrentJvm extends SimulatedJvm implements RouteReaders {
+/** A JVM that finds its cluster, chooses addresses and resolves conflicts with the current code. */
+final class CurrentJvm extends SimulatedJvm implements RouteReaders, AddressMoves.Ledger {
     private final NodeRoutes routes = new NodeRoutes(table, peers, identities, services, new StandIns(), this);
     private final AddressConflicts conflicts =
             new AddressConflicts(services.holders(), services.definitions(), VNI, List.of(subnet), this);
+    private final AddressMoves moves = new AddressMoves(name, conflicts, this);
     private final Consumer<String> onMove;
 
     CurrentJvm(Settings settings, Consumer<String> onMove) {
@@ -43,23 +43,27 @@ final class CurrentJvm extends SimulatedJvm implements RouteReaders {
 
     @Override
     void resolveConflicts() {
-        ServiceRecord own = definition;
-        if (own != null) {
-            conflicts
-                    .lossOf(own)
-                    .flatMap(_ -> choose(HolderNames.ofVips(service)))
-                    .ifPresent(vips -> {
-                        define(own.replacedBy(spec(vips), name));
-                        onMove.accept("virtual IPs");
-                    });
+        if (definition != null) {
+            moves.ofService(definition).ifPresent(this::define);
         }
         if (endpoint != null) {
-            var claim = new Claim(false, gossip.tables().generation(), name, RowKey.of(VNI, name), endpoint);
-            conflicts.lossOf(claim).flatMap(_ -> choose(name)).ifPresent(addresses -> {
-                setAddresses(addresses);
-                onMove.accept("endpoints");
-            });
+            moves.ofEndpoint(name, gossip.tables().generation(), endpoint).ifPresent(this::setAddresses);
         }
+    }
+
+    @Override
+    public Set<IpAddress> reserved() {
+        return Set.of(); // Each choice is announced at once.
+    }
+
+    @Override
+    public void move(String holder, List<IpAddress> addresses, String loss) {
+        onMove.accept(HolderNames.isVips(holder) ? "virtual IPs" : "endpoints");
+    }
+
+    @Override
+    void searchSeeds(Runnable then) {
+        new SimulatedSeedSearch().run(host, host, SimulatedHost.SEED_NAME, then);
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>All start at once, behind one name. For two seeds in three, the subnet has barely room for them.
- *   <li>They are paused, killed, restarted and partitioned, and at some point all are replaced.
+ *   <li>They are paused, throttled, killed, restarted and partitioned, and at some point all are replaced.
+ *   <li>For every other seed, a second environment has the same key and the same seed name in its own DNS zone. It takes
+ *       over the addresses of JVMs that have ended, which may still be in the first one's zone. The two must stay apart.
  *   <li>Meanwhile they call services and each other, with fresh and with old addresses. A call follows the tables of its
  *       two nodes. It may fail, but must neither go astray nor evade the rules.
  *   <li>Fifteen seconds after the last fault, all must agree, and every call must arrive.
@@ -35,12 +38,21 @@ final class FleetSimulation {
     private static final long SECOND = 1_000_000_000L;
     private static final Cidr UNDERLAY = Cidr.parse("198.18.0.0/15");
     private static final int FAULTS = 8;
+    private static final int MIN_STAGING = 3;
+    private static final int MAX_STAGING = 7;
+    private static final String STAGING = "staging";
 
     private final VirtualTime time = new VirtualTime();
     private final SplittableRandom random;
     private final Function<SimulatedJvm.Settings, SimulatedJvm> version;
     private final Map<InetSocketAddress, SimulatedHost> hosts = new LinkedHashMap<>();
     private final List<SimulatedJvm> jvms = new ArrayList<>();
+    private final List<SimulatedJvm> staging = new ArrayList<>();
+
+    /** The addresses of ended JVMs, and the times until which the fleet's zone still has them. */
+    private final Map<InetSocketAddress, Long> stale = new LinkedHashMap<>();
+
+    private final boolean hasStaging;
     private final Map<Violation, String> violations = new EnumMap<>(Violation.class);
     private final List<String> services;
     private final int size;
@@ -49,6 +61,7 @@ final class FleetSimulation {
     private int started;
 
     enum Violation {
+        MERGED,
         MISROUTED,
         WRONG_CALLER,
         FORBIDDEN_CALL,
@@ -60,6 +73,7 @@ final class FleetSimulation {
     FleetSimulation(long seed, Function<SimulatedJvm.Settings, SimulatedJvm> version) {
         this.random = new SplittableRandom(seed);
         this.version = version;
+        this.hasStaging = seed % 2 == 1;
         this.services = List.of("web" + seed, "api", "db", "auth" + seed, "audit" + seed); // Their virtual IPs vary.
         this.size = random.nextInt(3, seed % 10 == 9 ? 51 : 13);
         int needed = size + services.size() + 3; // Three addresses of a subnet are reserved.
@@ -68,6 +82,12 @@ final class FleetSimulation {
 
     /** Returns the first violation of each kind. */
     Map<Violation, String> run() {
+        if (hasStaging) {
+            for (int i = 0; i < MIN_STAGING; i++) {
+                startStaging(UNDERLAY.address(++started));
+            }
+            time.pass(5 * SECOND);
+        }
         sides = random.nextInt(1, 3);
         for (int i = 0; i < size; i++) {
             startNew(services.get(i % services.size()));
@@ -81,7 +101,7 @@ final class FleetSimulation {
                 injectFault();
             }
         }
-        pass(jvms.stream().mapToLong(jvm -> jvm.host.pausedUntil).max().orElseThrow() - time.now());
+        pass(jvms.stream().mapToLong(jvm -> Math.max(jvm.host.pausedUntil, jvm.host.throttledUntil)).max().orElseThrow() - time.now());
         partition(1);
         pass(15 * SECOND);
         checkAgreement();
@@ -90,13 +110,17 @@ final class FleetSimulation {
 
     private void injectFault() {
         SimulatedJvm victim = any(jvms);
-        switch (random.nextInt(4)) {
+        switch (random.nextInt(5)) {
             case 0 ->
                 victim.host.pausedUntil = Math.max(victim.host.pausedUntil, time.now() + random.nextLong(30 * SECOND));
             case 1 -> partition(random.nextInt(1, 4));
             case 2 -> {
-                kill(victim);
+                retire(victim);
                 startNew(victim.service);
+            }
+            case 3 -> {
+                victim.host.throttlePeriod = random.nextLong(SECOND / 10, 4 * SECOND);
+                victim.host.throttledUntil = time.now() + random.nextLong(40 * SECOND);
             }
             default -> {
                 kill(victim);
@@ -109,18 +133,18 @@ final class FleetSimulation {
         for (SimulatedJvm old : List.copyOf(jvms)) {
             startNew(old.service);
             pass(random.nextLong(10 * SECOND / size));
-            if (old.host.isAwake()) {
-                old.gossip.leave(() -> kill(old));
+            if (old.host.isAwake() && old.host.isListening()) {
+                old.gossip.leave(() -> retire(old));
                 jvms.remove(old);
             } else {
-                kill(old);
+                retire(old);
             }
         }
     }
 
     private void partition(int count) {
         sides = count;
-        hosts.values().forEach(host -> host.side = random.nextInt(sides));
+        jvms.forEach(jvm -> jvm.host.side = random.nextInt(sides));
     }
 
     private void startNew(String service) {
@@ -133,7 +157,44 @@ final class FleetSimulation {
         host.side = random.nextInt(sides);
         SimulatedJvm jvm = version.apply(new SimulatedJvm.Settings(name, service, subnet, host, random.split(), false));
         jvms.add(jvm);
-        jvm.start(random.nextLong(random.nextBoolean() ? SECOND : SECOND / 100));
+        host.zone = () -> {
+            stale.values().removeIf(until -> until < time.now());
+            return Stream.concat(jvms.stream().map(each -> each.host.socket), stale.keySet().stream()).toList();
+        };
+        jvm.searchSeeds(() -> jvm.start(random.nextLong(random.nextBoolean() ? SECOND : SECOND / 100)));
+    }
+
+    private void startStaging(IpAddress address) {
+        var host = new SimulatedHost(address, time, random, hosts);
+        host.zone = () -> staging.stream().map(each -> each.host.socket).toList();
+        SimulatedJvm jvm = version.apply(
+                new SimulatedJvm.Settings(STAGING + staging.size(), "db", subnet, host, random.split(), false));
+        staging.add(jvm);
+        jvm.searchSeeds(() -> jvm.start(0));
+    }
+
+    /** Ends a JVM, and gives its address away. Stale addresses stay a minority, as they must without cluster names. */
+    private void retire(SimulatedJvm jvm) {
+        kill(jvm);
+        if (hasStaging && staging.size() < MAX_STAGING) {
+            if (stale.size() < 2) {
+                stale.put(jvm.host.socket, time.now() + random.nextLong(30 * SECOND));
+            }
+            time.after(random.nextLong(random.nextBoolean() ? SECOND : 40 * SECOND), () -> {
+                if (staging.size() < MAX_STAGING) {
+                    startStaging(jvm.host.address);
+                }
+            });
+        }
+    }
+
+    private void checkSeparation() {
+        for (SimulatedJvm jvm : staging) {
+            jvm.livePeers().forEach(peer -> check(peer.startsWith(STAGING), Violation.MERGED, jvm.name + " has " + peer));
+        }
+        for (SimulatedJvm jvm : jvms) {
+            jvm.livePeers().forEach(peer -> check(!peer.startsWith(STAGING), Violation.MERGED, jvm.name + " has " + peer));
+        }
     }
 
     private void kill(SimulatedJvm jvm) {
@@ -155,6 +216,7 @@ final class FleetSimulation {
                 call(client, target, address);
             }
         }
+        checkSeparation();
     }
 
     /** Returns whether the call has reached a server, which may have denied it. */

@@ -6,15 +6,17 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.testkit.VirtualTime;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The clock and the network of one JVM, which can be paused, cut off and killed. One name resolves to all hosts. */
+/** The clock and the network of one JVM, which can be paused, throttled, cut off and killed. */
 final class SimulatedHost implements Clock, Transport {
     static final InetSocketAddress SEED_NAME = InetSocketAddress.createUnresolved("seeds", 7946);
 
@@ -22,10 +24,18 @@ final class SimulatedHost implements Clock, Transport {
     private static final long MAX_LATENCY_NANOS = 5_000_000;
 
     final IpAddress address;
+    final InetSocketAddress socket;
     int side;
     long pausedUntil;
 
-    private final InetSocketAddress socket;
+    /** Until this time, the JVM runs only in the first tenth of each {@link #throttlePeriod}, as under a CPU quota. */
+    long throttledUntil;
+
+    long throttlePeriod = 1;
+
+    /** The addresses of {@link #SEED_NAME}. By default, it has those of all hosts. */
+    Supplier<Collection<InetSocketAddress>> zone;
+
     private final VirtualTime time;
     private final RandomGenerator random;
     private final Map<InetSocketAddress, SimulatedHost> running;
@@ -43,11 +53,22 @@ final class SimulatedHost implements Clock, Transport {
         this.time = time;
         this.random = random;
         this.running = running;
+        this.zone = running::keySet;
         this.skewMillis = random.nextLong(2000);
     }
 
     boolean isAwake() {
-        return !isKilled && time.now() >= pausedUntil;
+        return !isKilled && time.now() >= wakesAt();
+    }
+
+    boolean isListening() {
+        return receiver != null && !isKilled;
+    }
+
+    private long wakesAt() {
+        long phase = time.now() % throttlePeriod;
+        long nextTurn = phase <= throttlePeriod / 10 ? 0 : time.now() - phase + throttlePeriod;
+        return Math.max(pausedUntil, Math.min(throttledUntil, nextTurn));
     }
 
     @Override
@@ -79,7 +100,7 @@ final class SimulatedHost implements Clock, Transport {
         if (isAwake()) {
             task.run();
         } else {
-            time.at(pausedUntil, () -> runWhenAwake(task, isCancelled));
+            time.at(wakesAt(), () -> runWhenAwake(task, isCancelled));
         }
     }
 
@@ -92,7 +113,7 @@ final class SimulatedHost implements Clock, Transport {
 
     @Override
     public void resolve(InetSocketAddress name, Consumer<List<InetSocketAddress>> done) {
-        execute(() -> done.accept(List.copyOf(running.keySet())));
+        execute(() -> done.accept(List.copyOf(zone.get())));
     }
 
     private void deliver(InetSocketAddress to, Consumer<SimulatedHost> arrival) {

@@ -106,6 +106,11 @@ abstract class SimulatedJvm implements GossipedPeers.Addresses {
     /** Returns whether the program's sockets would dial an address that it has resolved from the name. */
     abstract boolean mayDial(String target, IpAddress address);
 
+    /** Runs {@code then} when the node may start. */
+    void searchSeeds(Runnable then) {
+        then.run();
+    }
+
     /** Starts the node, which attaches its endpoint after a delay, whatever it has heard by then. */
     final void start(long delayNanos) {
         services.watchOwnEndpoints(identities);
@@ -204,8 +209,8 @@ abstract class SimulatedJvm implements GossipedPeers.Addresses {
     }
 
     final Optional<IpAddress> resolve(String target) {
-        return Objects.requireNonNull(services.directory().get().zone(VNI.value()))
-                .addressesOf(target)
+        return Optional.ofNullable(services.directory().get().zone(VNI.value()))
+                .flatMap(zone -> zone.addressesOf(target))
                 .flatMap(all -> all.stream().findFirst());
     }
 

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.overlay.seeds;
+
+import org.jspecify.annotations.NullMarked;
