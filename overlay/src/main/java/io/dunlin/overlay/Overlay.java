@@ -287,7 +287,7 @@ public final class Overlay implements Closeable {
         private Optional<Secret<KeyRing>> key = Optional.empty();
         private Optional<Secret<String>> token = Optional.empty();
         private Optional<Path> state = Optional.empty();
-        private Duration timeout = Duration.ofSeconds(30);
+        private Optional<Duration> timeout = Optional.empty();
         private NodeOptions options = NodeOptions.DEFAULT;
         private UnaryOperator<NodeConfig> config = UnaryOperator.identity();
         private boolean hasMulticast;
@@ -458,12 +458,15 @@ public final class Overlay implements Closeable {
             return this;
         }
 
-        /** Sets how long {@link #start} waits for the cluster. The default is 30 seconds. A step that takes less than 2.5 seconds never times out. */
+        /**
+         * Sets how long {@link #start} waits for the cluster. The default is 30 seconds, or five minutes for a seed that is
+         * only slow. A step that takes less than 2.5 seconds never times out.
+         */
         public Builder timeout(Duration limit) {
             if (limit.isNegative()) {
                 throw new IllegalArgumentException("timeout must not be negative: " + limit);
             }
-            timeout = limit;
+            timeout = Optional.of(limit);
             return this;
         }
 
@@ -528,7 +531,7 @@ public final class Overlay implements Closeable {
                     rules.isEmpty() ? AccessPolicy.OPEN : AccessPolicy.of(rules),
                     ruleMode,
                     state.isPresent());
-            var progress = new Progress(Optional.of(timeout), wording, System::nanoTime, line -> LOG.info(log, line));
+            var progress = Progress.limited(timeout, wording, System::nanoTime, line -> LOG.info(log, line));
             var member = new Member(settings, endpoint, progress);
             ready.map(CallbackCheck::new).ifPresent(member.readiness()::use);
             try {

@@ -117,7 +117,7 @@ public final class Launcher {
 
     private CallerLookup start(AgentOptions options) throws IOException, ExecutionException, InterruptedException {
         var progress =
-                new Progress(Optional.of(options.timeout()), options.wording(), System::nanoTime, Console::notice);
+                Progress.limited(options.waitLimit(), options.wording(), System::nanoTime, Console::notice);
         var node = new AgentNode(options, progress, jvm::loadModule);
         Future<JvmPatches> patches =
                 submit("dunlin-patch", () -> JvmPatches.prepare(instrumentation, new SocketPatches()));

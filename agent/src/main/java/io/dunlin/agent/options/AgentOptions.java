@@ -1,5 +1,6 @@
 package io.dunlin.agent.options;
 
+import io.dunlin.overlay.settings.Progress;
 import io.dunlin.agent.endpoint.NamePolicy;
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
@@ -51,7 +52,7 @@ import java.util.regex.Pattern;
  * @param host how the JVM uses the host's networks
  * @param cipherDirectory a further directory in which to look for ipsec-mb
  * @param gracePeriod how long connections to an unreachable backend stay open
- * @param timeout how long to wait for the endpoint to become usable, and at the exit for a peer that has stopped reading
+ * @param waitLimit how long to wait for the endpoint to become usable, and at the exit for a peer that has stopped reading
  * @param log the least severe messages to print
  */
 public record AgentOptions(
@@ -77,9 +78,8 @@ public record AgentOptions(
         HostPolicy host,
         Optional<Path> cipherDirectory,
         Optional<Duration> gracePeriod,
-        Duration timeout,
+        Optional<Duration> waitLimit,
         Console.Level log) {
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern WITH_MILLIS = Pattern.compile("(?i)(\\d.*[hms])?(\\d{1,12})ms");
 
     /**
@@ -113,7 +113,7 @@ public record AgentOptions(
                 host,
                 values.one(Option.CIPHER_DIRECTORY, AgentOptions::path),
                 values.one(Option.GRACE_PERIOD, text -> MemberValues.gracePeriod(duration(text))),
-                values.one(Option.WAIT, AgentOptions::duration).orElse(DEFAULT_TIMEOUT),
+                values.one(Option.WAIT, AgentOptions::duration),
                 values.one(Option.LOG, AgentOptions::level).orElse(Console.Level.WARN));
         options.checkCombination(values);
         return options;
@@ -162,6 +162,11 @@ public record AgentOptions(
         var _ = BadInput.validated(
                 values.source(Option.SUBNET) + ": ",
                 () -> networkSettings(network).spec(network.orElse("default")));
+    }
+
+    /** Returns the {@link #waitLimit}, or its default. */
+    public Duration timeout() {
+        return waitLimit.orElse(Progress.DEFAULT_LIMIT);
     }
 
     /** Returns how messages name the options. */

@@ -144,7 +144,7 @@ public final class TemporaryNode implements ForwardingNode {
         var member = new Member(
                 settings,
                 new EndpointSettings(EndpointSpec.named(name), Map.of(), AccessPolicy.OPEN, RuleMode.SHARED, false),
-                new Progress(Optional.empty(), settings.wording(), System::nanoTime, progress));
+                Progress.unlimited(settings.wording(), System::nanoTime, progress));
         try {
             return new TemporaryNode(member, member.start());
         } catch (JoinRefusedException e) {

@@ -266,7 +266,7 @@ class TemporaryNodeTest {
     void needsTheClustersPortIfNoNodeCanReachAFreePort() throws Exception {
         GossipConfig laptop = gossip("laptop", LOCAL_ADDRESS, 1).join(RELEASED_ADDRESS);
         var wording = new CommandWording();
-        var progress = new Progress(Optional.empty(), wording, System::nanoTime, lines::add);
+        var progress = Progress.unlimited(wording, System::nanoTime, lines::add);
         try (Gossip _ = startReleasedMember()) {
             try (var _ = new DatagramSocket(
                     DATA_PATH_PORT, IpAddress.parse(LOCAL_ADDRESS).toInetAddress())) {

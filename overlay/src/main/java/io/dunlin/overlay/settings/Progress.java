@@ -19,17 +19,17 @@ public final class Progress {
     private static final Duration NORMAL_DELAY = Duration.ofMillis(2500);
 
     /**
-     * How long a peer that accepts connections may delay the start, if the time limit is shorter. It is bounded because
+     * How long a peer that accepts connections may delay the start, unless the user has set a limit. It is bounded because
      * the peer may be another program, which never responds.
      */
     private static final Duration SLOW_PEER_LIMIT = Duration.ofMinutes(5);
 
-    /** A limit below this default asks for a quick failure, and is not extended. */
-    private static final Duration USUAL_LIMIT = Duration.ofSeconds(30);
+    public static final Duration DEFAULT_LIMIT = Duration.ofSeconds(30);
 
     private static final long RETRY_MILLIS = 250;
 
     private final Optional<Duration> limit;
+    private final boolean awaitsSlowPeers;
     private final Wording wording;
     private final LongSupplier nanoClock;
     private final Consumer<String> report;
@@ -45,13 +45,22 @@ public final class Progress {
     private long excusedNanos;
 
     /**
-     * Starts the clock.
+     * Starts the clock of a start that waits until the user gives up.
      *
-     * @param limit the time limit, or empty to wait until the user gives up
      * @param report receives a line for each obstacle that lasts
      */
-    public Progress(Optional<Duration> limit, Wording wording, LongSupplier nanoClock, Consumer<String> report) {
+    public static Progress unlimited(Wording wording, LongSupplier nanoClock, Consumer<String> report) {
+        return new Progress(Optional.empty(), false, wording, nanoClock, report);
+    }
+
+    /** Like {@link #unlimited}, with the user's time limit, or else a default that a slow peer extends. */
+    public static Progress limited(Optional<Duration> given, Wording wording, LongSupplier nanoClock, Consumer<String> report) {
+        return new Progress(Optional.of(given.orElse(DEFAULT_LIMIT)), given.isEmpty(), wording, nanoClock, report);
+    }
+
+    private Progress(Optional<Duration> limit, boolean awaitsSlowPeers, Wording wording, LongSupplier nanoClock, Consumer<String> report) {
         this.limit = limit;
+        this.awaitsSlowPeers = awaitsSlowPeers;
         this.wording = wording;
         this.nanoClock = nanoClock;
         this.report = report;
@@ -70,7 +79,7 @@ public final class Progress {
     /** Like {@link #blockedBy}, for a peer that is known to be there, and therefore gets more time. */
     public synchronized void blockedBySlowPeer(String reason) {
         blockedBy(reason);
-        isPeerSlow = true;
+        isPeerSlow = awaitsSlowPeers;
         slowSince = nanoClock.getAsLong();
     }
 
@@ -124,7 +133,7 @@ public final class Progress {
         }
         Duration elapsed = Duration.ofNanos(now - startedAt);
         Optional<Duration> allowed =
-                limit.map(time -> isPeerSlow && time.compareTo(USUAL_LIMIT) >= 0 && time.compareTo(SLOW_PEER_LIMIT) < 0 ? SLOW_PEER_LIMIT : time);
+                isPeerSlow ? Optional.of(SLOW_PEER_LIMIT) : limit;
         if (allowed.isPresent() && elapsed.minusNanos(isPeerSlow ? 0 : excusedNanos).compareTo(allowed.get()) >= 0) {
             throw new IOException(obstacle + " (gave up after " + elapsed.toSeconds() + " s; the option "
                     + wording.option("wait") + " sets the limit)");

@@ -15,7 +15,7 @@ class ProgressTest {
     private final List<String> lines = new ArrayList<>();
     private long nanos;
     private final Progress progress =
-            new Progress(Optional.of(Duration.ofSeconds(30)), new Plain(), () -> nanos, lines::add);
+            Progress.limited(Optional.empty(), new Plain(), () -> nanos, lines::add);
 
     private static final class Plain implements Wording {
         @Override
@@ -27,6 +27,14 @@ class ProgressTest {
         public String option(String name, String value) {
             return name + "=" + value;
         }
+    }
+
+    @Test
+    void aSlowPeerDoesNotExtendTheUsersLimit() {
+        var given = Progress.limited(Optional.of(Duration.ofSeconds(60)), new Plain(), () -> nanos, lines::add);
+        given.blockedBySlowPeer("paused");
+        nanos += Duration.ofSeconds(60).toNanos();
+        assertThatIOException().isThrownBy(given::check);
     }
 
     @Test
@@ -72,7 +80,7 @@ class ProgressTest {
 
     @Test
     void withoutALimitAnObstacleIsOnlyReported() throws IOException {
-        var unlimited = new Progress(Optional.empty(), new Plain(), () -> nanos, lines::add);
+        var unlimited = Progress.unlimited(new Plain(), () -> nanos, lines::add);
         unlimited.blockedBy("no answer");
         nanos = TimeUnit.DAYS.toNanos(1);
         unlimited.check();
