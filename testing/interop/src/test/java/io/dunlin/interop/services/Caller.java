@@ -181,6 +181,7 @@ final class Caller {
         return threads.isEmpty() ? null : threads.remove(0);
     }
 
+    @SuppressWarnings("AddressSelection") // The service has one address.
     private static InetAddress resolve() throws IOException {
         return InetAddress.getByName(Server.SERVICE);
     }

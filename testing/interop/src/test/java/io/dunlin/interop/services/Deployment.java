@@ -2,11 +2,13 @@ package io.dunlin.interop.services;
 
 import static java.util.stream.Collectors.joining;
 
+import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Lab;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -16,6 +18,8 @@ import java.util.stream.Stream;
  */
 final class Deployment implements AutoCloseable {
     private static final String KERNEL_VIP = "10.96.0.10";
+    private static final int STATUS_PORT = 7947;
+    private static final Pattern FAILED_PEERS = Pattern.compile("dunlin_peers\\{.*state=\"failed\".*} [1-9]");
     private static final String KEY = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
 
     private final Lab lab;
@@ -51,19 +55,19 @@ final class Deployment implements AutoCloseable {
     }
 
     Twins startClient() {
-        clients.add(start("client-" + (started.size() + 1), ""));
+        clients.add(start("client-" + (started.size() + 1), ",status-port=" + STATUS_PORT));
         route();
         return clients.getLast();
     }
 
-    private Twins start(String name, String service, String... arguments) {
+    private Twins start(String name, String role, String... arguments) {
         Host kernel = lab.namespaceHost("kernel-" + name);
         Host agent = lab.namespaceHost("agent-" + name);
         String hostsFile = "-Djdk.net.hosts.file=" + kernel.write("hosts", KERNEL_VIP + " " + Server.SERVICE + "\n");
         String seeds = members().stream()
                 .map(member -> ",join=" + member.agentHost().address())
                 .collect(joining());
-        String options = "name=" + name + ",private,log=info,key-file=" + agent.write("key", KEY) + service + seeds;
+        String options = "name=" + name + ",private,log=info,key-file=" + agent.write("key", KEY) + role + seeds;
         var twins = new Twins(
                 name,
                 kernel,
@@ -103,6 +107,19 @@ final class Deployment implements AutoCloseable {
         member.run("compute " + seconds);
         for (CpuQuota quota : quotas) {
             quota.lift();
+        }
+    }
+
+    /** Waits until the member's node has declared a peer failed. */
+    void awaitFailedPeer(Twins observer) throws InterruptedException {
+        Host host = observer.agentHost();
+        String[] curl = {"curl", "-s", "--noproxy", "*", "http://" + host.address() + ":" + STATUS_PORT + "/metrics"};
+        long deadline = System.nanoTime() + Child.TIMEOUT.toNanos();
+        while (!FAILED_PEERS.matcher(lab.namespaces().run(host.name(), curl).output()).find()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new AssertionError(observer + " declared no peer failed within " + Child.TIMEOUT);
+            }
+            Thread.sleep(500);
         }
     }
 

@@ -3,7 +3,6 @@ package io.dunlin.interop.services;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.interop.services.Caller.Kind;
 import java.io.IOException;
@@ -43,7 +42,7 @@ final class Scenario implements AutoCloseable {
 
     /** Prepares a scenario. Each of the agent's options is preceded by a comma. */
     Scenario(Lab lab, int backends, String agentOptions) {
-        Lab.assumeNamespaces("nft", "kill");
+        Lab.assumeNamespaces("nft", "kill", "curl");
         long seed = Long.getLong("dunlin.seed", 1);
         this.backends = backends;
         title = "-Ddunlin.seed=" + seed + ", backends=" + backends;
@@ -101,7 +100,7 @@ final class Scenario implements AutoCloseable {
         Twins victim = anyBackend();
         compare("start of a client while " + victim + " is paused and declared failed", () -> {
             victim.signal("STOP");
-            awaitDeclaredFailed(victim);
+            deployment.awaitFailedPeer(client());
             resumeAfterNewClient(victim, seconds);
         }, Kind.SHUTDOWN_HOOK);
     }
@@ -118,18 +117,6 @@ final class Scenario implements AutoCloseable {
         newcomer.run("stop");
         release(newcomer);
         newcomer.awaitExit();
-    }
-
-    /** Waits until the latest news of the member in the client's log is its failure. */
-    private void awaitDeclaredFailed(Twins member) {
-        Child observer = client().agent();
-        while (!observer.output()
-                .lines()
-                .filter(line -> line.matches(".*peers (failed|returned): .*" + member + ".*"))
-                .reduce("", (_, later) -> later)
-                .contains("peers failed")) {
-            observer.awaitLine("peers failed");
-        }
     }
 
     void overload(Twins victim, int seconds) throws Exception {
