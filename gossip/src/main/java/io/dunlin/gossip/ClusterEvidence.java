@@ -30,7 +30,10 @@ record ClusterEvidence(Introduction local, @Nullable Introduction remote, List<N
     @Nullable
     NodeState responder() {
         String name = remote == null ? null : remote.name();
-        return members.stream().filter(member -> member.name().equals(name)).findFirst().orElse(null);
+        return members.stream()
+                .filter(member -> member.name().equals(name))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns whether both sides know a member by the same name at the same address, as the halves of a partition do. */
@@ -70,7 +73,9 @@ record ClusterEvidence(Introduction local, @Nullable Introduction remote, List<N
         }
         String responder = remote.name();
         Set<Integer> theirs = remote.seedAddresses();
-        Set<Integer> peers = addresses(members.stream().filter(member -> !member.name().equals(responder)).toList());
+        Set<Integer> peers = addresses(members.stream()
+                .filter(member -> !member.name().equals(responder))
+                .toList());
         return local.seedAddresses().stream()
                 .filter(seed -> theirs.contains(seed) || peers.contains(seed))
                 .count();

@@ -39,7 +39,10 @@ record Introduction(
     /** Returns the CRC-32 of a host name or an IP address, and its port. */
     static int digest(InetSocketAddress seed) {
         var crc = new CRC32();
-        crc.update(seed.isUnresolved() ? seed.getHostString().getBytes(UTF_8) : seed.getAddress().getAddress());
+        crc.update(
+                seed.isUnresolved()
+                        ? seed.getHostString().getBytes(UTF_8)
+                        : seed.getAddress().getAddress());
         crc.update(seed.getPort() >>> 8);
         crc.update(seed.getPort());
         return (int) crc.getValue();
@@ -49,7 +52,9 @@ record Introduction(
         byte[] text = name.getBytes(UTF_8);
         var out = ByteBuffer.allocate(
                 FIXED_LENGTH + text.length + Integer.BYTES * (seedNames.size() + seedAddresses.size()));
-        out.putInt(MAGIC).put((byte) ((isJoining ? 1 : 0) | (hasJoined ? 2 : 0))).putInt((int) firstIncarnation);
+        out.putInt(MAGIC)
+                .put((byte) ((isJoining ? 1 : 0) | (hasJoined ? 2 : 0)))
+                .putInt((int) firstIncarnation);
         out.put((byte) text.length).put(text);
         put(out, seedNames);
         put(out, seedAddresses);

@@ -177,7 +177,8 @@ final class JoinGuard {
                 && merging.isEmpty()
                 && (unanswered == 0
                         || clock.nanoTime() - undecided.getFirst().sinceNanos() >= CHOICE_TIMEOUT.toNanos())) {
-            Response best = Collections.max(undecided, Comparator.comparingLong(each -> each.evidence().sharedSeeds()));
+            Response best = Collections.max(
+                    undecided, Comparator.comparingLong(each -> each.evidence().sharedSeeds()));
             undecided.remove(best);
             exchange(best.call(), best.evidence(), false);
         }

@@ -109,7 +109,8 @@ final class Protocol {
                 this::conflicts,
                 routing);
         this.meta = new LocalMeta(roster, keys, config.meta(), routing.scope().name());
-        this.sender = new PacketSender(config, transport, packets, broadcasts, roster, layer, choice, drops, routing.scope());
+        this.sender =
+                new PacketSender(config, transport, packets, broadcasts, roster, layer, choice, drops, routing.scope());
         this.blockedTransports = new BlockedTransportDetector(observer);
         var streamPings = new StreamPings(transport, streams, choice, roster);
         this.conflicts = new ConflictResolver(
@@ -147,7 +148,14 @@ final class Protocol {
         this.strangers = new Strangers(this.clock, observer);
         this.guard = new JoinGuard(
                 this.clock, table, pushPuller, routing, strangers, this::seeds, this::introduction, this::lastSeen);
-        this.seeds = new Seeds(this.clock, random, table, roster, transport, guard, routing.scope().trust());
+        this.seeds = new Seeds(
+                this.clock,
+                random,
+                table,
+                roster,
+                transport,
+                guard,
+                routing.scope().trust());
         this.rejoin = new Rejoin(profile, this.clock, random, table, guard, seeds, strangers);
         this.membership = new LayerMembership(
                 config, this.clock, table, roster, sender, transport, streams, choice, blockedTransports, gossiper);

@@ -179,7 +179,13 @@ final class PushPuller {
         if (partner.isEmpty()) {
             done.accept(new Exchange(0, "no other member is alive"));
         } else {
-            exchange(partner.getFirst().address(), localState(false, partner), partner, keys.of(partner.getFirst()), false, done);
+            exchange(
+                    partner.getFirst().address(),
+                    localState(false, partner),
+                    partner,
+                    keys.of(partner.getFirst()),
+                    false,
+                    done);
         }
     }
 
@@ -214,7 +220,9 @@ final class PushPuller {
             boolean join,
             Consumer<Exchange> done) {
         Consumer<PushPull> answered = state -> {
-            if (!partner.isEmpty() && !lists(state, partner.getFirst().name(), partner.getFirst().address())) {
+            if (!partner.isEmpty()
+                    && !lists(
+                            state, partner.getFirst().name(), partner.getFirst().address())) {
                 done.accept(new Exchange(0, "another member has responded"));
                 return;
             }
@@ -227,7 +235,8 @@ final class PushPuller {
     }
 
     private static boolean lists(PushPull state, @Nullable String name, @Nullable InetSocketAddress address) {
-        return state.nodes().stream().anyMatch(node -> node.name().equals(name) && node.address().equals(address));
+        return state.nodes().stream()
+                .anyMatch(node -> node.name().equals(name) && node.address().equals(address));
     }
 
     private void call(
@@ -236,18 +245,23 @@ final class PushPuller {
             KeyRing.@Nullable Key key,
             Consumer<PushPull> answered,
             Consumer<String> failed) {
-        transport.call(address, streams.encode(request, key), true, profile.streamTimeout().toNanos(), result -> {
-            if (result instanceof Transport.CallResult.Failed) {
-                blockedTransports.streamFailed(address);
-            } else {
-                blockedTransports.streamSucceeded(address);
-            }
-            switch (result) {
-                case Transport.CallResult.Reply reply -> reply(reply.message(), address, answered, failed);
-                case Transport.CallResult.Failed failure -> failed.accept(failure.why());
-                case Transport.CallResult.Sent _ -> failed.accept("no response");
-            }
-        });
+        transport.call(
+                address,
+                streams.encode(request, key),
+                true,
+                profile.streamTimeout().toNanos(),
+                result -> {
+                    if (result instanceof Transport.CallResult.Failed) {
+                        blockedTransports.streamFailed(address);
+                    } else {
+                        blockedTransports.streamSucceeded(address);
+                    }
+                    switch (result) {
+                        case Transport.CallResult.Reply reply -> reply(reply.message(), address, answered, failed);
+                        case Transport.CallResult.Failed failure -> failed.accept(failure.why());
+                        case Transport.CallResult.Sent _ -> failed.accept("no response");
+                    }
+                });
     }
 
     private PushPull localState(boolean join, List<NodeState> to) {
@@ -281,7 +295,8 @@ final class PushPuller {
 
     /** Responds to a {@link #pull}. */
     byte[] introduce(Introduction self, Sender from) {
-        return streams.encodeReply(new PushPull(false, localState(false, List.of()).nodes(), self.encode()), from.key());
+        return streams.encodeReply(
+                new PushPull(false, localState(false, List.of()).nodes(), self.encode()), from.key());
     }
 
     /**

@@ -140,6 +140,8 @@ final class Rejoin implements Observer {
 
     private void evictExpired() {
         long now = clock.nanoTime();
-        failed.values().removeIf(member -> now - member.sinceNanos() > REMEMBERED_FOR.toNanos() || strangers.isReported(member.address()));
+        failed.values()
+                .removeIf(member ->
+                        now - member.sinceNanos() > REMEMBERED_FOR.toNanos() || strangers.isReported(member.address()));
     }
 }

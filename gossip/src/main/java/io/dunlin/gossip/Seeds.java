@@ -84,7 +84,14 @@ final class Seeds {
         }
     }
 
-    Seeds(Clock clock, RandomGenerator random, MemberTable table, Roster roster, Transport transport, JoinGuard guard, ClusterScope.Trust trust) {
+    Seeds(
+            Clock clock,
+            RandomGenerator random,
+            MemberTable table,
+            Roster roster,
+            Transport transport,
+            JoinGuard guard,
+            ClusterScope.Trust trust) {
         this.clock = clock;
         this.random = random;
         this.table = table;
@@ -167,7 +174,9 @@ final class Seeds {
 
     /** Returns whether this member has neither found a cluster through its seeds, nor founded one. */
     boolean isSearching() {
-        return !hasJoined && !roster.isLeaving() && (joining > 0 || (!isListedByName() && seeds.stream().noneMatch(seed -> seed.isMet)));
+        return !hasJoined
+                && !roster.isLeaving()
+                && (joining > 0 || (!isListedByName() && seeds.stream().noneMatch(seed -> seed.isMet)));
     }
 
     void foundCluster() {

@@ -40,8 +40,8 @@ final class Strangers {
 
     void met(InetSocketAddress address, String why) {
         if (!strangers.containsKey(address) && strangers.size() < MAX_ADDRESSES) {
-            var added = new Stranger("the node at " + HostPort.text(address)
-                    + " belongs to another cluster, and is skipped: " + why);
+            var added = new Stranger(
+                    "the node at " + HostPort.text(address) + " belongs to another cluster, and is skipped: " + why);
             strangers.put(address, added);
             clock.schedule(REPORT_AFTER.toNanos(), () -> review(address, added));
         }
@@ -80,7 +80,10 @@ final class Strangers {
     }
 
     private void publish() {
-        reports = strangers.values().stream().filter(each -> each.isReported).map(each -> each.report).toList();
+        reports = strangers.values().stream()
+                .filter(each -> each.isReported)
+                .map(each -> each.report)
+                .toList();
     }
 
     /** Returns one sentence for each address. Thread-safe. */

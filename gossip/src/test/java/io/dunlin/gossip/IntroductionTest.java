@@ -21,7 +21,8 @@ class IntroductionTest {
     @Test
     void aTruncatedOneIsIgnored() {
         for (int length = 0; length < bytes.length; length++) {
-            assertThat(Introduction.decode(Bytes.wrap(Arrays.copyOf(bytes, length)))).isNull();
+            assertThat(Introduction.decode(Bytes.wrap(Arrays.copyOf(bytes, length))))
+                    .isNull();
         }
     }
 }

@@ -281,8 +281,8 @@ final class RoutedCluster {
             SplittableRandom own = random.split();
             TurningKeys keys = hasKey ? new TurningKeys(ring) : null;
             this.tables = new Tables(name, host, own, TableLimits.DEFAULT);
-            var options =
-                    new RoutingOptions(this, LinkSettings.NONE, () -> spec.extraSeeds, spec.isPinned, spec.relays, spec.scope);
+            var options = new RoutingOptions(
+                    this, LinkSettings.NONE, () -> spec.extraSeeds, spec.isPinned, spec.relays, spec.scope);
             this.routing = new Router(new Links.Identity(name, "", keys), options, host, own, sockets, links, HEAP);
             this.protocol = new Protocol(
                     ProtocolConfig.of(name, Profile.lan()),

@@ -43,9 +43,17 @@ class TwoClustersTest {
 
     @ParameterizedTest
     @CsvSource({
-        "3, 0, new, api", "3, 3, new, api", "3, 20, new, api", "3, 90, new, api", "3, 90, job, api",
-        "1, 0, new, api", "1, 90, new, api", "1, 90, db, api",
-        "3, 0, new, nat", "1, 90, new, nat", "3, 90, job, nat"
+        "3, 0, new, api",
+        "3, 3, new, api",
+        "3, 20, new, api",
+        "3, 90, new, api",
+        "3, 90, job, api",
+        "1, 0, new, api",
+        "1, 90, new, api",
+        "1, 90, db, api",
+        "3, 0, new, nat",
+        "1, 90, new, nat",
+        "3, 90, job, nat"
     })
     void aReusedAddressIsSkippedAndReported(int host, int seconds, String successor, String observer) {
         start(1, "db", 1);
@@ -64,7 +72,9 @@ class TwoClustersTest {
         assertThat(members(staging)).containsExactly(successor, "staging");
         assertThat(production.protocol.strangers()).singleElement().asString().contains("another cluster");
         network.run(Strangers.REPORT_FOR);
-        assertThat(production.protocol.strangers()).as("only a seed is still called").hasSize(host == 1 ? 1 : 0);
+        assertThat(production.protocol.strangers())
+                .as("only a seed is still called")
+                .hasSize(host == 1 ? 1 : 0);
     }
 
     @ParameterizedTest

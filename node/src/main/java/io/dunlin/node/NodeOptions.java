@@ -160,7 +160,17 @@ public final class NodeOptions {
      */
     public NodeOptions selfAssigning() {
         return new NodeOptions(
-                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, true, gracePeriod, clusterName);
+                advertise,
+                gateway,
+                drainTimeout,
+                bufferLimit,
+                ports,
+                relay,
+                links,
+                policyFile,
+                true,
+                gracePeriod,
+                clusterName);
     }
 
     /** Returns whether the node is {@linkplain #selfAssigning independent} of its networks' owners. */
@@ -208,8 +218,17 @@ public final class NodeOptions {
     public NodeOptions clusterName(String name) {
         LegalName.check("cluster", name);
         return new NodeOptions(
-                advertise, gateway, drainTimeout, bufferLimit, ports, relay, links, policyFile, isSelfAssigning,
-                gracePeriod, name.toLowerCase(Locale.ROOT));
+                advertise,
+                gateway,
+                drainTimeout,
+                bufferLimit,
+                ports,
+                relay,
+                links,
+                policyFile,
+                isSelfAssigning,
+                gracePeriod,
+                name.toLowerCase(Locale.ROOT));
     }
 
     /** Returns the name of the node's cluster, if it has been given one. */

@@ -224,7 +224,8 @@ class AddressConflictTest {
 
         assertThat(fatal(nodes.get(0))).isEmpty();
         assertThat(first.services().status("web").orElseThrow().spec().vips()).isEqualTo(vips);
-        assertThat(client.explain("db:80").cause().orElseThrow()).contains("other members are in an older or larger one");
+        assertThat(client.explain("db:80").cause().orElseThrow())
+                .contains("other members are in an older or larger one");
     }
 
     @Test

@@ -38,10 +38,7 @@ final class HealthMonitor {
                     new Problem(Problem.FATAL, "endpoint " + endpoint.spec().name(), "it is closed");
             return new OverlayHealth(List.of(closed), Optional.of("closed"), address);
         }
-        return new OverlayHealth(
-                attached.node().health().problems(),
-                readiness.whyNotReady(),
-                address);
+        return new OverlayHealth(attached.node().health().problems(), readiness.whyNotReady(), address);
     }
 
     private boolean isClosed() {

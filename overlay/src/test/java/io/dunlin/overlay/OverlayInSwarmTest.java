@@ -76,7 +76,11 @@ class OverlayInSwarmTest {
         swarm.createService("backend", ServiceSpec.named("web"));
         String token = manager.joinToken(SwarmRole.WORKER);
         var isReady = new AtomicBoolean();
-        try (Overlay web = program("web1", 2).token(token).service("web").readyWhen(isReady::get).start();
+        try (Overlay web = program("web1", 2)
+                        .token(token)
+                        .service("web")
+                        .readyWhen(isReady::get)
+                        .start();
                 Overlay app = program("app", 3).token(token).start()) {
             OverlayReadinessTest.assertCallsFollowReadiness(web, app, isReady);
         }

@@ -41,7 +41,8 @@ class OverlayReadinessTest {
         var services = observer.network().services();
         await(() -> services.status("web").stream()
                 .flatMap(status -> status.backends().stream())
-                .anyMatch(each -> each.state() == state && services.readiness("web").apply(each).equals(readiness)));
+                .anyMatch(each -> each.state() == state
+                        && services.readiness("web").apply(each).equals(readiness)));
     }
 
     /** Takes the only backend of the service {@code web} from starting to ready, to unready, and back. */
@@ -57,7 +58,8 @@ class OverlayReadinessTest {
                 isReady.set(false);
                 awaitBackend(app, Backend.State.DRAINING, Readiness.READY);
                 assertThat(web.health().whyNotReady()).contains("the application reports that it is not ready");
-                assertThatThrownBy(() -> app.socketFactory().createSocket("web", 80)).isInstanceOf(ConnectException.class);
+                assertThatThrownBy(() -> app.socketFactory().createSocket("web", 80))
+                        .isInstanceOf(ConnectException.class);
                 client.getOutputStream().write(42);
                 assertThat(accepted.getInputStream().read()).isEqualTo(42);
             }
@@ -71,7 +73,10 @@ class OverlayReadinessTest {
     @Tag("slow")
     void anUnreadyBackendKeepsItsConnectionsAndGetsNoNewOnes() throws IOException {
         var isReady = new AtomicBoolean();
-        try (Overlay web = program("web1", 1).service("web").readyWhen(isReady::get).start();
+        try (Overlay web = program("web1", 1)
+                        .service("web")
+                        .readyWhen(isReady::get)
+                        .start();
                 Overlay app = program("app", 2).join(web.joinAddress()).start()) {
             assertCallsFollowReadiness(web, app, isReady);
         }
@@ -80,7 +85,8 @@ class OverlayReadinessTest {
     @Test
     void theApplicationAndTheOperatorCannotUndoEachOther() throws IOException {
         var isReady = new AtomicBoolean(true);
-        try (Overlay web = program("web1", 1).service("web").readyWhen(isReady::get).start()) {
+        try (Overlay web =
+                program("web1", 1).service("web").readyWhen(isReady::get).start()) {
             await(() -> web.health().isReady());
             isReady.set(false);
             awaitBackend(web, Backend.State.DRAINING, Readiness.READY);
@@ -99,11 +105,14 @@ class OverlayReadinessTest {
             throw new AssertionError("expected by the test");
         });
         var blocked = new CompletableFuture<Boolean>();
-        try (Overlay web = program("web1", 1).readyWhen(() -> Objects.requireNonNull(callback.get()).getAsBoolean()).start()) {
+        try (Overlay web = program("web1", 1)
+                .readyWhen(() -> Objects.requireNonNull(callback.get()).getAsBoolean())
+                .start()) {
             await(() -> web.health().toString().matches("not ready .* threw java.lang.AssertionError.*"));
             callback.set(() -> true);
             await(() -> web.health().isReady());
-            assertThat(web.health().problems()).noneMatch(problem -> problem.subject().equals("application"));
+            assertThat(web.health().problems())
+                    .noneMatch(problem -> problem.subject().equals("application"));
             callback.set(blocked::join);
             await(() -> blocked.getNumberOfDependents() > 0);
             assertThat(web.health().isReady()).isTrue();
@@ -123,7 +132,8 @@ class OverlayReadinessTest {
             app.socketFactory().createSocket("web", 80).close();
             web.network().services().drain("web1", Duration.ofHours(1));
             awaitBackend(app, Backend.State.DRAINING, Readiness.READY);
-            assertThatThrownBy(() -> app.socketFactory().createSocket("web", 80)).isInstanceOf(ConnectException.class);
+            assertThatThrownBy(() -> app.socketFactory().createSocket("web", 80))
+                    .isInstanceOf(ConnectException.class);
         }
     }
 

@@ -91,7 +91,8 @@ class RuleModesTest {
     @Test
     @Tag("slow")
     void aFailedStartChangesNoRules() throws IOException {
-        try (Overlay db = program("db", 1).subnet("10.231.0.0/29").allowFrom("api").start()) {
+        try (Overlay db =
+                program("db", 1).subnet("10.231.0.0/29").allowFrom("api").start()) {
             for (int i = 0; i < 3; i++) {
                 db.network().attach(EndpointSpec.named("filler" + i).inMemory());
             }

@@ -116,8 +116,7 @@ public final class Launcher {
     }
 
     private CallerLookup start(AgentOptions options) throws IOException, ExecutionException, InterruptedException {
-        var progress =
-                Progress.limited(options.waitLimit(), options.wording(), System::nanoTime, Console::notice);
+        var progress = Progress.limited(options.waitLimit(), options.wording(), System::nanoTime, Console::notice);
         var node = new AgentNode(options, progress, jvm::loadModule);
         Future<JvmPatches> patches =
                 submit("dunlin-patch", () -> JvmPatches.prepare(instrumentation, new SocketPatches()));

@@ -118,8 +118,8 @@ public final class AgentNode {
         var firewall =
                 new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::warn);
         started.own(firewall::close);
-        var overlay =
-                new EndpointOverlay(parts.network(), parts.endpoint(), firewall, options.names(), started.readiness()::ignorePort);
+        var overlay = new EndpointOverlay(
+                parts.network(), parts.endpoint(), firewall, options.names(), started.readiness()::ignorePort);
         started.own(overlay::close);
         openControl(started, parts, wanted, overlay);
         started.awaitPeers(parts);

@@ -1,6 +1,5 @@
 package io.dunlin.agent.options;
 
-import io.dunlin.overlay.settings.Progress;
 import io.dunlin.agent.endpoint.NamePolicy;
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
@@ -14,6 +13,7 @@ import io.dunlin.overlay.ready.ReadinessCheck;
 import io.dunlin.overlay.ready.UrlCheck;
 import io.dunlin.overlay.settings.NetworkSettings;
 import io.dunlin.overlay.settings.NodeTuning;
+import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.Wording;
 import io.dunlin.vxlan.wire.Cidr;
 import java.nio.file.Path;

@@ -18,12 +18,15 @@ final class LabelVariable {
 
     /** Returns whether a part is read as several labels, but may have been meant as one. */
     static boolean isAmbiguous(String text) {
-        return phrases(text).anyMatch(phrase -> phrase.contains("=") && labels(phrase).size() > 1);
+        return phrases(text)
+                .anyMatch(phrase -> phrase.contains("=") && labels(phrase).size() > 1);
     }
 
     /** Splits at commas, and before each word that has an equals sign. */
     private static Stream<String> phrases(String text) {
-        return Arrays.stream(text.split(",|\\s(?=[^\\s,]*=)")).map(String::strip).filter(each -> !each.isEmpty());
+        return Arrays.stream(text.split(",|\\s(?=[^\\s,]*=)"))
+                .map(String::strip)
+                .filter(each -> !each.isEmpty());
     }
 
     private static List<String> labels(String phrase) {

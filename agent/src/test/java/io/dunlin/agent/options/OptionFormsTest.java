@@ -38,14 +38,25 @@ class OptionFormsTest {
 
     @Test
     void readyIsAPortOrAUrl() {
-        assertThat(AgentOptions.parse("ready=8080", Map.of("DUNLIN_RELAY", "x")).ready()).contains(new PortCheck(8080));
+        assertThat(AgentOptions.parse("ready=8080", Map.of("DUNLIN_RELAY", "x")).ready())
+                .contains(new PortCheck(8080));
         assertThat(AgentOptions.parse("ready=http://[::1]/a?b=c", Map.of()).ready())
                 .contains(new UrlCheck(URI.create("http://[::1]/a?b=c")));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"wait=ms", "wait=-5ms", "ready=0", "ready=true", "ready=https://localhost/", "ready=http://db/",
-            "ready=http://localhost:70000/", "ready=http://localhost/a b", "ready=http://localhost:80@db/"})
+    @ValueSource(
+            strings = {
+                "wait=ms",
+                "wait=-5ms",
+                "ready=0",
+                "ready=true",
+                "ready=https://localhost/",
+                "ready=http://db/",
+                "ready=http://localhost:70000/",
+                "ready=http://localhost/a b",
+                "ready=http://localhost:80@db/"
+            })
     void otherFormsAreRefused(String option) {
         assertThatThrownBy(() -> AgentOptions.parse(option, Map.of())).isInstanceOf(BadInput.class);
     }

@@ -52,7 +52,10 @@ public record HttpResponse(HttpStatus status, String contentType, Map<String, St
         all.putAll(headers);
         byte[] head = head(status, contentType, all).getBytes(StandardCharsets.ISO_8859_1);
         int length = withBody ? content.length : 0;
-        return ByteBuffer.allocate(head.length + length).put(head).put(content, 0, length).flip();
+        return ByteBuffer.allocate(head.length + length)
+                .put(head)
+                .put(content, 0, length)
+                .flip();
     }
 
     /**

@@ -139,7 +139,8 @@ public final class WebServer implements AutoCloseable {
             }
         }
         siteThreads.shutdown();
-        try (selector; listener) {
+        try (selector;
+                listener) {
             List.copyOf(connections).forEach(this::disconnect);
         } catch (IOException e) {
             LOG.warn("cannot close an HTTP port: {}", OneLine.of(e));

@@ -123,8 +123,10 @@ class WebServerTest {
         String body = "x".repeat(5 << 20);
         server.close();
         server = WebServer.start(LOOPBACK, _ -> HttpResponse.ok(HttpResponse.TEXT, body));
-        assertThat(ask("GET / HTTP/1.1\r\nCookie: " + "c".repeat(16_000) + "\r\n\r\n")).endsWith(body);
-        assertThat(ask("GET / HTTP/1.1\r\nCookie: " + "c".repeat(50_000) + "\r\n\r\n")).startsWith("HTTP/1.1 400 ");
+        assertThat(ask("GET / HTTP/1.1\r\nCookie: " + "c".repeat(16_000) + "\r\n\r\n"))
+                .endsWith(body);
+        assertThat(ask("GET / HTTP/1.1\r\nCookie: " + "c".repeat(50_000) + "\r\n\r\n"))
+                .startsWith("HTTP/1.1 400 ");
         assertThat(ask("GET / HTTP/1.1\r\nContent-Length: 1\r\n\r\nx")).startsWith("HTTP/1.1 400 ");
     }
 

@@ -56,7 +56,8 @@ public record RoutingAnnouncement(boolean relays, List<Long> homes, List<InetSoc
         if (!fitsAfter(meta)) {
             return meta;
         }
-        var out = ByteBuffer.allocate(Message.MAX_META - KeyAnnouncement.MAX_LENGTH).put(meta.array());
+        var out = ByteBuffer.allocate(Message.MAX_META - KeyAnnouncement.MAX_LENGTH)
+                .put(meta.array());
         out.put((byte) (relays ? 1 : 0)).put((byte) homes.size());
         homes.forEach(out::putLong);
         Fields.putAddresses(out, linkAddresses);

@@ -53,8 +53,9 @@ public record ClusterScope(String name, Trust trust) {
         Set<String> theirs = ours.isEmpty() ? Set.of() : names(remote);
         return theirs.isEmpty() || !Collections.disjoint(ours, theirs)
                 ? Optional.empty()
-                : Optional.of(PrintableText.of("its cluster is named \"" + theirs.iterator().next() + "\", not \""
-                        + ours.iterator().next() + "\""));
+                : Optional.of(PrintableText.of(
+                        "its cluster is named \"" + theirs.iterator().next() + "\", not \""
+                                + ours.iterator().next() + "\""));
     }
 
     private static Set<String> names(List<NodeState> members) {

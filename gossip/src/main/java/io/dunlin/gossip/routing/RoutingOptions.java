@@ -18,20 +18,36 @@ import java.util.function.Supplier;
  * @param scope which other members belong to the cluster
  */
 public record RoutingOptions(
-        Routing.Host host, LinkSettings links, Supplier<List<HostPort>> extraSeeds, boolean pinned, boolean relays, ClusterScope scope) {
+        Routing.Host host,
+        LinkSettings links,
+        Supplier<List<HostPort>> extraSeeds,
+        boolean pinned,
+        boolean relays,
+        ClusterScope scope) {
     /** Creates options with the default scope. */
     public RoutingOptions(
-            Routing.Host host, LinkSettings links, Supplier<List<HostPort>> extraSeeds, boolean pinned, boolean relays) {
+            Routing.Host host,
+            LinkSettings links,
+            Supplier<List<HostPort>> extraSeeds,
+            boolean pinned,
+            boolean relays) {
         this(host, links, extraSeeds, pinned, relays, ClusterScope.DEFAULT);
     }
 
     /** Returns the options of a member that has no data path, and only looks at the cluster. */
     public static RoutingOptions withoutDataPath(LinkSettings links) {
-        return new RoutingOptions(new Routing.Host() {}, links, List::of, false, false, new ClusterScope("", ClusterScope.Trust.SOLE_SEED));
+        return new RoutingOptions(
+                new Routing.Host() {},
+                links,
+                List::of,
+                false,
+                false,
+                new ClusterScope("", ClusterScope.Trust.SOLE_SEED));
     }
 
     /** Returns these options, pinned if the member's metadata leaves no room to announce home nodes. */
     public RoutingOptions forMeta(Bytes meta) {
-        return new RoutingOptions(host, links, extraSeeds, pinned || !RoutingAnnouncement.fitsAfter(meta), relays, scope);
+        return new RoutingOptions(
+                host, links, extraSeeds, pinned || !RoutingAnnouncement.fitsAfter(meta), relays, scope);
     }
 }

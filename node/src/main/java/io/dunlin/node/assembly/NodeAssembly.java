@@ -33,6 +33,7 @@ import io.dunlin.node.network.NetworkRegistry;
 import io.dunlin.node.network.NodeLostPeersAdapter;
 import io.dunlin.node.network.NodeNetworks;
 import io.dunlin.node.network.PublishedPorts;
+import io.dunlin.node.network.ReplyPathQueries;
 import io.dunlin.node.network.endpoints.IsolatedEndpoints;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.endpoints.NodeMulticast;
@@ -135,6 +136,7 @@ public final class NodeAssembly {
     private final Guards guards;
     private final Devices devices;
     private final HostLoops hostLoops;
+    private final ReplyPathQueries replyPaths;
     private final NodeCluster cluster;
     private final BiPredicate<Vni, IpAddress> hasOtherNetworks;
 
@@ -255,6 +257,8 @@ public final class NodeAssembly {
                             .name("dunlin-peer-query-" + name)
                             .start(task),
                     errors);
+            this.replyPaths = new ReplyPathQueries(env, membership, networks, queries);
+            queries.handle(PeerQueries.Topic.REPLY_PATH, replyPaths);
             this.flows = new FlowReports(env, membership, networks, peerStatuses, recent, queries);
             this.explainer = new NodeExplainAdapter(
                     env,
@@ -377,8 +381,8 @@ public final class NodeAssembly {
                     names,
                     services,
                     routes);
-            var ports =
-                    new PublishedPorts(env.name(), lock, state, endpoints, reservations, catalog, dataPaths, hostLoops);
+            var ports = new PublishedPorts(
+                    env.name(), lock, state, endpoints, reservations, catalog, dataPaths, hostLoops, replyPaths);
             return new AttachedNetwork(
                     state,
                     endpoints,

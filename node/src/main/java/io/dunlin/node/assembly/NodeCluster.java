@@ -14,6 +14,7 @@ import io.dunlin.node.PortPolicy;
 import io.dunlin.node.background.Agent;
 import io.dunlin.node.managers.CheckedGossip;
 import io.dunlin.node.managers.Managers;
+import io.dunlin.node.managers.SignsOfLife;
 import io.dunlin.node.nat.NodeTraversal;
 import io.dunlin.node.nat.probes.PathProber;
 import io.dunlin.node.platform.PortProbes;
@@ -272,8 +273,10 @@ final class NodeCluster {
         if (!isGraceCheckScheduled.getAndSet(true)) {
             lostPeersThread.schedule(delay, () -> {
                 isGraceCheckScheduled.set(false);
-                updates.expireGracePeriods(lostPeers.mayBeAlive()::contains)
-                        .ifPresent(next -> scheduleGraceCheck(next, lostPeers));
+                SignsOfLife signs = membership.signsOfLife();
+                signs.replace(lostPeers.mayBeAlive());
+                updates.expireGracePeriods(signs::mayBeAlive)
+                        .ifPresentOrElse(next -> scheduleGraceCheck(next, lostPeers), signs::clear);
             });
         }
     }

@@ -62,7 +62,8 @@ public record HttpRequest(String method, String target, Map<String, String> head
         Iterator<String> lines = head.lines().iterator();
         Matcher line = requestLine(lines.hasNext() ? lines.next() : "");
         Map<String, String> headers = headers(() -> Optional.of(lines.hasNext() ? lines.next() : ""));
-        if (headers.containsKey("transfer-encoding") || !headers.getOrDefault("content-length", "0").equals("0")) {
+        if (headers.containsKey("transfer-encoding")
+                || !headers.getOrDefault("content-length", "0").equals("0")) {
             throw new IllegalArgumentException("expected a request without a body");
         }
         return new HttpRequest(line.group(1), line.group(2), headers, "");

@@ -5,6 +5,7 @@ import io.dunlin.ipsec.rotation.PeerIdentity;
 import io.dunlin.node.Problem;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.managers.PeerListener;
+import io.dunlin.node.managers.SignsOfLife;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.keys.ClusterKeys;
@@ -29,6 +30,7 @@ public final class NodeMembership {
     private final NodeLock lock;
     private final @Nullable Managers managers;
     private final PeerAuthenticator roster;
+    private final SignsOfLife signsOfLife = new SignsOfLife();
     private final List<PeerListener> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable ClusterMember member;
     private volatile @Nullable AddressAuthority addresses;
@@ -63,6 +65,10 @@ public final class NodeMembership {
 
     public void setMember(ClusterMember started) {
         member = started;
+    }
+
+    public SignsOfLife signsOfLife() {
+        return signsOfLife;
     }
 
     public boolean isAlive(String name) {

@@ -56,7 +56,9 @@ class RemovedServiceTest {
         public RunningTask start(TaskOrder task) throws IOException {
             Endpoint endpoint =
                     task.network().attach(EndpointSpec.named(task.name()).sockets());
-            serve(endpoint.serverSocketFactory().createServerSocket(80), task.spec().command().getFirst().charAt(0));
+            serve(
+                    endpoint.serverSocketFactory().createServerSocket(80),
+                    task.spec().command().getFirst().charAt(0));
             return new RunningTask() {
                 @Override
                 public String endpoint() {
@@ -146,12 +148,14 @@ class RemovedServiceTest {
     void connectionsToTheVirtualIpAndTheLabelsLastUntilTheTaskStops() throws IOException {
         OverlayNetwork network = manager.network("back");
         Endpoint client = network.attach(EndpointSpec.named("client").sockets());
-        IpAddress task = swarm.service(null, "web").backends().getFirst().addresses().getFirst();
+        IpAddress task =
+                swarm.service(null, "web").backends().getFirst().addresses().getFirst();
         try (Socket socket = client.socketFactory().createSocket("web", 80)) {
             swarm.removeService(null, "web");
             await(isSignaled::isDone);
             assertThat(ask(socket)).isEqualTo("a");
-            assertThat(network.caller(task.toInetAddress()).orElseThrow().labels()).containsKey("tier");
+            assertThat(network.caller(task.toInetAddress()).orElseThrow().labels())
+                    .containsKey("tier");
             await(() -> worker.network("back").services().status("web").isEmpty());
 
             mayStop.complete(true);

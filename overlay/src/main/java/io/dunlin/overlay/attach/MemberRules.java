@@ -57,7 +57,11 @@ final class MemberRules {
         }
         boolean hasChanged = !before.equals(wanted.policy());
         if (hasChanged && !before.isOpen()) {
-            LOG.warn("replacing the rules of service {} on all nodes: {}, instead of {}", service, wanted.policy(), before);
+            LOG.warn(
+                    "replacing the rules of service {} on all nodes: {}, instead of {}",
+                    service,
+                    wanted.policy(),
+                    before);
         }
         return hasChanged;
     }

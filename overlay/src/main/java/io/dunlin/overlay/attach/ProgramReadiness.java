@@ -64,7 +64,8 @@ public final class ProgramReadiness {
         ReadinessCheck evidence = check;
         if (evidence != null) {
             node.health().include(this::problems);
-            new CheckLoop(node.name(), evidence, sockets, () -> !isDraining && !sockets.isClosed(), this::onResults).start();
+            new CheckLoop(node.name(), evidence, sockets, () -> !isDraining && !sockets.isClosed(), this::onResults)
+                    .start();
         } else if (own != null && own.hasHealthyPeer()) {
             BlockingThreads.builder()
                     .name("dunlin-backend-registration")
@@ -81,7 +82,9 @@ public final class ProgramReadiness {
             }
             own.admit(BackendAdmission.ALL);
         } catch (InterruptedException _) {
-            LOG.warn("this JVM does not become a backend of service {}, because its thread was interrupted", own.service());
+            LOG.warn(
+                    "this JVM does not become a backend of service {}, because its thread was interrupted",
+                    own.service());
         }
     }
 
@@ -98,11 +101,15 @@ public final class ProgramReadiness {
         if (results.whyNotReady().isPresent()) {
             return BackendAdmission.NONE;
         }
-        return results.isUnresponsive() && hasHealthyPeer.getAsBoolean() ? BackendAdmission.LAST_RESORT : BackendAdmission.ALL;
+        return results.isUnresponsive() && hasHealthyPeer.getAsBoolean()
+                ? BackendAdmission.LAST_RESORT
+                : BackendAdmission.ALL;
     }
 
     private List<Problem> problems() {
-        return results.fault().map(fault -> List.of(new Problem(Problem.ERROR, "application", fault))).orElse(List.of());
+        return results.fault()
+                .map(fault -> List.of(new Problem(Problem.ERROR, "application", fault)))
+                .orElse(List.of());
     }
 
     void onJoined() {

@@ -69,7 +69,8 @@ final class ServiceBackend {
     }
 
     private boolean isOwn(ServiceStatus.BackendStatus backend) {
-        return backend.node().equals(node.name()) && backend.name().equals(endpoint.spec().name());
+        return backend.node().equals(node.name())
+                && backend.name().equals(endpoint.spec().name());
     }
 
     /** Sets which new connections reach the JVM. Until it first admits all, it is a starting backend. */
@@ -99,7 +100,9 @@ final class ServiceBackend {
     void withdraw(BackendAdmission remaining) {
         lock.lock();
         try {
-            if (isRegistered && admission != BackendAdmission.NONE && !endpoint.socketHost().isClosed()) {
+            if (isRegistered
+                    && admission != BackendAdmission.NONE
+                    && !endpoint.socketHost().isClosed()) {
                 network.services().setAdmission(endpoint.spec().name(), remaining);
                 admission = remaining;
             }

@@ -111,9 +111,8 @@ final class GossipCluster implements Cluster {
         if (gossip != null) {
             InetAddress listen = gossip.listen().address().getAddress();
             InetAddress source = listen == null || listen.isAnyLocalAddress() ? address : listen;
-            SeedSearch.Found found = new SeedSearch(
-                            gossip, Optional.of(source), setup.options().links(), settings, progress)
-                    .run();
+            SeedSearch.Found found =
+                    new SeedSearch(gossip, Optional.of(source), setup.options().links(), settings, progress).run();
             isFirst = found.member().isEmpty();
             isSeed = found.isSeed();
         }
@@ -170,7 +169,8 @@ final class GossipCluster implements Cluster {
     @Override
     public OverlayNode start(NodeSetup setup) throws IOException {
         NodeOptions options = setup.options().selfAssigning();
-        return OverlayNode.start(setup.config(), settings.clusterName().map(options::clusterName).orElse(options));
+        return OverlayNode.start(
+                setup.config(), settings.clusterName().map(options::clusterName).orElse(options));
     }
 
     @Override

@@ -30,14 +30,19 @@ public record PeerSync(OverlayNode node, JoinSettings settings, Progress progres
 
     /** Waits until the node has the state of at least one peer, and thereby knows the cluster's networks. */
     void awaitClusterState(boolean isSeed) throws InterruptedException {
-        progress.blockedBySlowPeer("the cluster responds over TCP, but has not sent its state: either a member is paused or"
-                + " overloaded, or UDP is blocked on the gossip port (allow it in both directions), or a member behind"
-                + " mapped ports does not advertise its host's address");
+        progress.blockedBySlowPeer(
+                "the cluster responds over TCP, but has not sent its state: either a member is paused or"
+                        + " overloaded, or UDP is blocked on the gossip port (allow it in both directions), or a member behind"
+                        + " mapped ports does not advertise its host's address");
         long begin = System.nanoTime();
         while (true) {
             boolean isConfirmed = fetchState().containsValue(true);
             var state = new SyncRules.State(
-                    isConfirmed, !node.peers().all().isEmpty(), !node.pools().networks().isEmpty(), isSeed, settings.isGuest());
+                    isConfirmed,
+                    !node.peers().all().isEmpty(),
+                    !node.pools().networks().isEmpty(),
+                    isSeed,
+                    settings.isGuest());
             if (isOver(state.after(since(begin)), "the state of the other nodes")) {
                 break;
             }

@@ -50,7 +50,8 @@ final class SyncRules {
         Verdict after(Duration waited, boolean isStartOverdue) {
             boolean isEarly = waited.compareTo(PeerConfirmation.STRAGGLER_TIMEOUT) < 0;
             boolean hasAll = alive.stream()
-                    .filter(peer -> agreed.isEmpty() || ((isEarly || confirmed.contains(peer)) && !deferred.contains(peer)))
+                    .filter(peer ->
+                            agreed.isEmpty() || ((isEarly || confirmed.contains(peer)) && !deferred.contains(peer)))
                     .allMatch(agreed::contains);
             if (hasEpoch && hasAll) {
                 return Verdict.DONE;

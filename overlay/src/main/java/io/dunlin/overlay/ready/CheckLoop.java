@@ -43,7 +43,11 @@ public final class CheckLoop {
      * @param listener receives the results after every round
      */
     public CheckLoop(
-            String name, ReadinessCheck check, SocketHost sockets, BooleanSupplier isNeeded, Consumer<CheckResults> listener) {
+            String name,
+            ReadinessCheck check,
+            SocketHost sockets,
+            BooleanSupplier isNeeded,
+            Consumer<CheckResults> listener) {
         this.name = name;
         this.check = check;
         this.sockets = sockets;
@@ -92,7 +96,10 @@ public final class CheckLoop {
             LOG.warn("node {}: {}", name, results.fault().orElseThrow());
         }
         if (!results.whyNotReady().equals(before.whyNotReady())) {
-            LOG.info("node {}: {}", name, results.whyNotReady().map("not ready: "::concat).orElse("ready"));
+            LOG.info(
+                    "node {}: {}",
+                    name,
+                    results.whyNotReady().map("not ready: "::concat).orElse("ready"));
         }
     }
 

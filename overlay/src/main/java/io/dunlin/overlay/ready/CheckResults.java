@@ -19,7 +19,8 @@ public record CheckResults(Optional<String> whyNotReady, int failures, int silen
 
     /** Returns the results of a check that has thrown. The message is left out, because the status port is public. */
     static CheckResults thrown(Throwable failure) {
-        Optional<String> reason = Optional.of("the readiness check threw " + failure.getClass().getName());
+        Optional<String> reason =
+                Optional.of("the readiness check threw " + failure.getClass().getName());
         return new CheckResults(reason, 0, 0, reason);
     }
 
@@ -33,7 +34,10 @@ public record CheckResults(Optional<String> whyNotReady, int failures, int silen
         return silentRounds + 1 < MAX_SILENT_ROUNDS
                 ? new CheckResults(whyNotReady, failures, silentRounds + 1, fault)
                 : new CheckResults(
-                        whyNotReady, failures, MAX_SILENT_ROUNDS, Optional.of("the readiness check does not answer: " + cause));
+                        whyNotReady,
+                        failures,
+                        MAX_SILENT_ROUNDS,
+                        Optional.of("the readiness check does not answer: " + cause));
     }
 
     public boolean isUnresponsive() {

@@ -15,6 +15,8 @@ public record PortCheck(int port) implements ReadinessCheck {
     }
 
     static Optional<InetSocketAddress> listener(SocketHost sockets, int port) {
-        return sockets.withTcp(TcpStack::listeners).stream().filter(each -> each.getPort() == port).findFirst();
+        return sockets.withTcp(TcpStack::listeners).stream()
+                .filter(each -> each.getPort() == port)
+                .findFirst();
     }
 }

@@ -61,9 +61,11 @@ public record UrlCheck(URI url) implements ReadinessCheck {
         InetAddress address = onOverlay
                 .map(InetSocketAddress::getAddress)
                 .filter(bound -> !bound.isAnyLocalAddress())
-                .orElseGet(() -> IpAddress.parse(url.getHost().startsWith("[") ? "::1" : "127.0.0.1").toInetAddress());
-        try (Socket socket =
-                onOverlay.isPresent() ? sockets.socketFactory().createSocket() : SocketChannel.open().socket()) {
+                .orElseGet(() -> IpAddress.parse(url.getHost().startsWith("[") ? "::1" : "127.0.0.1")
+                        .toInetAddress());
+        try (Socket socket = onOverlay.isPresent()
+                ? sockets.socketFactory().createSocket()
+                : SocketChannel.open().socket()) {
             socket.connect(new InetSocketAddress(address, port), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             return ask(socket);

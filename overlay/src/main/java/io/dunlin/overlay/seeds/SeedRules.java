@@ -67,9 +67,11 @@ record SeedRules(Wording wording, boolean hasKey, boolean isGuest, boolean knows
             }
         }
         boolean isSlow = replies.stream()
-                .anyMatch(reply -> reply.answer() instanceof Answer.Unresponsive && !reply.target().isAdvertised());
+                .anyMatch(reply -> reply.answer() instanceof Answer.Unresponsive
+                        && !reply.target().isAdvertised());
         boolean mayFound = isSeed && !isGuest;
-        if (!isComplete || !((mayFound && (knowsNetwork || !isSlow)) || replies.stream().allMatch(Reply::isFinal))) {
+        if (!isComplete
+                || !((mayFound && (knowsNetwork || !isSlow)) || replies.stream().allMatch(Reply::isFinal))) {
             return new Decision(Action.WAIT, isSlow ? describe(replies) : "");
         }
         String silence = null;
@@ -82,7 +84,9 @@ record SeedRules(Wording wording, boolean hasKey, boolean isGuest, boolean knows
                 return refuse(wording.keyRefused(seed, hasKey), previous);
             }
             // Docker's proxy holds this node's own mapped port, and closes each connection.
-            if (silence == null && reply.answer() instanceof Answer.Silent && !reply.target().isAdvertised()) {
+            if (silence == null
+                    && reply.answer() instanceof Answer.Silent
+                    && !reply.target().isAdvertised()) {
                 silence = wording.keyRefused(seed, hasKey);
             }
         }

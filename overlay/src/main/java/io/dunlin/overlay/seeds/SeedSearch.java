@@ -82,7 +82,10 @@ public final class SeedSearch {
             JoinSettings settings,
             Progress progress) {
         this.rules = new SeedRules(
-                settings.wording(), config.keyRing() != null, settings.isGuest(), settings.network().name().isPresent());
+                settings.wording(),
+                config.keyRing() != null,
+                settings.isGuest(),
+                settings.network().name().isPresent());
         this.scope = new ClusterScope(settings.clusterName().orElse(""), ClusterScope.Trust.SOLE_SEED);
         this.probe = new SeedProbe(links);
         this.config = config;
@@ -142,7 +145,10 @@ public final class SeedSearch {
     public List<HostPort> seedsAfter(Found found) throws SocketException {
         var seeds = new ArrayList<>(config.seeds());
         HostPort member = found.member().orElse(null);
-        if (member != null && !seeds.contains(member) && given.isEmpty() && Underlay.isLocal(member.address().getAddress())) {
+        if (member != null
+                && !seeds.contains(member)
+                && given.isEmpty()
+                && Underlay.isLocal(member.address().getAddress())) {
             seeds.addFirst(member);
         }
         return seeds;
@@ -163,7 +169,8 @@ public final class SeedSearch {
                     unresolved--;
                     targets.addAll(resolved);
                     targets.sort(Comparator.comparingInt(target -> seeds.indexOf(target.seed())));
-                    resolved.forEach(target -> inBackground(() -> ask(target, reply -> events.add(new Replied(reply)))));
+                    resolved.forEach(target ->
+                            inBackground(() -> ask(target, reply -> events.add(new Replied(reply)))));
                     own = rules.isGuest() ? own : ownAddressAmong(targets);
                 }
                 case Replied(Reply reply) -> {

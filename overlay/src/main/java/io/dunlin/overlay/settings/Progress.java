@@ -54,11 +54,17 @@ public final class Progress {
     }
 
     /** Like {@link #unlimited}, with the user's time limit, or else a default that a slow peer extends. */
-    public static Progress limited(Optional<Duration> given, Wording wording, LongSupplier nanoClock, Consumer<String> report) {
+    public static Progress limited(
+            Optional<Duration> given, Wording wording, LongSupplier nanoClock, Consumer<String> report) {
         return new Progress(Optional.of(given.orElse(DEFAULT_LIMIT)), given.isEmpty(), wording, nanoClock, report);
     }
 
-    private Progress(Optional<Duration> limit, boolean awaitsSlowPeers, Wording wording, LongSupplier nanoClock, Consumer<String> report) {
+    private Progress(
+            Optional<Duration> limit,
+            boolean awaitsSlowPeers,
+            Wording wording,
+            LongSupplier nanoClock,
+            Consumer<String> report) {
         this.limit = limit;
         this.awaitsSlowPeers = awaitsSlowPeers;
         this.wording = wording;
@@ -92,7 +98,8 @@ public final class Progress {
 
     /** Returns whether the time limit has passed. */
     public boolean isOverdue() {
-        return limit.isPresent() && Duration.ofNanos(nanoClock.getAsLong() - startedAt).compareTo(limit.get()) >= 0;
+        return limit.isPresent()
+                && Duration.ofNanos(nanoClock.getAsLong() - startedAt).compareTo(limit.get()) >= 0;
     }
 
     /** Records why an attempt has failed, and sleeps until the next one is due. */
@@ -132,9 +139,9 @@ public final class Progress {
             return Optional.empty();
         }
         Duration elapsed = Duration.ofNanos(now - startedAt);
-        Optional<Duration> allowed =
-                isPeerSlow ? Optional.of(SLOW_PEER_LIMIT) : limit;
-        if (allowed.isPresent() && elapsed.minusNanos(isPeerSlow ? 0 : excusedNanos).compareTo(allowed.get()) >= 0) {
+        Optional<Duration> allowed = isPeerSlow ? Optional.of(SLOW_PEER_LIMIT) : limit;
+        if (allowed.isPresent()
+                && elapsed.minusNanos(isPeerSlow ? 0 : excusedNanos).compareTo(allowed.get()) >= 0) {
             throw new IOException(obstacle + " (gave up after " + elapsed.toSeconds() + " s; the option "
                     + wording.option("wait") + " sets the limit)");
         }
@@ -142,7 +149,8 @@ public final class Progress {
             return Optional.empty();
         }
         reported = obstacle;
-        return Optional.of(
-                allowed.map(time -> "waiting up to " + time.toSeconds() + " s: ").orElse("") + obstacle);
+        return Optional.of(allowed.map(time -> "waiting up to " + time.toSeconds() + " s: ")
+                        .orElse("")
+                + obstacle);
     }
 }

@@ -23,7 +23,11 @@ class SyncRulesTest {
             """)
     void theWaitForTheStateEnds(String facts, int seconds, Verdict expected) {
         var state = new SyncRules.State(
-                facts.contains("confirmed"), facts.contains("peers"), facts.contains("networks"), facts.contains("seed"), facts.contains("guest"));
+                facts.contains("confirmed"),
+                facts.contains("peers"),
+                facts.contains("networks"),
+                facts.contains("seed"),
+                facts.contains("guest"));
         assertThat(state.after(Duration.ofSeconds(seconds))).isEqualTo(expected);
     }
 
@@ -44,7 +48,14 @@ class SyncRulesTest {
             false   | a     | ''     | a         | ''       |  3      | true  | CONTINUE_WITHOUT
             """)
     void theWaitForKeysEnds(
-            boolean hasEpoch, String alive, String agreed, String confirmed, String deferred, int seconds, boolean isOverdue, Verdict expected) {
+            boolean hasEpoch,
+            String alive,
+            String agreed,
+            String confirmed,
+            String deferred,
+            int seconds,
+            boolean isOverdue,
+            Verdict expected) {
         var keys = new SyncRules.Keys(hasEpoch, peers(alive), peers(agreed), peers(confirmed), peers(deferred));
         assertThat(keys.after(Duration.ofSeconds(seconds), isOverdue)).isEqualTo(expected);
     }

@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 class ProgressTest {
     private final List<String> lines = new ArrayList<>();
     private long nanos;
-    private final Progress progress =
-            Progress.limited(Optional.empty(), new Plain(), () -> nanos, lines::add);
+    private final Progress progress = Progress.limited(Optional.empty(), new Plain(), () -> nanos, lines::add);
 
     private static final class Plain implements Wording {
         @Override

@@ -429,7 +429,8 @@ class ArchitectureTest {
         noClasses()
                 .that(not(resideInAnyPackage("io.dunlin.cli..", "io.dunlin.examples..", "io.dunlin.testkit..")))
                 .should()
-                .accessTargetWhere(DescribedPredicate.describe("uses the common pool", ArchitectureTest::usesCommonPool))
+                .accessTargetWhere(
+                        DescribedPredicate.describe("uses the common pool", ArchitectureTest::usesCommonPool))
                 .because("the application can occupy all of its threads")
                 .check(CLASSES);
     }

@@ -40,7 +40,11 @@ public final class BlockingThreads {
 
     /** Returns an executor with a limited number of platform threads, which end when idle. Further tasks are queued. */
     public static ExecutorService pool(String name, int maxThreads) {
-        var factory = Thread.ofPlatform().daemon().name(name).inheritInheritableThreadLocals(false).factory();
+        var factory = Thread.ofPlatform()
+                .daemon()
+                .name(name)
+                .inheritInheritableThreadLocals(false)
+                .factory();
         var pool = new ThreadPoolExecutor(
                 maxThreads, maxThreads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         pool.allowCoreThreadTimeOut(true);

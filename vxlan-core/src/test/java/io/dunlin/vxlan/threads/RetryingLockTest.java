@@ -1,8 +1,8 @@
 package io.dunlin.vxlan.threads;
 
-import io.dunlin.testkit.Carriers;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.testkit.Carriers;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;

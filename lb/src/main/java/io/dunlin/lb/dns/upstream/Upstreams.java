@@ -93,8 +93,7 @@ public final class Upstreams {
 
     private byte @Nullable [] run(QueryRace race, UpstreamConfig config, boolean isStream, long maxNanos) {
         long begin = nanoClock.getAsLong();
-        long limit = areAllUnresponsive(config) ? Math.min(maxNanos, FAILOVER_DELAY_NANOS) : maxNanos;
-        long timeout = Math.min(config.timeout().toNanos(), limit);
+        long timeout = Math.min(config.timeout().toNanos(), maxNanos);
         long failoverDelay = isStream ? timeout : Math.min(timeout, FAILOVER_DELAY_NANOS);
         for (int round = 0; round < config.rounds() && race.errorResponse() == null; round++) {
             for (InetSocketAddress server : inOrder(config)) {
@@ -117,15 +116,6 @@ public final class Upstreams {
 
     LongSupplier nanoClock() {
         return nanoClock;
-    }
-
-    /**
-     * Returns whether all servers have recently failed to respond. In that case a shorter timeout is used, so that
-     * queries fail before the client times out.
-     */
-    private boolean areAllUnresponsive(UpstreamConfig config) {
-        long now = nanoClock.getAsLong();
-        return config.servers().stream().allMatch(server -> isUnresponsive(server, now));
     }
 
     private boolean isUnresponsive(InetSocketAddress server, long now) {

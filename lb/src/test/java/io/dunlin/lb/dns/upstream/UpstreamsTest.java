@@ -220,17 +220,13 @@ class UpstreamsTest {
     }
 
     @Test
-    void failsFasterWhileAllServersAreSilent() {
+    void aServerThatWasSilentStillGetsItsWholeTimeout() {
         servers.put(FIRST, UpstreamsTest::silent);
         Upstreams withDefaultTimeouts = withDefaultTimeouts(FIRST);
         assertThat(withDefaultTimeouts.ask(query(), false)).isNull();
         assertThat(servers.nowNanos)
                 .isEqualTo(
                         Upstreams.FAILOVER_DELAY_NANOS + Duration.ofSeconds(5).toNanos());
-        long before = servers.nowNanos;
-        assertThat(withDefaultTimeouts.ask(query(), false)).isNull();
-        assertThat(servers.nowNanos - before).isEqualTo(2 * Upstreams.FAILOVER_DELAY_NANOS);
-        servers.nowNanos += Upstreams.PENALTY_NANOS;
         servers.put(FIRST, UpstreamsTest::good);
         servers.delays.put(FIRST, Duration.ofSeconds(4));
         assertThat(withDefaultTimeouts.ask(query(), false)).isNotNull();

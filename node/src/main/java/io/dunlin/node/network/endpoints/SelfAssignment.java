@@ -27,7 +27,8 @@ public record SelfAssignment(
         NodeLock lock,
         NodeMembership membership,
         NetworkState network,
-        @GuardedBy("lock") AddressConflicts conflicts) implements AddressMoves.Ledger {
+        @GuardedBy("lock") AddressConflicts conflicts)
+        implements AddressMoves.Ledger {
     private static final PrintableLog LOG = PrintableLog.of(SelfAssignment.class);
 
     /** Returns whether this node may choose addresses, and must then replace those that lose a conflict. */
@@ -53,7 +54,8 @@ public record SelfAssignment(
             AddressConflicts known = conflicts; // The checker cannot see that the predicate runs at once.
             List<IpAddress> chosen = !reserved.isEmpty() && reserved.stream().allMatch(known::isFree)
                     ? reserved
-                    : conflicts.choose(node, holder, reserved())
+                    : conflicts
+                            .choose(node, holder, reserved())
                             .orElseThrow(() -> new IllegalStateException(HolderNames.describe(holder) + ": " + full()));
             return authority.attach(network.name(), holder, chosen);
         }
@@ -66,7 +68,8 @@ public record SelfAssignment(
             return Optional.empty();
         }
         synchronized (lock) {
-            return new AddressMoves(node, conflicts, this).ofEndpoint(endpoint.name(), member.generation(), endpoint.record());
+            return new AddressMoves(node, conflicts, this)
+                    .ofEndpoint(endpoint.name(), member.generation(), endpoint.record());
         }
     }
 

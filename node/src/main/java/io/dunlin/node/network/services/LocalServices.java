@@ -100,6 +100,18 @@ public final class LocalServices {
             return facade;
         }
 
+        /** Withdraws the service from gossip, but keeps it on this node. Returns whether it has flows. */
+        public boolean drain() {
+            synchronized (lock) {
+                if (equals(services.get(nameOf(record.spec())))) {
+                    membership.member().ifPresent(member -> member.withdrawService(record.key()));
+                }
+                return known.status(nameOf(record.spec())).stream()
+                        .flatMap(status -> status.backends().stream())
+                        .anyMatch(backend -> backend.flows() > 0);
+            }
+        }
+
         /** Stops announcing the service. Idempotent. */
         public void close() {
             synchronized (lock) {

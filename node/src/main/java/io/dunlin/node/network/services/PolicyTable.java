@@ -30,8 +30,13 @@ record PolicyTable(NodeEnvironment env, NodeMembership membership, NetworkState 
     }
 
     Optional<Seniority> seniority() {
-        return membership.member().map(member -> new Seniority(
-                env.name(), member.generation(), member.table(NetworkRecord.TABLE).rows(network.name()), member::isAlive));
+        return membership
+                .member()
+                .map(member -> new Seniority(
+                        env.name(),
+                        member.generation(),
+                        member.table(NetworkRecord.TABLE).rows(network.name()),
+                        member::isAlive));
     }
 
     Optional<AccessPolicy> ownPolicyOf(String node, String service) {

@@ -240,7 +240,10 @@ public final class ServicePolicies {
         synchronized (lock) {
             SortedSet<Row> rows = table.rows().orElse(null);
             Seniority seniority = table.seniority().orElse(null);
-            if (isClosed || rows == null || seniority == null || (rows == learnedRows && !gossiped.needsReview(seniority))) {
+            if (isClosed
+                    || rows == null
+                    || seniority == null
+                    || (rows == learnedRows && !gossiped.needsReview(seniority))) {
                 return;
             }
             learnedRows = rows;
@@ -249,7 +252,9 @@ public final class ServicePolicies {
             if (gossiped.learn(rows, local::contains)) {
                 changed();
             }
-            if (gossiped.review(rows, local::contains, seniority, env.nanoClock().getAsLong()) && !isReviewScheduled) {
+            if (gossiped.review(
+                            rows, local::contains, seniority, env.nanoClock().getAsLong())
+                    && !isReviewScheduled) {
                 BlockingThreads.builder().name("dunlin-policy-review").start(RestartingLoop.of(this::reviewLater));
                 isReviewScheduled = true;
             }

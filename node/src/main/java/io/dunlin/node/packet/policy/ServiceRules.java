@@ -69,7 +69,8 @@ public final class ServiceRules {
     private Map<String, AccessPolicy> enforcedAt(Identity backend) {
         Map<String, AccessPolicy> found = ownPoliciesOf(backend);
         if (found.isEmpty()) {
-            backend.services().forEach(service -> found.put(service, policies.getOrDefault(service, AccessPolicy.OPEN)));
+            backend.services()
+                    .forEach(service -> found.put(service, policies.getOrDefault(service, AccessPolicy.OPEN)));
         }
         found.values().removeIf(policy -> policy.isOpen() || policy.isAudit());
         return found;

@@ -186,11 +186,7 @@ final class AddressProtocol {
 
     /** Returns whether {@link #tick} has nothing to do but audits, unless the announced networks change. */
     boolean isIdle() {
-        return knowsCluster
-                && !isDirty
-                && outbox.size() == 0
-                && !definitions.hasPending()
-                && !requests.hasPending();
+        return knowsCluster && !isDirty && outbox.size() == 0 && !definitions.hasPending() && !requests.hasPending();
     }
 
     /** Returns whether the node's view of the cluster is presumed complete. Thread-safe. */

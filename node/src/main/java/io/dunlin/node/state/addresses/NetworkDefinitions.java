@@ -399,7 +399,8 @@ final class NetworkDefinitions {
     /** Yields to an older network with which the local one cannot merge, unless the local one is larger. */
     private void contest(String name, Open here, NetworkRecord oldest, long now) {
         NetworkRecord own = here.record();
-        NetworkRecord winner = here.isVniExplicit() ? oldest : rivals.winnerOver(name, own).orElse(null);
+        NetworkRecord winner =
+                here.isVniExplicit() ? oldest : rivals.winnerOver(name, own).orElse(null);
         if (winner == null) {
             supersessions.remove(name);
             if (rivals.lead(name, now)) {

@@ -90,7 +90,9 @@ public final class EndpointHealth implements HealthChecks.Target {
             return checked;
         }
         ServiceRole draining = role.draining(ServiceRole.MAX_DRAIN);
-        return admission == BackendAdmission.NONE ? draining : draining.readiness(checked.readiness().asLastResort());
+        return admission == BackendAdmission.NONE
+                ? draining
+                : draining.readiness(checked.readiness().asLastResort());
     }
 
     private ServiceRole withHealth(ServiceRole role) {

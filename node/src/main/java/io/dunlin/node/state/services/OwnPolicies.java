@@ -45,7 +45,8 @@ public final class OwnPolicies {
         var revision = PolicyRevision.of(new Revision(++changes, self), policy);
         policies.put(service, revision);
         for (int part = 0; part < revision.rows().size(); part++) {
-            announcer.announce(PolicyRecord.ownKey(vni, service, part), revision.rows().get(part));
+            announcer.announce(
+                    PolicyRecord.ownKey(vni, service, part), revision.rows().get(part));
         }
     }
 
@@ -69,7 +70,8 @@ public final class OwnPolicies {
 
     /** Returns the policy that a node announces as its own, if it is complete. */
     public static Optional<AccessPolicy> announcedBy(String node, Vni vni, String service, SortedSet<Row> table) {
-        IntFunction<@Nullable Bytes> parts = part -> RowKey.valueOf(table, PolicyRecord.ownKey(vni, service, part), node);
+        IntFunction<@Nullable Bytes> parts =
+                part -> RowKey.valueOf(table, PolicyRecord.ownKey(vni, service, part), node);
         return Optional.ofNullable(parts.apply(0))
                 .flatMap(PolicyRecord::revisionOf)
                 .flatMap(revision -> PolicyRevision.assemble(revision, parts))

@@ -56,7 +56,8 @@ public final class PolicyAnnouncements {
     void announce(String service, PolicyRevision revision) {
         int parts = revision.rows().size();
         for (int part = 0; part < parts; part++) {
-            announcer.announce(PolicyRecord.key(vni, service, part), revision.rows().get(part));
+            announcer.announce(
+                    PolicyRecord.key(vni, service, part), revision.rows().get(part));
         }
         removeRows(service, parts);
         announcedParts.put(service, parts);
@@ -119,8 +120,9 @@ public final class PolicyAnnouncements {
         return RowKey.withKey(table, PolicyRecord.key(vni, service, 0)).stream()
                 .filter(row -> row.value().equals(parts.getFirst()))
                 .filter(row -> !row.owner().equals(self) && seniority.isAlive(row.owner()))
-                .filter(row -> IntStream.range(1, parts.size()).allMatch(part -> parts.get(part)
-                        .equals(RowKey.valueOf(table, PolicyRecord.key(vni, service, part), row.owner()))))
+                .filter(row -> IntStream.range(1, parts.size())
+                        .allMatch(part -> parts.get(part)
+                                .equals(RowKey.valueOf(table, PolicyRecord.key(vni, service, part), row.owner()))))
                 .findFirst();
     }
 }

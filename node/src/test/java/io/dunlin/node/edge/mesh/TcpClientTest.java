@@ -97,7 +97,8 @@ class TcpClientTest {
                                     new byte[0],
                                     first,
                                     _ -> isClosed.set(true))
-                            .followHandshake(endpoint, IpAddress.of(CLIENT.getAddress()), new Target(BACKEND, retryPort));
+                            .followHandshake(
+                                    endpoint, IpAddress.of(CLIENT.getAddress()), new Target(BACKEND, retryPort));
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }

@@ -73,7 +73,8 @@ final class AccessView {
                 .flatMap(each -> Stream.concat(each.stopping.stream(), each.view.services().stream()))
                 .filter(entry -> !current.containsKey(entry.id()) && LegalName.isLegal(entry.name()))
                 .filter(entry -> !ServiceCodec.labels(entry).isEmpty())
-                .filter(entry -> view.services().stream().map(ServiceEntry::name).noneMatch(entry.name()::equalsIgnoreCase))
+                .filter(entry ->
+                        view.services().stream().map(ServiceEntry::name).noneMatch(entry.name()::equalsIgnoreCase))
                 .filter(entry -> RemovedServices.hasTasks(assignments, entry))
                 .toList();
     }

@@ -142,9 +142,11 @@ public final class SwarmServices implements AutoCloseable {
     /** Removes the drained services first, because a successor with the same definition would inherit their closed ports. */
     private void offerAfter(Map<Removed, String> ended, Map<String, List<OfferedService>> services) {
         var others = new HashMap<>(services);
-        ended.forEach((old, network) -> others.computeIfPresent(network, (_, all) -> all.stream()
-                .filter(each -> !each.spec().name().equals(old.service().name()))
-                .toList()));
+        ended.forEach((old, network) -> others.computeIfPresent(
+                network,
+                (_, all) -> all.stream()
+                        .filter(each -> !each.spec().name().equals(old.service().name()))
+                        .toList()));
         try {
             if (!others.equals(services)) {
                 offer.accept(others);

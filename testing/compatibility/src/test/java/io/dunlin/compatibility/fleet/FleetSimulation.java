@@ -101,7 +101,11 @@ final class FleetSimulation {
                 injectFault();
             }
         }
-        pass(jvms.stream().mapToLong(jvm -> Math.max(jvm.host.pausedUntil, jvm.host.throttledUntil)).max().orElseThrow() - time.now());
+        pass(jvms.stream()
+                        .mapToLong(jvm -> Math.max(jvm.host.pausedUntil, jvm.host.throttledUntil))
+                        .max()
+                        .orElseThrow()
+                - time.now());
         partition(1);
         pass(15 * SECOND);
         checkAgreement();
@@ -159,7 +163,8 @@ final class FleetSimulation {
         jvms.add(jvm);
         host.zone = () -> {
             stale.values().removeIf(until -> until < time.now());
-            return Stream.concat(jvms.stream().map(each -> each.host.socket), stale.keySet().stream()).toList();
+            return Stream.concat(jvms.stream().map(each -> each.host.socket), stale.keySet().stream())
+                    .toList();
         };
         jvm.searchSeeds(() -> jvm.start(random.nextLong(random.nextBoolean() ? SECOND : SECOND / 100)));
     }
@@ -190,10 +195,12 @@ final class FleetSimulation {
 
     private void checkSeparation() {
         for (SimulatedJvm jvm : staging) {
-            jvm.livePeers().forEach(peer -> check(peer.startsWith(STAGING), Violation.MERGED, jvm.name + " has " + peer));
+            jvm.livePeers()
+                    .forEach(peer -> check(peer.startsWith(STAGING), Violation.MERGED, jvm.name + " has " + peer));
         }
         for (SimulatedJvm jvm : jvms) {
-            jvm.livePeers().forEach(peer -> check(!peer.startsWith(STAGING), Violation.MERGED, jvm.name + " has " + peer));
+            jvm.livePeers()
+                    .forEach(peer -> check(!peer.startsWith(STAGING), Violation.MERGED, jvm.name + " has " + peer));
         }
     }
 

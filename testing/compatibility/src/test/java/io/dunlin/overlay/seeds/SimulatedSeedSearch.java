@@ -36,9 +36,11 @@ public final class SimulatedSeedSearch implements Wording {
                 transport.call(address, QUERY, true, overdue, result -> {
                     replies.add(
                             result instanceof Transport.CallResult.Reply
-                                    ? new Reply(target, new Answer.Members(address, address.getAddress(), List.of()), true)
+                                    ? new Reply(
+                                            target, new Answer.Members(address, address.getAddress(), List.of()), true)
                                     : new Reply(target, new Answer.Unresponsive(), false));
-                    Action action = rules.decide(replies, replies.size() == addresses.size(), true, Action.RETRY).action();
+                    Action action = rules.decide(replies, replies.size() == addresses.size(), true, Action.RETRY)
+                            .action();
                     if (!isOver && (action == Action.JOIN || action == Action.FOUND)) {
                         isOver = true;
                         clock.execute(start);

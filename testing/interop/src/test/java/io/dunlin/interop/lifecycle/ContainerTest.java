@@ -95,7 +95,8 @@ class ContainerTest {
         }
         assertThat(get(host, "/livez")).contains("200 OK");
         web.closeInput();
-        assertThat(web.awaitSuccess().lines().filter("a carrier is busy"::equals)).hasSizeLessThan(2);
+        assertThat(web.awaitSuccess().lines().filter("a carrier is busy"::equals))
+                .hasSizeLessThan(2);
     }
 
     @Test

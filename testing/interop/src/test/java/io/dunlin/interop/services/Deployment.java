@@ -73,7 +73,9 @@ final class Deployment implements AutoCloseable {
                 kernel,
                 kernel.java(Member.class, arguments).options(hostsFile).start(),
                 agent,
-                agent.java(Member.class, arguments).agent(options + agentOptions).start());
+                agent.java(Member.class, arguments)
+                        .agent(options + agentOptions)
+                        .start());
         started.add(twins);
         twins.await(Member.DONE);
         return twins;
@@ -115,7 +117,9 @@ final class Deployment implements AutoCloseable {
         Host host = observer.agentHost();
         String[] curl = {"curl", "-s", "--noproxy", "*", "http://" + host.address() + ":" + STATUS_PORT + "/metrics"};
         long deadline = System.nanoTime() + Child.TIMEOUT.toNanos();
-        while (!FAILED_PEERS.matcher(lab.namespaces().run(host.name(), curl).output()).find()) {
+        while (!FAILED_PEERS
+                .matcher(lab.namespaces().run(host.name(), curl).output())
+                .find()) {
             if (System.nanoTime() - deadline > 0) {
                 throw new AssertionError(observer + " declared no peer failed within " + Child.TIMEOUT);
             }
@@ -150,8 +154,9 @@ final class Deployment implements AutoCloseable {
 
     /** Replaces the rules of a chain atomically. */
     private void setChain(Host host, String name, String type, String rules) {
-        String script = "add table ip %1$s; flush table ip %1$s; table ip %1$s { chain %1$s { type %2$s priority 0; %3$s }; }"
-                .formatted(name, type, rules);
+        String script =
+                "add table ip %1$s; flush table ip %1$s; table ip %1$s { chain %1$s { type %2$s priority 0; %3$s }; }"
+                        .formatted(name, type, rules);
         lab.namespaces().run(host.name(), "nft", script).orFail();
     }
 

@@ -89,20 +89,26 @@ final class Scenario implements AutoCloseable {
     /** Pauses a backend, starts a client at once, and lets it call for this long. */
     void startClientEarlyInPause(int seconds) throws Exception {
         Twins victim = anyBackend();
-        compare("start of a client while " + victim + " is paused", () -> {
-            victim.signal("STOP");
-            resumeAfterNewClient(victim, seconds);
-        }, Kind.SHUTDOWN_HOOK);
+        compare(
+                "start of a client while " + victim + " is paused",
+                () -> {
+                    victim.signal("STOP");
+                    resumeAfterNewClient(victim, seconds);
+                },
+                Kind.SHUTDOWN_HOOK);
     }
 
     /** Does the same once the backend has been declared failed, so the pause outlasts failure detection on any machine. */
     void startClientLateInPause(int seconds) throws Exception {
         Twins victim = anyBackend();
-        compare("start of a client while " + victim + " is paused and declared failed", () -> {
-            victim.signal("STOP");
-            deployment.awaitFailedPeer(client());
-            resumeAfterNewClient(victim, seconds);
-        }, Kind.SHUTDOWN_HOOK);
+        compare(
+                "start of a client while " + victim + " is paused and declared failed",
+                () -> {
+                    victim.signal("STOP");
+                    deployment.awaitFailedPeer(client());
+                    resumeAfterNewClient(victim, seconds);
+                },
+                Kind.SHUTDOWN_HOOK);
     }
 
     private void resumeAfterNewClient(Twins paused, int seconds) throws InterruptedException {
@@ -131,28 +137,34 @@ final class Scenario implements AutoCloseable {
 
     void bursts(int count, int lossPercent) throws Exception {
         deployment.setLoss(lossPercent);
-        compare(count + " times " + BURST_CALLS + " calls at once, with " + lossPercent + " % loss", () -> {
-            for (int i = 0; i < count; i++) {
-                client().run("burst " + BURST_CALLS);
-                Thread.sleep(Duration.ofSeconds(2));
-            }
-        }, Kind.BURST);
+        compare(
+                count + " times " + BURST_CALLS + " calls at once, with " + lossPercent + " % loss",
+                () -> {
+                    for (int i = 0; i < count; i++) {
+                        client().run("burst " + BURST_CALLS);
+                        Thread.sleep(Duration.ofSeconds(2));
+                    }
+                },
+                Kind.BURST);
         deployment.setLoss(0);
     }
 
     /** Replaces a backend as a rolling update does. */
     void replaceBackend() throws Exception {
         Twins old = anyBackend();
-        compare("replacement of " + old, () -> {
-            deployment.startBackend();
-            holdConnections();
-            deployment.terminate(old);
-            // A listener that closes resets the connections in its backlog, so those must have been served.
-            client().run("stop");
-            client().run("start");
-            release(old);
-            old.awaitExit();
-        }, Kind.SHUTDOWN_HOOK);
+        compare(
+                "replacement of " + old,
+                () -> {
+                    deployment.startBackend();
+                    holdConnections();
+                    deployment.terminate(old);
+                    // A listener that closes resets the connections in its backlog, so those must have been served.
+                    client().run("stop");
+                    client().run("start");
+                    release(old);
+                    old.awaitExit();
+                },
+                Kind.SHUTDOWN_HOOK);
     }
 
     private void shutDown() throws Exception {
@@ -161,7 +173,9 @@ final class Scenario implements AutoCloseable {
         for (Twins member : shuffled(order)) {
             log("exit of " + member);
             // The others have a request for each backend, which exits as soon as it has written the responses.
-            List<Twins> others = deployment.members().stream().filter(each -> !each.equals(member)).toList();
+            List<Twins> others = deployment.members().stream()
+                    .filter(each -> !each.equals(member))
+                    .toList();
             boolean isCalled = !others.isEmpty() && !allBackends().isEmpty();
             others.forEach(other -> other.run(holdCommand()));
             release(member);
