@@ -65,7 +65,10 @@ final class ListenerDispatcher implements Observer {
 
     @Override
     public void skipped(String report) {
-        LOG.warn("gossip {}: {}. Give each cluster its own key", name, report);
+        LOG.warn(
+                "gossip {}: {}. If both are one cluster, give them the same seeds and cluster name; otherwise, give each its own key",
+                name,
+                report);
     }
 
     @Override

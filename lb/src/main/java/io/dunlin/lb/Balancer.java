@@ -293,7 +293,7 @@ public final class Balancer {
         return packet.protocol == IpProtocol.TCP
                 && isInitialSyn(batch.memory())
                 && redispatcher != null
-                && service.members().size() > 1
+                && service.mayRedispatch()
                 && Redispatcher.isRepeatable(batch, index);
     }
 

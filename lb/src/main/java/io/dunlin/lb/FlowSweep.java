@@ -146,7 +146,7 @@ public final class FlowSweep {
             if (shard.isRedispatching(record)) {
                 return;
             }
-            if (service != null) {
+            if (service != null && !canMove(records, at, service, table)) {
                 resetBoth(batch, records, at, service);
             }
             FlowTable.remove(shard, record, table);
@@ -156,6 +156,20 @@ public final class FlowSweep {
             }
             FlowTable.remove(shard, record, table);
         }
+    }
+
+    /** Returns whether the flow is an unanswered SYN, whose retransmission will find another backend. */
+    private static boolean canMove(Memory records, int at, VirtualService service, ServiceTable table) {
+        if (FlowRecord.state(records, at) != FlowState.OPENING) {
+            return false;
+        }
+        for (int i = 0; i < service.members().size(); i++) {
+            Member current = table.member(service.members().get(i).id()); // A removed service still lists its backends.
+            if (current != null && current.isHealthy()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void resetBoth(PacketBatch batch, Memory records, int at, VirtualService service) {

@@ -84,6 +84,11 @@ final class VirtualService {
         return members;
     }
 
+    /** Returns whether a SYN could go to a second backend, which may still have to replace the only one. */
+    boolean mayRedispatch() {
+        return members.size() != 1 || !members.get(0).isHealthy();
+    }
+
     /** Returns the readiness of the backends that are not ready on all ports. */
     Map<Backend, Readiness> readiness() {
         return members.stream()

@@ -236,10 +236,28 @@ class RedispatcherTest {
         assertThat(bench.out(tcp(newClient(), VIP, SYN))).isEqualTo(Verdict.ANSWERED);
     }
 
-    private void makeSecondTheLastResort(Backend first) {
+    @Test
+    void aClientOfTheOnlyBackendMovesToItsReplacement() {
+        bench.change(web -> web.backends(List.of(BalancerFixture.backend(1))));
+        syn(CLIENT);
+        bench.change(web -> web.backends(List.of(BalancerFixture.backend(2))));
+        assertThat(bench.sweepAll()).isZero();
+        assertThat(syn(CLIENT)).isEqualTo(TWO);
+    }
+
+    @Test
+    void aClientOfTheLastResortFindsANewBackendBeforeItsNextRetransmission() {
+        makeSecondTheLastResort();
+        syn(CLIENT);
+        assertThat(after(12_000)).isEmpty();
+        makeSecondTheLastResort(BalancerFixture.backend(1));
+        assertThat(after(5000)).containsExactly(new Sent(CLIENT, ONE, SYN));
+    }
+
+    private void makeSecondTheLastResort(Backend... others) {
         Backend second = BalancerFixture.backend(2)
                 .draining(bench.now + Duration.ofMinutes(1).toNanos());
-        Service web = BalancerFixture.WEB.backends(List.of(first, second));
+        Service web = BalancerFixture.WEB.backends(List.of(others)).backend(second);
         bench.services.set(bench.services
                 .get()
                 .with(edit -> edit.putService(web, Map.of(second, Readiness.READY.asLastResort()))));

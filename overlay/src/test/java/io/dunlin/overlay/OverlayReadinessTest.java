@@ -50,6 +50,8 @@ class OverlayReadinessTest {
         try (ServerSocket listener = web.serverSocketFactory().createServerSocket(80)) {
             awaitBackend(app, Backend.State.UNHEALTHY, Readiness.STARTING);
             assertThat(web.health().isReady()).isFalse();
+            assertThat(web.health().problems())
+                    .anyMatch(problem -> problem.subject().equals("application"));
             isReady.set(true);
             awaitBackend(app, Backend.State.HEALTHY, Readiness.READY);
             try (Socket client = app.socketFactory().createSocket("web", 80);

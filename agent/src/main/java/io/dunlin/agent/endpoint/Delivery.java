@@ -65,7 +65,7 @@ public record Delivery(OverlayNetwork network, Endpoint endpoint) {
                         .sum());
     }
 
-    /** Selects the connections with unacknowledged data for live peers. A peer that has left or failed has no name. */
+    /** Selects the connections with unacknowledged data for live peers. A peer that has left or was given up has no name. */
     private Predicate<TcpConnection> pendingDelivery() {
         Optional<Zone> zone = network.services().zone();
         return connection -> connection.unacknowledgedBytes() > 0

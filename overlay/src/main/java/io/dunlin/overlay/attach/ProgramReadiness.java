@@ -107,9 +107,13 @@ public final class ProgramReadiness {
     }
 
     private List<Problem> problems() {
-        return results.fault()
-                .map(fault -> List.of(new Problem(Problem.ERROR, "application", fault)))
-                .orElse(List.of());
+        CheckResults latest = results;
+        return latest
+                .fault()
+                .map(fault -> new Problem(Problem.ERROR, "application", fault))
+                .or(() -> latest.whyNotReady().map(reason -> new Problem(Problem.WAITING, "application", reason)))
+                .stream()
+                .toList();
     }
 
     void onJoined() {

@@ -34,7 +34,9 @@ public record LocalCauses(NodeView node, NetworkSpec network) implements Failure
         List<Backend> serving = service.serving(target);
         return serving.isEmpty()
                 ? Optional.of(service.whyUnserved(target))
-                : denial(from, serving.getFirst().addresses().getFirst(), target);
+                : serving.stream()
+                        .flatMap(each -> denial(from, each.addresses().getFirst(), target).stream())
+                        .findFirst();
     }
 
     private Optional<String> denial(IpAddress from, IpAddress to, Port port) {
@@ -50,7 +52,7 @@ public record LocalCauses(NodeView node, NetworkSpec network) implements Failure
     public Optional<String> ofTimeout(IpAddress to) {
         Stream<String> nodes = ServiceState.at(node, vni(), to)
                 .map(service -> service.service().backends().stream()
-                        .filter(backend -> backend.state() == Backend.State.HEALTHY)
+                        .filter(service::mayServe)
                         .map(Backend::node))
                 .orElseGet(() -> node.identity(vni(), to).stream().map(Identity::node));
         List<String> peers = nodes.distinct().toList();

@@ -141,8 +141,9 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
             report.fail(
                     Stage.BACKENDS,
                     cause,
-                    "on node " + live.getFirst().node() + ", run: overlay-node service drain " + name + " "
-                            + live.getFirst().name() + " --resume");
+                    "on node " + live.getFirst().node()
+                            + ", \"status\" shows whether the application is ready. If an operator has drained it, run there: overlay-node service drain "
+                            + name + " " + live.getFirst().name() + " --resume");
             return;
         }
         report.add(Stage.BACKENDS, Status.FAILED, cause);
@@ -160,8 +161,8 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
         report.conclude(
                 Verdict.UNREACHABLE,
                 cause,
-                "\"overlay-node service ps " + name + "\" and \"overlay-node service logs " + name
-                        + "\" show why the backends are not ready");
+                "\"status\" on node " + sample.node() + " or, in a swarm, \"overlay-node service ps " + name
+                        + "\" and \"overlay-node service logs " + name + "\" show why the backends are not ready");
     }
 
     private boolean isDown(String peer) {

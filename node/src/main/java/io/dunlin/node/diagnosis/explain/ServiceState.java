@@ -79,6 +79,11 @@ record ServiceState(Service service, Map<Backend, Readiness> readiness) {
                 .toList();
     }
 
+    /** Returns whether a backend is healthy, or the last resort. */
+    boolean mayServe(Backend backend) {
+        return backend.state() == Backend.State.HEALTHY || readinessOf(backend).isLastResort();
+    }
+
     /** Returns why no backend is {@linkplain #serving serving}. */
     String whyUnserved(Port port) {
         return whyUnhealthy().orElseGet(() -> "no backend of service " + name() + " listens on port " + port);

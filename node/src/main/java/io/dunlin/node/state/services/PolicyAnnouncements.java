@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -121,8 +122,9 @@ public final class PolicyAnnouncements {
                 .filter(row -> row.value().equals(parts.getFirst()))
                 .filter(row -> !row.owner().equals(self) && seniority.isAlive(row.owner()))
                 .filter(row -> IntStream.range(1, parts.size())
-                        .allMatch(part -> parts.get(part)
-                                .equals(RowKey.valueOf(table, PolicyRecord.key(vni, service, part), row.owner()))))
+                        .allMatch(part -> Objects.equals(
+                                parts.get(part),
+                                RowKey.valueOf(table, PolicyRecord.key(vni, service, part), row.owner()))))
                 .findFirst();
     }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,7 @@ class GossipedPoliciesTest {
         } while (writes != before);
     }
 
-    private void learn(GossipedPolicies node, TreeSet<Row> snapshot) {
+    private void learn(GossipedPolicies node, SortedSet<Row> snapshot) {
         var _ = node.learn(snapshot, "local"::equals);
         var _ = node.review(snapshot, "local"::equals, seniority(node), now);
     }

@@ -38,8 +38,8 @@ class OutageSimulationTest {
     }
 
     @Test
-    void anOutageBeyondTheGracePeriodResetsConnectionsAndMovesTasks() throws Exception {
-        assertThat(simulate(3, _ -> 40, false)).containsOnlyKeys(Harm.OWN_RESET, Harm.OWN_TASK_MOVED);
+    void anOutageBeyondTheGracePeriodMovesTasksButKeepsTheConnectionsToAnOnlyBackend() throws Exception {
+        assertThat(simulate(3, _ -> 40, false)).containsOnlyKeys(Harm.OWN_TASK_MOVED);
     }
 
     @Tag("slow")

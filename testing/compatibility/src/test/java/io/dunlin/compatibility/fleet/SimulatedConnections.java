@@ -60,6 +60,8 @@ final class SimulatedConnections {
 
     /** Resets the connections whose backend is lost, as a worker does. */
     void sweep() {
+        var _ = client.services.suspected().check(_ -> false);
+        client.services.publishPending();
         long now = client.host.nanoTime();
         while (sweep.dueNanos(now) <= now) {
             batch.clear();
