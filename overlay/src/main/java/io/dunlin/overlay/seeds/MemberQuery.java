@@ -69,7 +69,10 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
         /** A running member has this node's name. */
         record NameInUse(String reason) implements Answer {}
 
-        /** No member of this cluster is at the address. */
+        /** A member of a cluster with another name is at the address. */
+        record OtherCluster(String reason) implements Answer {}
+
+        /** Nothing responds at the address. */
         record Unreachable(String reason) implements Answer {}
     }
 

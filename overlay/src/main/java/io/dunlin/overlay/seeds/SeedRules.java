@@ -105,6 +105,10 @@ record SeedRules(Wording wording, boolean hasKey, boolean isGuest, boolean knows
             HostPort seed = reply.target().seed();
             InetAddress address = reply.target().address();
             String where = address != null && seed.address().isUnresolved() ? address.getHostAddress() + ": " : "";
+            if (reply.answer() instanceof Answer.OtherCluster(String reason)) {
+                return "cannot join through " + seed + " (" + where + reason + "): check the options "
+                        + wording.option("cluster") + " and " + wording.option("join");
+            }
             if (reply.answer() instanceof Answer.Unreachable(String reason)) {
                 reasons.add(seed + " (" + where + reason + ")");
             } else if (reply.answer() instanceof Answer.Unresponsive) {

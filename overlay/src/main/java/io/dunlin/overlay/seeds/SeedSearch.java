@@ -286,7 +286,7 @@ public final class SeedSearch {
     private Answer examine(Answer.Members members) {
         Optional<String> conflict = scope.conflict(List.of(), members.all());
         if (conflict.isPresent()) {
-            return new Answer.Unreachable(conflict.get());
+            return new Answer.OtherCluster(conflict.get());
         }
         for (Message.NodeState member : members.all()) {
             if (member.name().equals(config.name())

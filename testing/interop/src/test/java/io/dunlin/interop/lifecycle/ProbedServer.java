@@ -39,6 +39,7 @@ public final class ProbedServer {
         }
         if (Runtime.version().feature() >= 21) {
             System.setProperty("jdk.virtualThreadScheduler.parallelism", "1");
+            System.setProperty("jdk.virtualThreadScheduler.maxPoolSize", "1"); // Printing would add a carrier.
             Runnable spin = () -> {
                 System.out.println("a carrier is busy");
                 while (!Thread.interrupted()) {
