@@ -266,8 +266,8 @@ public final class Gossip implements AutoCloseable {
      * Describes each address of a seed or a failed member at which a member of another cluster has responded in the last
      * five minutes. Such a member has the same key and label, but other peers and other seeds, and is not joined.
      */
-    public List<String> strangers() {
-        return protocol.strangers();
+    public List<String> foreignNodes() {
+        return protocol.foreignNodes();
     }
 
     /**

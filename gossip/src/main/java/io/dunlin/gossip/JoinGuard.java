@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Any other is asked for its members and its {@link Introduction}. That changes nothing on either side.
  *   <li>With {@link ClusterEvidence}, the states are exchanged.
  *   <li>A member that has found no cluster yet waits briefly for its other seeds, and then takes the best response.
- *   <li>All other responders are {@link Strangers}.
+ *   <li>All other responders are {@link ForeignNodes}.
  * </ol>
  */
 final class JoinGuard {
@@ -43,7 +43,7 @@ final class JoinGuard {
     private final MemberTable table;
     private final PushPuller pushPuller;
     private final ProtocolHooks routing;
-    private final Strangers strangers;
+    private final ForeignNodes foreignNodes;
     private final Supplier<Seeds> seeds;
     private final Supplier<Introduction> introduction;
     private final Function<String, @Nullable Sighting> known;
@@ -75,7 +75,7 @@ final class JoinGuard {
             MemberTable table,
             PushPuller pushPuller,
             ProtocolHooks routing,
-            Strangers strangers,
+            ForeignNodes foreignNodes,
             Supplier<Seeds> seeds,
             Supplier<Introduction> introduction,
             Function<String, @Nullable Sighting> known) {
@@ -83,7 +83,7 @@ final class JoinGuard {
         this.table = table;
         this.pushPuller = pushPuller;
         this.routing = routing;
-        this.strangers = strangers;
+        this.foreignNodes = foreignNodes;
         this.seeds = seeds;
         this.introduction = introduction;
         this.known = known;
@@ -211,7 +211,7 @@ final class JoinGuard {
         Consumer<Exchange> done = exchange -> {
             merging.remove(members);
             if (exchange.error() == null) {
-                strangers.clear(call.address());
+                foreignNodes.clear(call.address());
                 if (call.origin() != Origin.FORMER_MEMBER && table.live() > 1 && !isPeerJoining) {
                     seeds.get().foundCluster();
                 }
@@ -232,7 +232,7 @@ final class JoinGuard {
         Call call = response.call();
         routing.joinRefused(call.route());
         if (!NodeIds.isStandIn(call.address()) && !response.evidence().isJoining()) {
-            strangers.met(call.address(), why);
+            foreignNodes.met(call.address(), why);
         }
         call.done().accept(new Exchange(0, "it belongs to another cluster: " + why));
     }

@@ -62,7 +62,7 @@ final class Protocol {
     private final Gossiper gossiper;
     private final PushPuller pushPuller;
     private final BlockedTransportDetector blockedTransports;
-    private final Strangers strangers;
+    private final ForeignNodes foreignNodes;
     private final JoinGuard guard;
     private final Seeds seeds;
     private final Rejoin rejoin;
@@ -145,9 +145,9 @@ final class Protocol {
                 routing.scope());
         this.gossiper = new Gossiper(profile, this.clock, random, table, roster, sender, pushPuller::checkForBurst);
         broadcasts.onQueued(gossiper::wake);
-        this.strangers = new Strangers(this.clock, observer);
+        this.foreignNodes = new ForeignNodes(this.clock, observer);
         this.guard = new JoinGuard(
-                this.clock, table, pushPuller, routing, strangers, this::seeds, this::introduction, this::lastSeen);
+                this.clock, table, pushPuller, routing, foreignNodes, this::seeds, this::introduction, this::lastSeen);
         this.seeds = new Seeds(
                 this.clock,
                 random,
@@ -156,7 +156,7 @@ final class Protocol {
                 transport,
                 guard,
                 routing.scope().trust());
-        this.rejoin = new Rejoin(profile, this.clock, random, table, guard, seeds, strangers);
+        this.rejoin = new Rejoin(profile, this.clock, random, table, guard, seeds, foreignNodes);
         this.membership = new LayerMembership(
                 config, this.clock, table, roster, sender, transport, streams, choice, blockedTransports, gossiper);
     }
@@ -259,8 +259,8 @@ final class Protocol {
     }
 
     /** Describes the members of other clusters that have been skipped. Thread-safe. */
-    List<String> strangers() {
-        return strangers.reports();
+    List<String> foreignNodes() {
+        return foreignNodes.reports();
     }
 
     /**

@@ -51,7 +51,7 @@ final class Rejoin implements Observer {
     private final JoinGuard guard;
     private final Map<String, Failed> failed = new LinkedHashMap<>();
     private final Seeds seeds;
-    private final Strangers strangers;
+    private final ForeignNodes foreignNodes;
 
     Rejoin(
             Profile profile,
@@ -60,8 +60,8 @@ final class Rejoin implements Observer {
             MemberTable table,
             JoinGuard guard,
             Seeds seeds,
-            Strangers strangers) {
-        this.strangers = strangers;
+            ForeignNodes foreignNodes) {
+        this.foreignNodes = foreignNodes;
         this.profile = profile;
         this.clock = clock;
         this.random = random;
@@ -94,7 +94,7 @@ final class Rejoin implements Observer {
     @Override
     public void joined(Member member) {
         failed.remove(member.name());
-        strangers.clear(member.address());
+        foreignNodes.clear(member.address());
         seeds.joined(member.address());
     }
 
@@ -141,7 +141,7 @@ final class Rejoin implements Observer {
     private void evictExpired() {
         long now = clock.nanoTime();
         failed.values()
-                .removeIf(member ->
-                        now - member.sinceNanos() > REMEMBERED_FOR.toNanos() || strangers.isReported(member.address()));
+                .removeIf(member -> now - member.sinceNanos() > REMEMBERED_FOR.toNanos()
+                        || foreignNodes.isReported(member.address()));
     }
 }

@@ -70,9 +70,12 @@ class TwoClustersTest {
 
         assertThat(members(production)).containsExactlyInAnyOrder(observer, survivor.name);
         assertThat(members(staging)).containsExactly(successor, "staging");
-        assertThat(production.protocol.strangers()).singleElement().asString().contains("another cluster");
-        network.run(Strangers.REPORT_FOR);
-        assertThat(production.protocol.strangers())
+        assertThat(production.protocol.foreignNodes())
+                .singleElement()
+                .asString()
+                .contains("another cluster");
+        network.run(ForeignNodes.REPORT_FOR);
+        assertThat(production.protocol.foreignNodes())
                 .as("only a seed is still called")
                 .hasSize(host == 1 ? 1 : 0);
     }
@@ -137,7 +140,7 @@ class TwoClustersTest {
         assertThat(members(production)).doesNotContain("b", "c");
         assertThat(members(staging)).doesNotContain("a");
         assertThat(members(network.node(3))).hasSize(2);
-        assertThat(staging.protocol.strangers()).singleElement().asString().contains("named \"production\"");
+        assertThat(staging.protocol.foreignNodes()).singleElement().asString().contains("named \"production\"");
         assertThat(misled.protocol.seedErrors()).singleElement().asString().contains("named \"production\"");
     }
 

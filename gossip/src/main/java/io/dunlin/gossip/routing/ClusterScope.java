@@ -20,7 +20,7 @@ import java.util.TreeSet;
 public record ClusterScope(String name, Trust trust) {
     public static final ClusterScope DEFAULT = new ClusterScope("", Trust.NEW_SEEDS);
 
-    /** The addresses at which a member joins whoever responds. */
+    /** The addresses at which a member joins any node that responds. */
     public enum Trust {
         /** Every address. A swarm generates its key, so no other cluster has it. */
         ALL,

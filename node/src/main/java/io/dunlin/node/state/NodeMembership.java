@@ -137,7 +137,7 @@ public final class NodeMembership {
                 : "it has joined none of its seeds: ";
         return Stream.concat(
                         self.seedErrors().stream().limit(1).map(error -> cause + error),
-                        self.strangers().stream().limit(1))
+                        self.foreignNodes().stream().limit(1))
                 .map(detail -> new Problem(Problem.NODE, "this node", detail))
                 .toList();
     }

@@ -38,8 +38,8 @@ class SeedRulesTest implements Wording {
             silent          | seed again       | RETRY           | rejects
             silent          | guest again      | FAIL            | rejects
             own-proxy       | seed             | FOUND           | ''
-            down stranger   | -                | RETRY           | options cluster and join
-            stranger        | seed             | FOUND           | ''
+            down foreign    | -                | RETRY           | options cluster and join
+            foreign         | seed             | FOUND           | ''
             namesake        | seed again       | RETRY           | in use
             namesake        | guest again      | FAIL            | in use
             """)
@@ -64,7 +64,7 @@ class SeedRulesTest implements Wording {
             case "down" -> new Answer.Unreachable("Connection refused");
             case "overdue", "paused" -> new Answer.Unresponsive();
             case "refused" -> new Answer.Refused();
-            case "stranger" -> new Answer.OtherCluster("its cluster is named staging");
+            case "foreign" -> new Answer.OtherCluster("its cluster is named staging");
             case "swarm" -> new Answer.Swarm();
             case "silent", "own-proxy" -> new Answer.Silent();
             case "namesake" -> new Answer.NameInUse("in use");

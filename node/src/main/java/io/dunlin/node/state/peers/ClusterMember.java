@@ -445,8 +445,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Describes the nodes of other clusters that have been found at the addresses of seeds or former members. */
-    public List<String> strangers() {
-        return gossip.strangers();
+    public List<String> foreignNodes() {
+        return gossip.foreignNodes();
     }
 
     /** Returns the gossip address of a newer node that has this node's name. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Reports the addresses of seeds and former members at which a member of another cluster has responded. */
-final class Strangers {
+final class ForeignNodes {
     /** Members that start together may lack evidence of each other for a moment. */
     private static final Duration REPORT_AFTER = Duration.ofSeconds(5);
 
@@ -20,67 +20,67 @@ final class Strangers {
 
     private final Clock clock;
     private final Observer observer;
-    private final Map<InetSocketAddress, Stranger> strangers = new LinkedHashMap<>();
+    private final Map<InetSocketAddress, ForeignNode> foreignNodes = new LinkedHashMap<>();
     private volatile List<String> reports = List.of();
 
-    private static final class Stranger {
+    private static final class ForeignNode {
         final String report;
         long metNanos;
         boolean isReported;
 
-        Stranger(String report) {
+        ForeignNode(String report) {
             this.report = report;
         }
     }
 
-    Strangers(Clock clock, Observer observer) {
+    ForeignNodes(Clock clock, Observer observer) {
         this.clock = clock;
         this.observer = observer;
     }
 
     void met(InetSocketAddress address, String why) {
-        if (!strangers.containsKey(address) && strangers.size() < MAX_ADDRESSES) {
-            var added = new Stranger(
+        if (!foreignNodes.containsKey(address) && foreignNodes.size() < MAX_ADDRESSES) {
+            var added = new ForeignNode(
                     "the node at " + HostPort.text(address) + " belongs to another cluster, and is skipped: " + why);
-            strangers.put(address, added);
+            foreignNodes.put(address, added);
             clock.schedule(REPORT_AFTER.toNanos(), () -> review(address, added));
         }
-        Stranger stranger = strangers.get(address);
-        if (stranger != null) {
-            stranger.metNanos = clock.nanoTime();
+        ForeignNode foreignNode = foreignNodes.get(address);
+        if (foreignNode != null) {
+            foreignNode.metNanos = clock.nanoTime();
         }
     }
 
-    private void review(InetSocketAddress address, Stranger stranger) {
-        if (!stranger.equals(strangers.get(address))) {
+    private void review(InetSocketAddress address, ForeignNode foreignNode) {
+        if (!foreignNode.equals(foreignNodes.get(address))) {
             return;
         }
-        long left = stranger.metNanos + REPORT_FOR.toNanos() - clock.nanoTime();
+        long left = foreignNode.metNanos + REPORT_FOR.toNanos() - clock.nanoTime();
         if (left <= 0) {
             clear(address);
             return;
         }
-        clock.schedule(left, () -> review(address, stranger));
-        if (!stranger.isReported) {
-            stranger.isReported = true;
+        clock.schedule(left, () -> review(address, foreignNode));
+        if (!foreignNode.isReported) {
+            foreignNode.isReported = true;
             publish();
-            observer.skipped(stranger.report);
+            observer.skipped(foreignNode.report);
         }
     }
 
     void clear(InetSocketAddress address) {
-        if (strangers.remove(address) != null) {
+        if (foreignNodes.remove(address) != null) {
             publish();
         }
     }
 
     boolean isReported(InetSocketAddress address) {
-        Stranger stranger = strangers.get(address);
-        return stranger != null && stranger.isReported;
+        ForeignNode foreignNode = foreignNodes.get(address);
+        return foreignNode != null && foreignNode.isReported;
     }
 
     private void publish() {
-        reports = strangers.values().stream()
+        reports = foreignNodes.values().stream()
                 .filter(each -> each.isReported)
                 .map(each -> each.report)
                 .toList();
