@@ -226,6 +226,13 @@ public final class TcpSockets {
         return unshared != null ? unshared : bindings.tryEphemeralPorts(fromPort);
     }
 
+    /** Returns whether a connection from a local port to a destination exists, in any state. */
+    public boolean hasConnection(int ownPort, InetSocketAddress remote) {
+        IpAddress target = destination(remote.getAddress());
+        return host.withTcp(tcp -> (Loopback.is(target) ? List.of(target) : addresses)
+                .stream().anyMatch(local -> tcp.hasConnection(local, ownPort, target, remote.getPort())));
+    }
+
     /** Returns the name from which an address was resolved, without a reverse lookup. */
     private static @Nullable String nameOf(InetAddress address) {
         String name = new InetSocketAddress(address, 0).getHostString();

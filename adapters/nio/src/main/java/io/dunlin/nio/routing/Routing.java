@@ -142,8 +142,7 @@ public final class Routing {
         if (!isOverlay(destination.getAddress())) {
             // The overlay's stack has no IPv4 loopback address except 127.0.0.1, so the others are mapped to it.
             boolean isAlias = isIpv4 && !destination.getAddress().equals(IPV4_LOOPBACK);
-            return new ConnectRoute(
-                    true, isAlias ? new InetSocketAddress(IPV4_LOOPBACK, remote.getPort()) : destination, bound);
+            return onOverlay(isAlias ? new InetSocketAddress(IPV4_LOOPBACK, remote.getPort()) : destination, bound);
         }
         if (bound != null
                 && !isBoundOnOverlay
@@ -152,7 +151,17 @@ public final class Routing {
                     + bound.requested().getAddress().getHostAddress()
                     + ": bind to the wildcard address or the overlay address, or not at all");
         }
-        return new ConnectRoute(true, destination, isBoundOnOverlay ? null : bound);
+        return onOverlay(destination, isBoundOnOverlay ? null : bound);
+    }
+
+    /** The host has chosen an ephemeral port without knowing the overlay's connections, so it may have to be replaced. */
+    private ConnectRoute onOverlay(InetSocketAddress destination, ConnectRoute.@Nullable Binding moved) {
+        if (moved != null
+                && moved.requested().getPort() == 0
+                && sockets.tcpSockets().hasConnection(moved.port(), destination)) {
+            return new ConnectRoute(true, destination, new ConnectRoute.Binding(moved.requested(), 0));
+        }
+        return new ConnectRoute(true, destination, moved);
     }
 
     /** Returns whether {@link #connect} may keep a connection to a resolved address off the host, or report it. */

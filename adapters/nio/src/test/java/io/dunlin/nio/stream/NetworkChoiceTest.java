@@ -122,6 +122,18 @@ class NetworkChoiceTest {
     }
 
     @Test
+    void anEphemeralPortOfTheHostIsNotCarriedOverToAConnectionThatExists() throws IOException {
+        InetSocketAddress server = at(WEB, workloads.listen(WEB));
+        SocketChannel client = client().bind(null);
+        int port = client.socket().getLocalPort();
+        var _ = workloads.appEndpoint.socketHost().tcpSockets().connect(server, new InetSocketAddress(port), () -> {});
+
+        client.connect(server);
+
+        assertThat(client.socket().getLocalPort()).isNotEqualTo(port);
+    }
+
+    @Test
     void anOverlayDestinationNeverFallsBackToTheHost() throws IOException {
         // The host listens on an address that this provider takes for the overlay's.
         InetSocketAddress trap = at(HOST, workloads.listen(HOST));
