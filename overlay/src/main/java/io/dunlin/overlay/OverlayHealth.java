@@ -35,7 +35,7 @@ public final class OverlayHealth {
         return whyNotReady().isEmpty();
     }
 
-    /** Returns why the program is not {@linkplain #isReady ready}, as text for people, or empty if it is ready. */
+    /** Returns why the program is not {@linkplain #isReady ready}, as human-readable text, or empty if it is ready. */
     public Optional<String> whyNotReady() {
         return isLive() ? whyNotServing : Optional.of("not live");
     }
