@@ -9,6 +9,7 @@ import io.dunlin.ipsec.Spi;
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.ipsec.wire.EspHeader;
+import io.dunlin.testkit.Frames;
 import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.Arena;
 import java.util.Locale;
@@ -71,7 +72,7 @@ public class EspBenchmark {
         }
 
         private static SaKey key() {
-            return new SaKey(new byte[16 + SaKey.SALT_LENGTH]);
+            return new SaKey(Frames.payload(16 + SaKey.SALT_LENGTH));
         }
 
         @TearDown

@@ -7,8 +7,9 @@ import io.dunlin.ipsec.wire.EspTrailer;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * Authenticates and decrypts the ESP packets of one security association in place (RFC 4303 section 3.4). Not
- * thread-safe. Does not allocate, unless the AES-GCM implementation does.
+ * Authenticates and decrypts the ESP packets of one security association in place (RFC 4303 section 3.4).
+ * Thread-safe, but it decrypts one packet at a time, so give each worker its own.
+ * Does not allocate, unless the AES-GCM implementation does.
  */
 public final class EspOpen implements AutoCloseable {
     /**
@@ -32,7 +33,10 @@ public final class EspOpen implements AutoCloseable {
 
     private final InboundSa sa;
     private final GcmNonce nonce;
+
+    /** The cipher, whose monitor also guards the nonce and {@link #single}. */
     private final Aead aead;
+
     private final long[] single = new long[1];
 
     public EspOpen(InboundSa sa, AeadEngine engine) {
@@ -50,12 +54,14 @@ public final class EspOpen implements AutoCloseable {
      * @return the payload length, or one of this class's negative error constants
      */
     public int open(Memory memory, int at, int length, int nextHeader) {
-        single[0] = decrypt(memory, at, length);
-        if (single[0] < 0) {
-            return (int) single[0];
+        synchronized (aead) {
+            single[0] = decrypt(memory, at, length);
+            if (single[0] < 0) {
+                return (int) single[0];
+            }
+            accept(single, 1);
+            return single[0] == 0 ? REPLAYED : payloadLength(memory, at, length, nextHeader);
         }
-        accept(single, 1);
-        return single[0] == 0 ? REPLAYED : payloadLength(memory, at, length, nextHeader);
     }
 
     /**
@@ -75,14 +81,17 @@ public final class EspOpen implements AutoCloseable {
         }
         int text = at + EspHeader.LENGTH;
         int textLength = length - EspHeader.LENGTH - Aead.TAG_LENGTH;
-        nonce.set(sequence, iv);
-        return aead.open(memory, text, textLength, nonce.memory(), nonce.aadLength()) ? sequence : NOT_AUTHENTIC;
+        synchronized (aead) {
+            nonce.set(sequence, iv);
+            return aead.open(memory, text, textLength, nonce.memory(), nonce.aadLength()) ? sequence : NOT_AUTHENTIC;
+        }
     }
 
     /**
      * Performs the second step of {@link #open} for a whole batch, and takes the association's lock only once.
      *
-     * @param sequences begins with {@code count} numbers from {@link #decrypt}; those of replays are replaced with 0
+     * @param sequences begins with {@code count} numbers from {@link #decrypt}; those of replays, and error codes,
+     *     are replaced with 0
      */
     public void accept(long[] sequences, int count) {
         sa.accept(sequences, count);
@@ -99,6 +108,7 @@ public final class EspOpen implements AutoCloseable {
         return payload < 0 ? MALFORMED : payload;
     }
 
+    /** Wipes this object's copy of the key. */
     @Override
     public void close() {
         aead.close();

@@ -8,18 +8,27 @@ import io.dunlin.vxlan.wire.Memory;
 
 /**
  * Encrypts payloads into ESP packets of one security association (RFC 4303 section 3.3), in place or into another
- * buffer. The IV is derived from the sequence number and is therefore unique, as RFC 4106 section 3.1 requires. Not
- * thread-safe. Does not allocate, unless the AES-GCM implementation does.
+ * buffer. The IV is derived from the sequence number and is therefore unique, as RFC 4106 section 3.1 requires.
+ *
+ * <p>Thread-safe, but it encrypts one packet at a time, so give each worker its own. Does not allocate if sequence
+ * numbers are used in order, unless the AES-GCM implementation does.
  */
 public final class EspSeal implements AutoCloseable {
     private final OutboundSa sa;
     private final GcmNonce nonce;
+
+    /** The cipher, whose monitor guards the nonce and the reservation. The engines lock it too, so one lock suffices. */
     private final Aead aead;
+
+    // The unused part of the latest reservation.
+    private long next;
+    private int remaining;
 
     public EspSeal(OutboundSa sa, AeadEngine engine) {
         this.sa = sa;
         this.nonce = new GcmNonce(sa.key().salt(), sa.spi(), sa.isExtended());
         this.aead = sa.key().cipher(engine);
+        sa.unused().register(this);
     }
 
     /** Returns the length in bytes of the ESP packet for a payload of {@code payload} bytes. */
@@ -32,7 +41,22 @@ public final class EspSeal implements AutoCloseable {
      * exhausted and must not be used for sending.
      */
     public long take(int count) {
-        return sa.reserve(count);
+        synchronized (aead) {
+            shareReservation();
+            next = sa.reserve(count);
+            remaining = next == 0 ? 0 : count;
+            return next;
+        }
+    }
+
+    /** Makes the rest of the latest reservation available in any order, and to any cipher of the association. */
+    void shareReservation() {
+        synchronized (aead) {
+            if (remaining != 0) {
+                sa.unused().add(next, next + remaining - 1);
+                remaining = 0;
+            }
+        }
     }
 
     /**
@@ -44,8 +68,34 @@ public final class EspSeal implements AutoCloseable {
      *     {@value EspHeader#LENGTH} bytes before the payload or not overlap it
      * @param sequence a sequence number reserved with {@link #take} and never used before
      * @param nextHeader the protocol of the payload
+     * @throws IllegalArgumentException if the sequence number is 0, was not reserved, or has been used
+     * @throws IllegalStateException if this object has been closed
      */
     public void seal(Memory memory, int from, int payload, int to, long sequence, int nextHeader) {
+        synchronized (aead) {
+            if (sequence == next && remaining != 0) {
+                next++;
+                remaining--;
+                encrypt(memory, from, payload, to, sequence, nextHeader);
+                return;
+            }
+        }
+        useOutOfOrder(sequence);
+        synchronized (aead) {
+            encrypt(memory, from, payload, to, sequence, nextHeader);
+        }
+    }
+
+    private void useOutOfOrder(long sequence) {
+        if (!sa.unused().use(sequence)) {
+            throw new IllegalArgumentException("invalid sequence number " + sequence + " for SPI " + sa.spi() + ": "
+                    + (sequence == 0
+                            ? "take returns 0 when the association is exhausted, and needs a new key"
+                            : "expected a recent number from take that has not been used"));
+        }
+    }
+
+    private void encrypt(Memory memory, int from, int payload, int to, long sequence, int nextHeader) {
         int trailer = EspTrailer.lengthAfter(payload);
         long iv = sa.iv(sequence);
         EspHeader.write(memory, to, sa.spi().value(), (int) sequence, iv);
@@ -54,8 +104,11 @@ public final class EspSeal implements AutoCloseable {
         aead.seal(memory, from, payload + trailer, to + EspHeader.LENGTH, nonce.memory(), nonce.aadLength());
     }
 
+    /** Wipes this object's copy of the key. */
     @Override
     public void close() {
         aead.close();
+        shareReservation();
+        sa.unused().unregister(this);
     }
 }

@@ -2,6 +2,7 @@ package io.dunlin.ipsec;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.Objects;
 
 /**
  * An inbound security association: its key and its replay window. Thread-safe, because the packets from one node may be
@@ -62,8 +63,8 @@ public final class InboundSa {
      */
     public InboundSa(Spi spi, SaKey key, boolean isExtended, boolean isIvSequence, long first, int window) {
         SequenceNumbers.checkFirst(first, isExtended);
-        this.spi = spi;
-        this.key = key;
+        this.spi = Objects.requireNonNull(spi, "spi");
+        this.key = Objects.requireNonNull(key, "key");
         this.isExtended = isExtended;
         this.extendedMask = isExtended ? -1 : 0;
         this.ivMask = isExtended && isIvSequence ? -1 : 0;
@@ -104,7 +105,8 @@ public final class InboundSa {
     /** Marks the sequence numbers of authentic packets as received, and replaces those of replays with 0. */
     synchronized void accept(long[] sequences, int count) {
         for (int i = 0; i < count; i++) {
-            if (window.isNew(sequences[i])) {
+            // As an unsigned number, an error code would move the window past every packet.
+            if (sequences[i] > 0 && window.isNew(sequences[i])) {
                 window.accept(sequences[i]);
             } else {
                 sequences[i] = 0;

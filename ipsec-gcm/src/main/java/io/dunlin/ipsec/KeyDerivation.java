@@ -3,6 +3,7 @@ package io.dunlin.ipsec;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.ipsec.secret.Hkdf;
+import io.dunlin.ipsec.secret.SecretBytes;
 import java.nio.ByteBuffer;
 
 /**
@@ -80,6 +81,7 @@ public final class KeyDerivation {
             throw new IllegalArgumentException(
                     "invalid cluster key length of " + ringKey.length + " bytes: expected 16 or 32");
         }
+        SecretBytes.checkNotWiped(ringKey, ringKey.length);
     }
 
     private static void checkBootId(byte[] bootId) {

@@ -2,6 +2,7 @@ package io.dunlin.ipsec;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.Objects;
 
 /**
  * An outbound security association, which holds a key and a sequence number counter. Thread-safe: all worker threads
@@ -24,6 +25,7 @@ public final class OutboundSa {
     private final long before; // the first valid sequence number minus one
     private final long last;
     private final long ivMask;
+    private final UnusedNumbers unused = new UnusedNumbers();
 
     @SuppressWarnings("UnusedVariable") // accessed through USED
     private volatile long used;
@@ -35,6 +37,8 @@ public final class OutboundSa {
      *     setting
      * @param packets the number of packets after which the association is exhausted; sequence numbers never wrap (RFC
      *     4303 section 3.3.3)
+     * @throws IllegalArgumentException if this {@code SaKey} already belongs to such an association. Another {@code SaKey}
+     *     with the same bytes cannot be detected, so a key that may have been used before needs the other constructor
      */
     public OutboundSa(Spi spi, SaKey key, boolean isExtended, long packets) {
         this(spi, key, isExtended, 1, packets, 0);
@@ -56,13 +60,14 @@ public final class OutboundSa {
             throw new IllegalArgumentException("invalid limit of " + packets + " packets for one security association"
                     + (first == 1 ? "" : " starting at sequence number " + first) + ": expected 1 to " + maxPackets);
         }
-        this.spi = spi;
-        this.key = key;
+        this.spi = Objects.requireNonNull(spi, "spi");
+        this.key = Objects.requireNonNull(key, "key");
         this.isExtended = isExtended;
         this.before = first - 1;
         this.last = before + packets;
         this.used = before;
         this.ivMask = ivMask;
+        key.addSender(this);
     }
 
     public Spi spi() {
@@ -78,6 +83,16 @@ public final class OutboundSa {
         return key;
     }
 
+    UnusedNumbers unused() {
+        return unused;
+    }
+
+    /** Returns whether this association starts with an IV that an earlier one starts with or has used. */
+    boolean repeatsNoncesOf(OutboundSa earlier) {
+        long sequence = iv(before + 1) ^ earlier.ivMask;
+        return sequence > earlier.before && sequence - earlier.before <= Math.max(1, earlier.used());
+    }
+
     /** Returns the IV for a sequence number. Different numbers have different IVs. */
     long iv(long sequence) {
         return sequence ^ ivMask;
@@ -89,9 +104,12 @@ public final class OutboundSa {
      * @return the first number, or 0 if not enough are left
      */
     long reserve(int count) {
+        if (count < 0) {
+            throw new IllegalArgumentException("cannot take " + count + " sequence numbers: expected 0 or more");
+        }
         long taken = (long) USED.getAndAdd(this, (long) count);
-        if (taken > last - count) {
-            USED.setVolatile(this, last); // keeps repeated calls from overflowing the counter
+        if (taken > last - count || taken < 0) { // The counter is negative if another thread has just overflowed it.
+            USED.setVolatile(this, last);
             return 0;
         }
         return taken + 1;

@@ -5,6 +5,7 @@ import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.ipsec.secret.SecretBytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The AES-GCM key and salt (RFC 4106 section 8.1) of a security association, which covers one direction of traffic
@@ -15,12 +16,14 @@ public final class SaKey implements AutoCloseable {
 
     private final SecretBytes key;
     private final int salt;
+    private @Nullable OutboundSa latestSender;
 
     /**
      * Copies the key and salt from an array, and wipes the array.
      *
      * @param keyAndSalt a key of 16 or 32 bytes, followed by 4 bytes of salt
-     * @throws IllegalArgumentException if the array has any other length
+     * @throws IllegalArgumentException if the array has any other length, or the key consists of zeros, as it does
+     *     if the array is used a second time
      */
     public SaKey(byte[] keyAndSalt) {
         int length = keyAndSalt.length - SALT_LENGTH;
@@ -36,6 +39,15 @@ public final class SaKey implements AutoCloseable {
     /** Returns a new cipher with this key. */
     Aead cipher(AeadEngine engine) {
         return key.use(engine::withKey);
+    }
+
+    /** Records a new association that sends with this key, unless it would repeat the nonces of the previous one. */
+    synchronized void addSender(OutboundSa sender) {
+        if (latestSender != null && sender.repeatsNoncesOf(latestSender)) {
+            throw new IllegalArgumentException("SPI " + sender.spi() + " would repeat the nonces of an earlier outbound"
+                    + " association with the same key: expected a fresh key, or a random IV mask");
+        }
+        latestSender = sender;
     }
 
     int salt() {

@@ -4,6 +4,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * An immutable snapshot of a node's security associations: one outbound association per VTEP, and inbound associations
@@ -24,6 +25,8 @@ public record SecurityAssociations(List<Outbound> outbound, List<Inbound> inboun
      */
     public record Outbound(IpAddress vtep, int port, OutboundSa sa) {
         public Outbound {
+            Objects.requireNonNull(vtep, "vtep");
+            Objects.requireNonNull(sa, "sa");
             if (port < 0 || port > MAX_PORT) {
                 throw new IllegalArgumentException("ESP port " + port + " of VTEP " + vtep + ": expected 1 to "
                         + MAX_PORT + ", or 0 for the data-path port");
@@ -38,6 +41,7 @@ public record SecurityAssociations(List<Outbound> outbound, List<Inbound> inboun
      */
     public record Inbound(IpAddress vtep, InboundSa sa) {
         public Inbound {
+            Objects.requireNonNull(vtep, "vtep");
             if (!sa.spi().isOwn()) {
                 throw new IllegalArgumentException(
                         "inbound SPI " + sa.spi() + " for " + vtep

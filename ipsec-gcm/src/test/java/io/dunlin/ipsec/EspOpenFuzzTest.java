@@ -11,6 +11,7 @@ import io.dunlin.ipsec.wire.EspTrailer;
 import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.HexFormat;
 
 /**
  * Decrypts arbitrary packets with an engine that accepts every tag. The parsing after authentication must be safe by
@@ -25,7 +26,7 @@ class EspOpenFuzzTest {
         boolean isExtended = data.consumeBoolean();
         boolean isIvSequence = data.consumeBoolean();
         try (var arena = Arena.ofConfined();
-                var key = new SaKey(new byte[20]);
+                var key = new SaKey(HexFormat.of().parseHex("01".repeat(20)));
                 var opening =
                         new EspOpen(new InboundSa(new Spi(256), key, isExtended, isIvSequence, 64), new Trusting())) {
             while (data.remainingBytes() > 0) {

@@ -141,11 +141,11 @@ class EspReadersLiveTest {
 
     private List<byte[]> seal(List<byte[]> payloads, String key, String upper) {
         boolean isExtended = !upper.equals(NOT_EXTENDED);
-        var sa = new OutboundSa(SPI, saKey(key), isExtended, isExtended ? Long.MAX_VALUE : 0xffff_ffffL);
+        var sa = new OutboundSa(SPI, saKey(key), isExtended, firstOf(upper), payloads.size(), 0);
         var sealed = new ArrayList<byte[]>();
         try (var arena = Arena.ofConfined();
                 var sealing = new EspSeal(sa, engine)) {
-            long sequence = firstOf(upper);
+            long sequence = sealing.take(payloads.size());
             for (byte[] payload : payloads) {
                 Memory packet = Memory.of(arena.allocate(EspSeal.sealedLength(payload.length)));
                 packet.put(EspHeader.LENGTH, payload);

@@ -69,6 +69,13 @@ class EspTest {
         return memory;
     }
 
+    /** Returns a packet with the given extended sequence number, and a payload of eight bytes. */
+    private Memory numbered(long sequence) {
+        try (var seal = new EspSeal(new OutboundSa(SPI, key(1), true, sequence, 1, 0), ENGINE)) {
+            return sealed(seal, seal.take(1), 8);
+        }
+    }
+
     private static int open(EspOpen opening, Memory packet) {
         return opening.open(packet, AT, packet.size() - AT, UDP);
     }
@@ -91,14 +98,16 @@ class EspTest {
     @Test
     void encryptsOutOfPlaceAsInPlaceAndWritesNothingPastTheTrailer() {
         for (int payload = 0; payload < 200; payload++) {
-            Memory inPlace = sealed(seal(1, true, 10), 7, payload);
+            EspSeal first = seal(1, true, 10);
+            Memory inPlace = sealed(first, first.take(1), payload);
             int sealed = EspSeal.sealedLength(payload);
             Memory memory = Memory.of(arena.allocate(payload + EspTrailer.MAX_LENGTH + 8 + sealed + 8));
             for (int i = 0; i < memory.size(); i++) {
                 memory.u8(i, i);
             }
             int to = payload + EspTrailer.MAX_LENGTH + 8;
-            seal(1, true, 10).seal(memory, 0, payload, to, 7, UDP);
+            EspSeal second = seal(1, true, 10);
+            second.seal(memory, 0, payload, to, second.take(1), UDP);
             assertThat(memory.toArray(to, sealed)).isEqualTo(inPlace.toArray(AT, sealed));
             for (int i = 0; i < memory.size(); i++) {
                 boolean mayChange = i >= payload && i < payload + EspTrailer.MAX_LENGTH || i >= to && i < to + sealed;
@@ -178,38 +187,31 @@ class EspTest {
     @ParameterizedTest
     @ValueSource(longs = {(1L << 32) - 3, (1L << 40) - 3, Long.MAX_VALUE - 8})
     void handlesAWrapOfTheLow32Bits(long first) {
-        EspSeal seal = seal(1, true, Long.MAX_VALUE);
         EspOpen opening = open(1, true, true);
         for (long sequence = first; sequence < first + 6; sequence++) {
-            assertThat(open(opening, sealed(seal, sequence, 8)))
-                    .as("%x", sequence)
-                    .isEqualTo(8);
+            assertThat(open(opening, numbered(sequence))).as("%x", sequence).isEqualTo(8);
         }
     }
 
     @Test
     void infersTheHigh32BitsIfTheIvIsNotTheSequenceNumber() {
-        EspSeal seal = seal(1, true, Long.MAX_VALUE);
         EspOpen opening = open(1, true, false);
-        assertThat(open(opening, sealed(seal, 1L << 31, 8))).isEqualTo(8);
+        assertThat(open(opening, numbered(1L << 31))).isEqualTo(8);
         for (long sequence = (1L << 32) - 3; sequence < (1L << 32) + 3; sequence++) {
-            assertThat(open(opening, sealed(seal, sequence, 8)))
-                    .as("%x", sequence)
-                    .isEqualTo(8);
+            assertThat(open(opening, numbered(sequence))).as("%x", sequence).isEqualTo(8);
         }
-        assertThat(open(opening, sealed(seal, (1L << 40) + 100, 8)))
+        assertThat(open(opening, numbered((1L << 40) + 100)))
                 .as("a gap of more than 2^32")
                 .isEqualTo(EspOpen.NOT_AUTHENTIC);
     }
 
     @Test
     void recoversTheSequenceNumberAfterAnyGap() {
-        EspSeal seal = seal(1, true, Long.MAX_VALUE);
         EspOpen opening = open(1, true, true);
-        assertThat(open(opening, sealed(seal, 1, 8))).isEqualTo(8);
-        assertThat(open(opening, sealed(seal, 1L << 40, 8))).isEqualTo(8);
-        assertThat(open(opening, sealed(seal, (1L << 40) + 1, 8))).isEqualTo(8);
-        assertThat(open(opening, sealed(seal, 2, 8))).as("too old").isEqualTo(EspOpen.REPLAYED);
+        assertThat(open(opening, numbered(1))).isEqualTo(8);
+        assertThat(open(opening, numbered(1L << 40))).isEqualTo(8);
+        assertThat(open(opening, numbered((1L << 40) + 1))).isEqualTo(8);
+        assertThat(open(opening, numbered(2))).as("too old").isEqualTo(EspOpen.REPLAYED);
     }
 
     @Test
@@ -250,8 +252,7 @@ class EspTest {
         assertThat(seal.take(1)).isZero();
         assertThat(sa.used()).isEqualTo(10);
 
-        EspSeal earlier = seal(1, true, Long.MAX_VALUE);
-        assertThat(open(opening, sealed(earlier, first - 1, 8))).isEqualTo(EspOpen.REPLAYED);
+        assertThat(open(opening, numbered(first - 1))).isEqualTo(EspOpen.REPLAYED);
     }
 
     @Test

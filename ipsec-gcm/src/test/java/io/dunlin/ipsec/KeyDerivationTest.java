@@ -3,6 +3,7 @@ package io.dunlin.ipsec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Set;
@@ -58,7 +59,8 @@ class KeyDerivationTest {
         assertThat(KeyDerivation.derive(RING_KEY, 7, "gossip")).isEqualTo(expected);
         assertThat(KeyDerivation.derive(RING_KEY, 8, "gossip")).isNotEqualTo(expected);
         assertThat(KeyDerivation.derive(RING_KEY, 7, "gossiq")).isNotEqualTo(expected);
-        assertThat(KeyDerivation.derive(new byte[32], 7, "gossip")).hasSize(32);
+        assertThat(KeyDerivation.derive(Arrays.copyOf(RING_KEY, 32), 7, "gossip"))
+                .hasSize(32);
         assertThatThrownBy(() -> KeyDerivation.derive(new byte[24], 1, "gossip"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("invalid cluster key length of 24 bytes: expected 16 or 32");
@@ -82,7 +84,7 @@ class KeyDerivationTest {
         assertThat(keys.add(derived(RING_KEY, 1, "a", "b", BOOT)))
                 .as("the same again")
                 .isFalse();
-        assertThat(derived(new byte[32], 1, "a", "b", BOOT)).hasSize(2 + 2 * 36);
+        assertThat(derived(Arrays.copyOf(RING_KEY, 32), 1, "a", "b", BOOT)).hasSize(2 + 2 * 36);
     }
 
     @Test

@@ -102,6 +102,21 @@ class ReplayWindowTest {
         assertThat(window.bytes()).isEqualTo(65_536);
     }
 
+    /** The bitmap has 4,096 bits at first, so these losses make it grow at once, later, or several times. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4032, 4095, 4096, 4160, 20_000})
+    void acceptsExactlyTheLostNumbersAfterItHasGrown(int lost) {
+        for (long gap : new long[] {20_000, 20_032}) {
+            var window = new ReplayWindow(1, 524_224);
+            long end = gap + lost + 5000;
+            LongStream.range(1, gap).forEach(window::accept);
+            LongStream.range(gap + lost, end).forEach(window::accept);
+
+            assertThat(LongStream.range(0, end).filter(window::isNew).toArray())
+                    .isEqualTo(LongStream.range(gap, gap + lost).toArray());
+        }
+    }
+
     @Test
     void acceptsAWholeWindowInReverseOrder() {
         var window = new ReplayWindow(1, 4032);

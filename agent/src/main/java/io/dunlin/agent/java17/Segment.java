@@ -73,6 +73,10 @@ public final class Segment {
         return bytes.isDirect();
     }
 
+    public boolean isReadOnly() {
+        return bytes.isReadOnly();
+    }
+
     public long byteSize() {
         return bytes.capacity();
     }

@@ -80,6 +80,9 @@ final class SaKeyFile {
         }
         byte[] exact = Arrays.copyOf(key, digits / 2);
         Arrays.fill(key, (byte) 0);
+        if (Arrays.equals(exact, new byte[exact.length])) {
+            throw new BadInput("key file " + file + " contains only zeros: " + GENERATE_HINT);
+        }
         return exact;
     }
 

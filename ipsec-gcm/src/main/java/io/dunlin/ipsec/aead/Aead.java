@@ -6,7 +6,8 @@ import io.dunlin.vxlan.wire.Memory;
  * AES-GCM (NIST SP 800-38D) with a fixed key, 12-byte nonces and 16-byte tags. All memory passed in must be off-heap.
  * Native engines do not allocate; the others document what they allocate.
  *
- * <p>Not thread-safe. Never encrypt twice with the same nonce: an attacker who sees both ciphertexts can forge
+ * <p>The ciphers of {@link AeadEngines} are thread-safe, and hold their own monitor during each call.
+ * This is the bare algorithm, which accepts any key and nonce. Never encrypt twice with the same nonce: an attacker who sees both ciphertexts can forge
  * messages.
  */
 public interface Aead extends AutoCloseable {

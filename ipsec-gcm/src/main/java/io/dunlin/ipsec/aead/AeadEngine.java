@@ -11,7 +11,7 @@ public interface AeadEngine {
      * Creates a cipher for a key.
      *
      * @param key 16 or 32 off-heap bytes, which the caller may wipe afterwards
-     * @throws IllegalArgumentException if the key has any other length
+     * @throws IllegalArgumentException if the key has any other length, or is on the heap and the engine is native
      */
     Aead withKey(MemorySegment key);
 }

@@ -51,7 +51,7 @@ final class BouncyCastle implements AeadEngine {
         }
 
         @Override
-        public void seal(Memory memory, int from, int length, int to, Memory parameters, int aadLength) {
+        public synchronized void seal(Memory memory, int from, int length, int to, Memory parameters, int aadLength) {
             EncryptionBounds.check(memory, from, length, to);
             try {
                 crypt(true, memory, from, length, to, parameters, aadLength);
@@ -61,7 +61,7 @@ final class BouncyCastle implements AeadEngine {
         }
 
         @Override
-        public boolean open(Memory memory, int at, int length, Memory parameters, int aadLength) {
+        public synchronized boolean open(Memory memory, int at, int length, Memory parameters, int aadLength) {
             try {
                 crypt(false, memory, at, length + TAG_LENGTH, at, parameters, aadLength);
                 return true;
@@ -74,7 +74,7 @@ final class BouncyCastle implements AeadEngine {
                 boolean encrypts, Memory memory, int from, int length, int to, Memory parameters, int aadLength)
                 throws InvalidCipherTextException {
             if (isClosed) {
-                throw new IllegalStateException("closed");
+                throw new IllegalStateException("the cipher has been closed");
             }
             Objects.checkFromIndexSize(from, /* size= */ length, /* length= */ memory.size());
             byte[] nonce = parameters.toArray(NONCE, NONCE_LENGTH);
@@ -88,7 +88,7 @@ final class BouncyCastle implements AeadEngine {
         }
 
         @Override
-        public void close() {
+        public synchronized void close() {
             isClosed = true;
             Arrays.fill(key, (byte) 0);
         }

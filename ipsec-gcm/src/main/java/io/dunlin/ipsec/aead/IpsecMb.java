@@ -87,11 +87,12 @@ final class IpsecMb implements AeadEngine {
 
         KeyedCipher(MemorySegment key) {
             isAes256 = KeyLength.of(key) == KeyLength.AES_256;
-            Functions.prepare(isAes256, key.address(), keyData.address());
+            Functions.prepare(isAes256, NativeAddresses.keyAddress(key), keyData.address());
+            Reference.reachabilityFence(key);
         }
 
         @Override
-        public void seal(Memory memory, int from, int length, int to, Memory parameters, int aadLength) {
+        public synchronized void seal(Memory memory, int from, int length, int to, Memory parameters, int aadLength) {
             try {
                 EncryptionBounds.check(memory, from, length, to);
                 long base = NativeAddresses.base(memory, isClosed);
@@ -113,7 +114,7 @@ final class IpsecMb implements AeadEngine {
         }
 
         @Override
-        public boolean open(Memory memory, int at, int length, Memory parameters, int aadLength) {
+        public synchronized boolean open(Memory memory, int at, int length, Memory parameters, int aadLength) {
             try {
                 long text = NativeAddresses.address(memory, at, length, isClosed);
                 long nonce = NativeAddresses.parametersAddress(parameters, aadLength);
@@ -138,7 +139,7 @@ final class IpsecMb implements AeadEngine {
         }
 
         @Override
-        public void close() {
+        public synchronized void close() {
             if (!isClosed) {
                 isClosed = true;
                 keyData.fill((byte) 0);

@@ -53,7 +53,7 @@ final class JdkCipher implements AeadEngine {
         }
 
         @Override
-        public void seal(Memory memory, int from, int length, int to, Memory parameters, int aadLength) {
+        public synchronized void seal(Memory memory, int from, int length, int to, Memory parameters, int aadLength) {
             EncryptionBounds.check(memory, from, length, to);
             try {
                 begin(encryptCipher, Cipher.ENCRYPT_MODE, memory, from, length, parameters, aadLength);
@@ -65,7 +65,7 @@ final class JdkCipher implements AeadEngine {
         }
 
         @Override
-        public boolean open(Memory memory, int at, int length, Memory parameters, int aadLength) {
+        public synchronized boolean open(Memory memory, int at, int length, Memory parameters, int aadLength) {
             try {
                 begin(decryptCipher, Cipher.DECRYPT_MODE, memory, at, length + TAG_LENGTH, parameters, aadLength);
                 int written = decryptCipher.doFinal(in, 0, length + TAG_LENGTH, out, 0);
@@ -81,7 +81,7 @@ final class JdkCipher implements AeadEngine {
         private void begin(Cipher cipher, int mode, Memory memory, int at, int length, Memory parameters, int aadLength)
                 throws GeneralSecurityException {
             if (isClosed) {
-                throw new IllegalStateException("closed");
+                throw new IllegalStateException("the cipher has been closed");
             }
             Objects.checkFromIndexSize(at, /* size= */ length, /* length= */ memory.size());
             if (in.length < length + TAG_LENGTH) {
@@ -99,7 +99,7 @@ final class JdkCipher implements AeadEngine {
         }
 
         @Override
-        public void close() {
+        public synchronized void close() {
             isClosed = true;
             Arrays.fill(in, (byte) 0);
             Arrays.fill(out, (byte) 0);

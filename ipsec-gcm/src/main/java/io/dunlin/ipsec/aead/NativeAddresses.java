@@ -1,6 +1,7 @@
 package io.dunlin.ipsec.aead;
 
 import io.dunlin.vxlan.wire.Memory;
+import java.lang.foreign.MemorySegment;
 import java.util.Objects;
 
 /**
@@ -30,7 +31,10 @@ final class NativeAddresses {
      */
     static long base(Memory memory, boolean isClosed) {
         if (isClosed) {
-            throw new IllegalStateException("closed");
+            throw new IllegalStateException("the cipher has been closed");
+        }
+        if (memory.segment().isReadOnly()) {
+            throw new IllegalArgumentException("expected writable memory, but it is read-only");
         }
         return addressOf(memory);
     }
@@ -41,11 +45,17 @@ final class NativeAddresses {
         return addressOf(parameters);
     }
 
+    /** Returns the address of a key whose length has been checked. */
+    static long keyAddress(MemorySegment key) {
+        return addressOf(Memory.of(key));
+    }
+
     private static long addressOf(Memory memory) {
         if (!memory.segment().isNative()) {
             throw new IllegalArgumentException(
-                    "expected off-heap memory: the garbage collector may move memory on the heap");
+                    "expected off-heap memory, as from Memory.allocate: the garbage collector may move memory on the heap");
         }
+        var _ = memory.u8(0); // This throws if the memory's arena is closed, or is confined to another thread.
         return memory.address();
     }
 }

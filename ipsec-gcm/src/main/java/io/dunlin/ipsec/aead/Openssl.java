@@ -67,7 +67,7 @@ record Openssl(String name) implements AeadEngine {
         }
 
         @Override
-        public void seal(Memory memory, int from, int length, int to, Memory parameters, int aadLength) {
+        public synchronized void seal(Memory memory, int from, int length, int to, Memory parameters, int aadLength) {
             try {
                 EncryptionBounds.check(memory, from, length, to);
                 long base = NativeAddresses.base(memory, isClosed);
@@ -82,7 +82,7 @@ record Openssl(String name) implements AeadEngine {
         }
 
         @Override
-        public boolean open(Memory memory, int at, int length, Memory parameters, int aadLength) {
+        public synchronized boolean open(Memory memory, int at, int length, Memory parameters, int aadLength) {
             try {
                 long text = NativeAddresses.address(memory, at, length, isClosed);
                 long nonce = NativeAddresses.parametersAddress(parameters, aadLength);
@@ -96,7 +96,7 @@ record Openssl(String name) implements AeadEngine {
         }
 
         @Override
-        public void close() {
+        public synchronized void close() {
             if (!isClosed) {
                 isClosed = true;
                 OpensslCalls.free(context);

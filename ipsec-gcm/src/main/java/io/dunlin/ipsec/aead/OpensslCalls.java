@@ -42,13 +42,15 @@ final class OpensslCalls {
 
     /** Returns a context that can both encrypt and decrypt with the key. */
     static long newContext(MemorySegment key) {
-        long context = KeyLength.of(key) == KeyLength.AES_256
+        int length = KeyLength.of(key);
+        long address = NativeAddresses.keyAddress(key);
+        long context = length == KeyLength.AES_256
                 ? NativeLibrary.call(NEWCTX_256, AES_256.providerContext(), 0, 0)
                 : NativeLibrary.call(NEWCTX_128, AES_128.providerContext(), 0, 0);
         if (context == 0) {
             throw new IllegalStateException("OpenSSL failed to create a context for AES-GCM");
         }
-        if (!isOk(NativeLibrary.call(ENCRYPT_INIT, context, key.address(), key.byteSize()))) {
+        if (!isOk(NativeLibrary.call(ENCRYPT_INIT, context, address, length))) {
             free(context);
             throw new IllegalStateException("OpenSSL failed to initialize AES-GCM");
         }

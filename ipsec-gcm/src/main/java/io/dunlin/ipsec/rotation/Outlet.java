@@ -2,7 +2,8 @@ package io.dunlin.ipsec.rotation;
 
 /**
  * The callbacks through which the {@link Rotation} state machine sends messages, stores keys and publishes security
- * associations. They run on the state machine's thread and must not call back into it.
+ * associations. They run on the state machine's thread and must not call back into it. If one throws, the
+ * state machine finishes its call and then throws the exception. A later tick repeats what has failed.
  */
 @SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 public interface Outlet {

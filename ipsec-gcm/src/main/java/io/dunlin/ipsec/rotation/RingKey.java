@@ -6,6 +6,7 @@ import io.dunlin.ipsec.secret.Hkdf;
 import io.dunlin.ipsec.secret.SecretBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 
 /**
@@ -24,11 +25,11 @@ public final class RingKey implements AutoCloseable {
     /**
      * Copies the key from an array, and wipes the array.
      *
-     * @param key the key, 16 or 32 bytes
+     * @param key the key, 16 or 32 bytes that are not all zero
      */
     public RingKey(KeyId id, byte[] key) {
         checkLength(key.length);
-        this.id = id;
+        this.id = Objects.requireNonNull(id, "id");
         this.key = new SecretBytes(key, key.length);
         Arrays.fill(key, (byte) 0);
     }

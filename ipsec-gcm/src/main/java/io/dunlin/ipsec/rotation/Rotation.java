@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Two nodes that both support it run a {@linkplain KeyProtection key exchange} between steps 1 and 2, and derive
  * their associations from its secret. The secret is wiped together with the cluster key.
  *
- * <p>Not thread-safe. Time is passed as arguments: {@code nowNanos} from a monotonic clock, and {@code wallMillis} in
+ * <p>{@code io.dunlin.ipsec.endpoint.EspEndpoint} runs this state machine, and is what most programs need.
+ *
+ * <p>Not thread-safe: an input that overlaps another, or follows {@link #close}, throws {@link IllegalStateException}.
+ * Time is passed as arguments: {@code nowNanos} from a monotonic clock, and {@code wallMillis} in
  * milliseconds since the epoch.
  */
 @SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
@@ -49,7 +53,7 @@ public final class Rotation implements AutoCloseable {
 
     private final RotationConfig config;
     private final RandomGenerator random;
-    private final Outlet outlet;
+    private final CallGuard guard;
     private final String name;
 
     private final PeerAuthenticator authenticator;
@@ -134,15 +138,17 @@ public final class Rotation implements AutoCloseable {
             Outlet outlet,
             @Nullable HybridKem kem,
             PeerAuthenticator authenticator) {
-        this.name = name;
-        this.ring = ring;
-        this.config = config;
-        this.random = random;
-        this.outlet = outlet;
-        this.authenticator = authenticator;
+        Objects.requireNonNull(boot, "boot");
+        Objects.requireNonNull(rule, "rule");
+        this.name = Objects.requireNonNull(name, "name");
+        this.ring = Objects.requireNonNull(ring, "ring");
+        this.config = Objects.requireNonNull(config, "config");
+        this.random = Objects.requireNonNull(random, "random");
+        this.guard = new CallGuard(Objects.requireNonNull(outlet, "outlet"));
+        this.authenticator = Objects.requireNonNull(authenticator, "authenticator");
         this.pairKeys = new PairKeys(kem != null, authenticator);
         this.peers = new Peers(pairKeys);
-        this.channels = new Channels(name, authenticator, kem, outlet);
+        this.channels = new Channels(name, authenticator, kem, guard);
         this.fetcher = new KeyFetcher(peers, channels, config, random);
         this.schedule = new RotationSchedule(peers, config, random);
         this.generator = new KeyGenerator(() -> rule.leader(members).equals(name), peers, schedule, config, random);
@@ -165,24 +171,26 @@ public final class Rotation implements AutoCloseable {
 
     /** Sets the live members, including this node. */
     public void members(Collection<Member> living) {
-        members = List.copyOf(living);
-        Set<String> names = new HashSet<>();
-        for (Member member : members) {
-            if (!member.name().equals(name)) {
-                names.add(member.name());
+        guard.run(() -> {
+            members = List.copyOf(living);
+            Set<String> names = new HashSet<>();
+            for (Member member : members) {
+                if (!member.name().equals(name)) {
+                    names.add(member.name());
+                }
             }
-        }
-        peers.setAlive(names);
-        for (Peer peer : peers) {
-            if (!peer.isAlive()) {
-                ring.keys().stream()
-                        .filter(key -> peer.sendingKey(key.id()))
-                        .forEach(key -> peer.watchInbound(associations.inbound(key, peer)));
+            peers.setAlive(names);
+            for (Peer peer : peers) {
+                if (!peer.isAlive()) {
+                    ring.keys().stream()
+                            .filter(key -> peer.sendingKey(key.id()))
+                            .forEach(key -> peer.watchInbound(associations.inbound(key, peer)));
+                }
             }
-        }
-        areAdvertisementsStale = true;
-        isTableStale = true;
-        publish();
+            areAdvertisementsStale = true;
+            isTableStale = true;
+            publish();
+        });
     }
 
     /**
@@ -199,11 +207,13 @@ public final class Rotation implements AutoCloseable {
      * retained, because they may still be reachable on the data path.
      */
     public void forget(String peer) {
-        peers.remove(peer);
-        fetcher.forget(peer);
-        statuses.pendingPeers().removeIf(each -> each.name().equals(peer));
-        isTableStale = true;
-        publish();
+        guard.run(() -> {
+            peers.remove(peer);
+            fetcher.forget(peer);
+            statuses.pendingPeers().removeIf(each -> each.name().equals(peer));
+            isTableStale = true;
+            publish();
+        });
     }
 
     /**
@@ -211,7 +221,7 @@ public final class Rotation implements AutoCloseable {
      * leader.
      */
     public void rotate() {
-        isRotationRequested = true;
+        guard.run(() -> isRotationRequested = true);
     }
 
     /**
@@ -220,6 +230,11 @@ public final class Rotation implements AutoCloseable {
      * this before encrypting any further packet.
      */
     public void beginAnew(BootId boot, long nowNanos) {
+        Objects.requireNonNull(boot, "boot");
+        guard.run(() -> changeBootId(boot, nowNanos));
+    }
+
+    private void changeBootId(BootId boot, long nowNanos) {
         associations = associations.nextIncarnation(marked(boot), nowNanos);
         pairKeys.retireAll();
         generator.holdOff(nowNanos);
@@ -236,6 +251,10 @@ public final class Rotation implements AutoCloseable {
      * cluster send at once.
      */
     public void receive(String from, byte[] message, long nowNanos) {
+        guard.run(() -> process(from, message, nowNanos));
+    }
+
+    private void process(String from, byte[] message, long nowNanos) {
         Peer peer = peers.get(from);
         if (peer == null) {
             return;
@@ -271,7 +290,7 @@ public final class Rotation implements AutoCloseable {
 
     /** Processes the state changes from key rotation messages received since the last call, and sends replies. */
     public void settle(long nowNanos) {
-        settle(statuses.pendingPeers(), nowNanos);
+        guard.run(() -> settle(statuses.pendingPeers(), nowNanos));
     }
 
     private void settle(Set<Peer> pendingPeers, long nowNanos) {
@@ -302,20 +321,22 @@ public final class Rotation implements AutoCloseable {
      * to them without waiting for a tick. Names of unknown or failed peers are ignored.
      */
     public void expedite(Collection<String> names, long nowNanos) {
-        var chosen = new LinkedHashSet<Peer>();
-        for (String each : names) {
-            Peer peer = peers.get(each);
-            if (peer != null && peer.isAlive()) {
-                chosen.add(peer);
+        guard.run(() -> {
+            var chosen = new LinkedHashSet<Peer>();
+            for (String each : names) {
+                Peer peer = peers.get(each);
+                if (peer != null && peer.isAlive()) {
+                    chosen.add(peer);
+                }
             }
-        }
-        statuses.pendingPeers().removeAll(chosen);
-        settle(new LinkedHashSet<>(chosen), nowNanos);
-        for (Peer peer : chosen) {
-            if (peer.isDue(nowNanos, config.retry().toNanos(), 0)) {
-                statuses.send(peer, nowNanos);
+            statuses.pendingPeers().removeAll(chosen);
+            settle(new LinkedHashSet<>(chosen), nowNanos);
+            for (Peer peer : chosen) {
+                if (peer.isDue(nowNanos, config.retry().toNanos(), 0)) {
+                    statuses.send(peer, nowNanos);
+                }
             }
-        }
+        });
     }
 
     /**
@@ -323,7 +344,12 @@ public final class Rotation implements AutoCloseable {
      * {@linkplain #isSteady is steady}. After the process has been suspended, call it before sending any packet.
      */
     public void tick(long nowNanos, long wallMillis) {
+        guard.run(() -> advance(nowNanos, wallMillis));
+    }
+
+    private void advance(long nowNanos, long wallMillis) {
         arePeersSteady = false;
+        guard.retry();
         var _ = detectPause(nowNanos);
         tickedWallMillis = wallMillis;
         if (KeyFetcher.isAbsurd(ring, wallMillis)) {
@@ -424,13 +450,15 @@ public final class Rotation implements AutoCloseable {
      */
     @Override
     public void close() {
-        table = AssociationTable.EMPTY;
-        outlet.publish(table);
-        associations.retireAll(0);
-        associations.wipe(0, 0);
-        pairKeys.retireAll();
-        peers.forEach(peer -> peer.channel().reset());
-        ring.close();
+        guard.close(() -> {
+            table = AssociationTable.EMPTY;
+            guard.publish(table);
+            associations.retireAll(0);
+            associations.wipe(0, 0);
+            pairKeys.retireAll();
+            peers.forEach(peer -> peer.channel().reset());
+            ring.close();
+        });
     }
 
     // ------------------------------------------------------------------ rotation steps
@@ -494,7 +522,7 @@ public final class Rotation implements AutoCloseable {
         KeyRing discarded = ring;
         discarded.keys().forEach(key -> schedule.forget(key.id()));
         change(KeyRing.EMPTY);
-        beginAnew(BootId.random(random), nowNanos);
+        changeBootId(BootId.random(random), nowNanos);
         discarded.close();
     }
 
@@ -502,7 +530,7 @@ public final class Rotation implements AutoCloseable {
         ring = next;
         areAdvertisementsStale = true;
         isTableStale = true;
-        outlet.store(ring);
+        guard.store(ring);
     }
 
     // ------------------------------------------------------------------ clocks and counters
@@ -581,7 +609,7 @@ public final class Rotation implements AutoCloseable {
         protection = peers.protection(next);
         if (!next.equals(table)) {
             table = next;
-            outlet.publish(next);
+            guard.publish(next);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.dunlin.ipsec.rotation.RotationMessage.Fetch;
 import io.dunlin.ipsec.rotation.RotationMessage.Grant;
 import io.dunlin.ipsec.rotation.RotationMessage.Offer;
 import io.dunlin.ipsec.rotation.RotationMessage.Status;
+import io.dunlin.ipsec.secret.SecretBytes;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -177,6 +178,9 @@ final class RotationCodec {
         }
         var key = new byte[length];
         in.get(key);
+        if (SecretBytes.isWiped(key, length)) {
+            throw new MalformedMessageException("the key consists of zeros");
+        }
         return new Grant(new RingKey(id, key), due);
     }
 

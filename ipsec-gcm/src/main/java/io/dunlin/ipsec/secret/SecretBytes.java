@@ -16,10 +16,28 @@ public final class SecretBytes implements AutoCloseable {
     private final MemorySegment bytes;
     private boolean isClosed;
 
-    /** Copies the first {@code length} bytes of an array. */
+    /** Copies the first {@code length} bytes of an array, which must not all be zero. */
     public SecretBytes(byte[] source, int length) {
+        checkNotWiped(source, length);
         bytes = Arena.ofAuto().allocate(length);
         MemorySegment.copy(source, 0, bytes, JAVA_BYTE, 0, length);
+    }
+
+    /** Returns whether the first {@code length} bytes of a key are all zero, in constant time. */
+    public static boolean isWiped(byte[] key, int length) {
+        int bits = 0;
+        for (int i = 0; i < length; i++) {
+            bits |= key[i];
+        }
+        return bits == 0;
+    }
+
+    /** Throws an {@link IllegalArgumentException} if a key {@linkplain #isWiped is wiped}. */
+    public static void checkNotWiped(byte[] key, int length) {
+        if (isWiped(key, length)) {
+            throw new IllegalArgumentException("the key consists of zeros: expected random bytes"
+                    + " (SaKey and RingKey wipe the array that they are given)");
+        }
     }
 
     public int length() {

@@ -29,6 +29,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -272,8 +273,9 @@ public final class WarmUp implements AutoCloseable {
      */
     private SecurityAssociations associations() {
         var spi = new Spi(SPI);
-        var out = new OutboundSa(spi, new SaKey(new byte[20]), true, Long.MAX_VALUE);
-        var in = new InboundSa(spi, new SaKey(new byte[20]), true, true, WINDOW);
+        var key = new SaKey("only for the warm-up".getBytes(StandardCharsets.US_ASCII));
+        var out = new OutboundSa(spi, key, true, Long.MAX_VALUE);
+        var in = new InboundSa(spi, key, true, true, WINDOW);
         return new SecurityAssociations(
                 List.of(new SecurityAssociations.Outbound(vtep(), 0, out)),
                 List.of(new SecurityAssociations.Inbound(vtep(), in)));
