@@ -12,6 +12,7 @@ module io.dunlin.ipsec {
 
     exports io.dunlin.ipsec;
     exports io.dunlin.ipsec.aead;
+    exports io.dunlin.ipsec.endpoint;
     exports io.dunlin.ipsec.rotation;
     exports io.dunlin.ipsec.secret to
             io.dunlin.node;

@@ -389,6 +389,7 @@ class ArchitectureTest {
                         "io.dunlin.examples..",
                         "io.dunlin.overlay..",
                         "io.dunlin.testkit..")))
+                .and(not(nameMatching(".*\\.EspEndpoint"))) // Like Overlay, it supplies them to a core.
                 .and(not(resideInAPackage("io.dunlin.vxlan.threads"))) // A lock's condition waits in real time.
                 .and(not(
                         nameMatching("io\\.dunlin\\.nio\\.select\\.Timeout"))) // The JDK's selectors wait in real time.

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.w3c.dom.Document;
 
-/** Compiles and runs the program in each core module's README with only that module and its dependencies. */
+/** Compiles and runs the programs in each core module's README with only that module and its dependencies. */
 class ModuleReadmesTest {
     static final List<String> MODULES = List.of("vxlan-core", "gossip", "ipsec-gcm", "ipam", "lb");
 
@@ -41,9 +41,14 @@ class ModuleReadmesTest {
 
     @ParameterizedTest
     @FieldSource("MODULES")
-    void theProgramPrintsWhatThePageShows(String module) throws Exception {
-        assertThat(run(block(module, "java"), module))
-                .isEqualTo(block(module, "text").code());
+    void eachProgramPrintsWhatThePageShows(String module) throws Exception {
+        Page page = Page.read(module + "/README.md");
+        List<Page.Block> programs = page.blocks("java");
+        List<Page.Block> outputs = page.blocks("text");
+        assertThat(programs).isNotEmpty().hasSameSizeAs(outputs);
+        for (int i = 0; i < programs.size(); i++) {
+            assertThat(run(programs.get(i), module)).isEqualTo(outputs.get(i).code());
+        }
     }
 
     @ParameterizedTest
