@@ -164,7 +164,7 @@ class EspTest {
             packet.copyTo(copy, 0, 0, packet.size());
             assertThat(opening.open(copy, AT, length, UDP))
                     .as("%d bytes", length)
-                    .isNegative();
+                    .isEqualTo(length < 36 || length % 4 != 0 ? EspOpen.MALFORMED : EspOpen.NOT_AUTHENTIC);
         }
         assertThat(open(opening, packet)).isEqualTo(50);
     }
@@ -212,6 +212,22 @@ class EspTest {
         assertThat(open(opening, numbered(1L << 40))).isEqualTo(8);
         assertThat(open(opening, numbered((1L << 40) + 1))).isEqualTo(8);
         assertThat(open(opening, numbered(2))).as("too old").isEqualTo(EspOpen.REPLAYED);
+    }
+
+    @Test
+    void rejectsAPacketBelowTheWindowBeforeDecryptingIt() {
+        EspOpen opening = open(1, true, true);
+        assertThat(open(opening, numbered(WINDOW + 1))).isEqualTo(8);
+        assertThat(opening.decrypt(numbered(1), AT, EspSeal.sealedLength(8))).isEqualTo(EspOpen.REPLAYED);
+        assertThat(opening.decrypt(numbered(2), AT, EspSeal.sealedLength(8))).isEqualTo(2);
+    }
+
+    @Test
+    void theCounterDoesNotOverflowAfterTheLastExtendedNumber() {
+        var sa = new OutboundSa(SPI, key(1), true, Long.MAX_VALUE, 1, 0);
+        assertThat(sa.reserve(1)).isEqualTo(Long.MAX_VALUE);
+        assertThat(sa.reserve(5)).isZero();
+        assertThat(sa.used()).isEqualTo(1);
     }
 
     @Test

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable, except that retiring a key wipes it in every ring that holds it.
  *
  * @deprecated This is a part of the key rotation that a node runs by itself, and was exported by accident. To give a node
- *     its key, use {@code io.dunlin.overlay.Overlay.Builder.key} or {@code io.dunlin.gossip.wire.KeyRing}.
+ *     its key, use {@code io.dunlin.overlay.Overlay.Builder.key} or {@code io.dunlin.gossip.wire.KeyRing}. To rotate
+ *     keys without a node, use {@code io.dunlin.ipsec.endpoint.EspEndpoint}.
  */
 @Deprecated(since = "0.4.0")
 public final class KeyRing implements AutoCloseable {
