@@ -87,6 +87,7 @@
     <picocli.version>4.7.7</picocli.version>
     <pitest.version>1.30.0</pitest.version>
     <pitest.junit5.version>1.2.3</pitest.junit5.version>
+    <pit.skip>true</pit.skip>
     <postgresql.version>42.7.15</postgresql.version>
     <slf4j.version>2.0.20</slf4j.version>
   </properties>
@@ -811,6 +812,63 @@
                 <id>javadoc</id>
                 <goals>
                   <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Mutation testing of the modules that set pit.classes and pit.tests. PIT runs the tests in Maven's JDK, which
+           must therefore be 25. CONTRIBUTING.md has the commands. -->
+      <id>pit</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>true</skipTests>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>${pitest.version}</version>
+            <configuration>
+              <skip>${pit.skip}</skip>
+              <targetClasses>${pit.classes}</targetClasses>
+              <targetTests>${pit.tests}</targetTests>
+              <excludedTestClasses>*FuzzTest,*LiveTest,*NamespaceTest,*ScaleTest,*MemoryTest,*CostTest</excludedTestClasses>
+              <excludedGroups>slow</excludedGroups>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <jvmArgs>
+                <jvmArg>--enable-native-access=ALL-UNNAMED</jvmArg>
+                <jvmArg>-ea</jvmArg>
+                <jvmArg>-Xmx512m</jvmArg>
+                <jvmArg>-XX:TieredStopAtLevel=1</jvmArg>
+                <jvmArg>-XX:+UseSerialGC</jvmArg>
+                <jvmArg>-Djqwik.tries.default=15</jvmArg>
+                <jvmArg>-Djqwik.database=</jvmArg>
+                <jvmArg>-Djqwik.shrinking.default=OFF</jvmArg>
+              </jvmArgs>
+              <threads>2</threads>
+              <mutationThreshold>92</mutationThreshold>
+              <outputFormats>XML,HTML</outputFormats>
+            </configuration>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>${pitest.junit5.version}</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <phase>verify</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
                 </goals>
               </execution>
             </executions>
