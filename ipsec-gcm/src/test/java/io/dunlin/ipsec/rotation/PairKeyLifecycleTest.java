@@ -1,0 +1,120 @@
+package io.dunlin.ipsec.rotation;
+
+import static io.dunlin.ipsec.rotation.TestKeys.GRACE;
+import static io.dunlin.ipsec.rotation.TestKeys.K1;
+import static io.dunlin.ipsec.rotation.TestKeys.NEW_BOOT;
+import static io.dunlin.ipsec.rotation.TestKeys.OWN_BOOT;
+import static io.dunlin.ipsec.rotation.TestKeys.PEER_BOOT;
+import static io.dunlin.ipsec.rotation.TestKeys.RETRY;
+import static io.dunlin.ipsec.rotation.TestKeys.isWiped;
+import static io.dunlin.ipsec.rotation.TestKeys.ringKey;
+import static io.dunlin.ipsec.rotation.TestKeys.ringOf;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.ipsec.OutboundSa;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Follows the pair key of two nodes of a swarm, from their key exchange to being wiped. */
+@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
+class PairKeyLifecycleTest {
+    private final TestAuthority authority = new TestAuthority();
+    private final ScriptedNode a = new ScriptedNode("a", OWN_BOOT, ringOf(K1), authority.of("a"));
+    private final ScriptedNode b = new ScriptedNode("b", PEER_BOOT, KeyRing.EMPTY, authority.of("b"));
+
+    @BeforeEach
+    void admitBoth() {
+        authority.admit("a", true);
+        authority.admit("b", true);
+        a.setLiving("b");
+        b.setLiving("a");
+    }
+
+    /** Ticks the node that has the key, and delivers messages until both nodes fall silent. */
+    private void converse() {
+        a.tick();
+        for (int round = 0; round < 20; round++) {
+            deliver(a, b);
+            deliver(b, a);
+        }
+        assertThat(a.outbox).isEmpty();
+    }
+
+    private static void deliver(ScriptedNode from, ScriptedNode to) {
+        from.outbox.forEach(message -> to.rotation.receive(message.from(), message.bytes(), to.nowNanos));
+        from.outbox.clear();
+        to.settle();
+    }
+
+    private RingKey agreeOnPairKey() {
+        converse();
+        assertThat(a.rotation.protection()).containsEntry("b", KeyProtection.SIGNED);
+        assertThat(b.rotation.protection()).containsEntry("a", KeyProtection.SIGNED);
+        return requireNonNull(a.rotation.pairKeys().keyFor(ringKey(K1), new Incarnation("b", PEER_BOOT.withKeyExchange())));
+    }
+
+    @Test
+    void closingWipesThePairKey() {
+        RingKey pairKey = agreeOnPairKey();
+        a.rotation.close();
+
+        assertThat(isWiped(pairKey)).isTrue();
+    }
+
+    @Test
+    void aNewBootIdWipesThePairKey() {
+        RingKey pairKey = agreeOnPairKey();
+        a.rotation.beginAnew(NEW_BOOT, a.nowNanos);
+
+        assertThat(isWiped(pairKey)).isTrue();
+    }
+
+    @Test
+    void thePairKeyIsWipedWithItsClusterKey() {
+        RingKey pairKey = agreeOnPairKey();
+        a.setLiving();
+        a.rotation.rotate();
+
+        a.run(2 * GRACE - RETRY);
+        assertThat(isWiped(pairKey)).isFalse();
+        a.run(RETRY);
+        assertThat(isWiped(pairKey)).isTrue();
+    }
+
+    @Test
+    void aPeerLosesItsAssociationsWhenAnotherNodeTakesItsName() {
+        converse();
+        assertThat(a.rotation.isSteady()).isTrue();
+
+        authority.set("b", new PeerIdentity("another node", true));
+        assertThat(a.rotation.isSteady()).isFalse();
+        a.tick();
+
+        assertThat(a.published).isEqualTo(AssociationTable.EMPTY);
+        assertThat(a.rotation.unauthenticated()).containsExactly("b");
+    }
+
+    @Test
+    void anUnknownPeerIsReportedAndGetsNoKey() {
+        authority.set("b", PeerIdentity.UNKNOWN);
+        converse();
+
+        assertThat(a.rotation.unauthenticated()).containsExactly("b");
+        assertThat(b.keys()).isEmpty();
+    }
+
+    @Test
+    void aNodeIntroducesItselfAndKeepsItsAssociationWhenSignaturesBecomeRequired() {
+        authority.setPublished(false);
+        converse();
+        OutboundSa before = a.outbound("b");
+
+        authority.setPublished(true);
+        a.tick();
+
+        assertThat(a.outbox).hasSize(1);
+        assertThat(a.outbound("b")).isSameAs(before);
+        assertThat(a.rotation.protection()).containsEntry("b", KeyProtection.SIGNED);
+    }
+}
