@@ -33,10 +33,14 @@ final class MemberTable {
      */
     private static final int HEAP_PER_MEMBER = 4096;
 
+    /** Limits the {@link Departures} to 4,096, and to one for each 128 KiB of heap. */
+    private static final int MEMBERS_PER_DEPARTURE = 32;
+
     private static final int INITIAL_CAPACITY = 16;
 
     private final RandomGenerator random;
     private final int maxMembers;
+    private final Departures departures;
     /**
      * The member states, unordered; the first {@link #size} elements are in use. Written under the lock, like all
      * fields that a snapshot reads.
@@ -67,6 +71,7 @@ final class MemberTable {
     MemberTable(RandomGenerator random, long maxHeap) {
         this.random = random;
         this.maxMembers = (int) Math.min(MAX_MEMBERS, maxHeap / HEAP_PER_MEMBER);
+        this.departures = new Departures(maxMembers / MEMBERS_PER_DEPARTURE);
     }
 
     /**
@@ -77,6 +82,11 @@ final class MemberTable {
 
     int size() {
         return size;
+    }
+
+    /** Returns the departed members that are not in this table. */
+    Departures departures() {
+        return departures;
     }
 
     /** Returns the number of alive or suspect members. */
@@ -128,6 +138,7 @@ final class MemberTable {
         int slot = slot(state.name());
         boolean wasLive = false;
         if (slots[slot] == 0) {
+            departures.forget(state.name());
             states[size] = state;
             order[size] = size;
             swap(order, size, random.nextInt(size + 1));
@@ -192,7 +203,7 @@ final class MemberTable {
         }
     }
 
-    /** Purges members that died or left more than {@code keepNanos} ago. */
+    /** Moves the members that died or left more than {@code keepNanos} ago to the {@link #departures}. */
     void purgeDeparted(long nowNanos, long keepNanos) {
         if (!departedSince.isEmpty()
                 && nowNanos - departedSince.values().iterator().next() > keepNanos) {
@@ -213,6 +224,7 @@ final class MemberTable {
             Long since = departedSince.get(state.name());
             if (since != null && nowNanos - since > keepNanos) {
                 departedSince.remove(state.name());
+                departures.remember(state);
                 moved[index] = -1;
             } else {
                 moved[index] = kept;

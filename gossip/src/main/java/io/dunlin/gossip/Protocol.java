@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The SWIM protocol instance of one member. Wires the components together and dispatches each incoming message:
  * <pre>
- *   alive, suspect, dead    Roster (with MergeRules, Suspicions and BroadcastQueue)
+ *   alive, suspect, dead    DepartureGuard, then Roster (with MergeRules, Suspicions and BroadcastQueue)
  *   ping, ack, nack         Prober, ProbeRelay (indirect pings) and PendingAcks
  *   push/pull               PushPuller, which Seeds and Rejoin use through JoinGuard
  *   user messages           Layer
@@ -57,6 +57,7 @@ final class Protocol {
     private final Roster roster;
     private final PacketSender sender;
     private final ConflictResolver conflicts;
+    private final DepartureGuard departures;
     private final Prober prober;
     private final ProbeRelay relay;
     private final Gossiper gossiper;
@@ -115,6 +116,8 @@ final class Protocol {
         var streamPings = new StreamPings(transport, streams, choice, roster);
         this.conflicts = new ConflictResolver(
                 profile, this.clock, table, roster, health, acks, pauses, sender, streamPings, drops);
+        var returns = new ReturnChecks(profile, this.clock, table, roster, acks, sender, streamPings);
+        this.departures = new DepartureGuard(profile, this.clock, table, roster, sender, returns);
         this.prober = new Prober(
                 config,
                 this.clock,
@@ -142,8 +145,11 @@ final class Protocol {
                 drops,
                 new ClusterMergeDetector(this.clock, table, observer),
                 blockedTransports,
-                routing.scope());
-        this.gossiper = new Gossiper(profile, this.clock, random, table, roster, sender, pushPuller::checkForBurst);
+                routing.scope(),
+                departures);
+        RepairExchanges repairs = pushPuller.repairs();
+        roster.onRefuted(repairs::catchUp);
+        this.gossiper = new Gossiper(profile, this.clock, random, table, roster, sender, repairs::checkForBurst);
         broadcasts.onQueued(gossiper::wake);
         this.foreignNodes = new ForeignNodes(this.clock, observer);
         this.guard = new JoinGuard(
@@ -403,16 +409,25 @@ final class Protocol {
 
     private void handle(Message message, Sender from) {
         switch (message) {
-            case Ping ping -> sender.reply(from.as(ping.source()), new Ack(ping.sequence(), Bytes.EMPTY));
+            case Ping ping -> {
+                sender.reply(from.as(ping.source()), new Ack(ping.sequence(), Bytes.EMPTY));
+                String member = ping.source().node();
+                if (member != null) {
+                    pushPuller.repairs().pingedBy(member);
+                }
+            }
             case IndirectPing request -> relay.handle(request, from);
             case Ack ack -> expected(acks.ack(ack.sequence()), from.address());
             case Nack nack -> expected(acks.nack(nack.sequence()), from.address());
             case Alive alive -> {
-                if (!routing.scope().excludes(alive.meta())) {
+                if (!routing.scope().excludes(alive.meta()) && departures.admits(Roster.stateOf(alive), from.address())) {
                     roster.alive(alive, from.address());
                 }
             }
-            case Suspect suspect -> roster.suspect(suspect, from.address());
+            case Suspect suspect -> {
+                departures.answer(suspect);
+                roster.suspect(suspect, from.address());
+            }
             case Dead dead -> roster.dead(dead, from.address());
             case User user -> layer.message(user.data().array());
             case PushPull _, Refusal _ ->

@@ -23,13 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges the full cluster state with one member at a time (push/pull), which repairs anything that gossip missed.
- * Exchanges happen periodically with a random member, on a join, and in rapid succession after a burst of updates.
- *
- * <p>The last case is called epidemic mode. Gossip carries only a few dozen updates per second per member, so it would
- * take minutes to heal a partition between hundreds of members. When a member receives more updates than gossip can
- * carry, it therefore starts back-to-back exchanges with random members. It stops once two consecutive exchanges
- * transfer almost nothing. Each round doubles the number of up-to-date members, and the wire format remains compatible
- * with memberlist.
+ * Exchanges happen periodically with a random member, on a join, and when {@link RepairExchanges} asks for one.
  */
 final class PushPuller {
     /**
@@ -37,32 +31,6 @@ final class PushPuller {
      * load per member constant.
      */
     private static final int SCALE_FROM = 32;
-    /**
-     * The minimum burst size, in membership updates, that triggers back-to-back push/pull exchanges (epidemic mode). In
-     * a large cluster the threshold is the cluster size divided by {@link #BURST_DIVISOR}. Gossip alone spreads smaller
-     * bursts within seconds.
-     */
-    private static final int MIN_BURST_SIZE = 32;
-
-    private static final int BURST_DIVISOR = 32;
-    /**
-     * The length of the burst detection window, in gossip intervals. Membership updates are counted per window; gossip
-     * can keep up with updates that arrive more slowly.
-     */
-    private static final int WINDOW = 10;
-    /**
-     * A push/pull exchange that transfers fewer membership updates than this counts as idle. The threshold is not 1,
-     * because a few updates are always in flight.
-     */
-    private static final int IDLE_THRESHOLD = 4;
-    /** The number of consecutive idle exchanges after which back-to-back push/pull exchanges stop. */
-    private static final int IDLE_EXCHANGES = 2;
-    /**
-     * The maximum number of back-to-back push/pull exchanges after a burst of updates. This is twice as many as a
-     * cluster of 10,000 members needs. Without a limit, the exchanges would never stop if peers kept rejecting some
-     * updates.
-     */
-    private static final int MAX_EXCHANGES = 32;
 
     private static final PushPull NO_STATE = new PushPull(false, List.of(), Bytes.EMPTY);
 
@@ -79,16 +47,8 @@ final class PushPuller {
     private final ClusterMergeDetector merges;
     private final BlockedTransportDetector blockedTransports;
     private final ClusterScope scope;
-
-    /**
-     * The value of the membership change counter at the start of the current burst detection window. Earlier changes
-     * have already been spread by push/pull, or were too few to count as a burst.
-     */
-    private long changesSpread;
-
-    private int watched;
-    private int idleLeft;
-    private int exchangesLeft;
+    private final DepartureGuard departures;
+    private final RepairExchanges repairs;
 
     PushPuller(
             Profile profile,
@@ -103,7 +63,8 @@ final class PushPuller {
             DropCounters drops,
             ClusterMergeDetector merges,
             BlockedTransportDetector blockedTransports,
-            ClusterScope scope) {
+            ClusterScope scope,
+            DepartureGuard departures) {
         this.profile = profile;
         this.clock = clock;
         this.random = random;
@@ -117,6 +78,8 @@ final class PushPuller {
         this.merges = merges;
         this.blockedTransports = blockedTransports;
         this.scope = scope;
+        this.departures = departures;
+        this.repairs = new RepairExchanges(profile, clock, random, table, roster::changes, this::withRandomMember);
     }
 
     /**
@@ -131,6 +94,7 @@ final class PushPuller {
 
     private void tick() {
         clock.schedule(interval(), this::tick);
+        repairs.renewCatchUps();
         withRandomMember(exchange -> {});
     }
 
@@ -140,35 +104,8 @@ final class PushPuller {
         return profile.pushPullInterval().toNanos() * times;
     }
 
-    // ---- back-to-back exchanges after a burst of updates (epidemic mode)
-
-    /** Called after each gossip round. Every membership change is gossiped, so a burst cannot occur between rounds. */
-    void checkForBurst() {
-        if (exchangesLeft == 0 && roster.changes() - changesSpread >= burstThreshold()) {
-            idleLeft = IDLE_EXCHANGES;
-            exchangesLeft = MAX_EXCHANGES;
-            spread();
-        }
-        if (++watched % WINDOW == 0) {
-            changesSpread = roster.changes();
-        }
-    }
-
-    private void spread() {
-        clock.schedule(
-                random.nextLong(profile.gossipInterval().toNanos()),
-                () -> withRandomMember(exchange -> {
-                    changesSpread = roster.changes();
-                    idleLeft = exchange.updates() >= IDLE_THRESHOLD ? IDLE_EXCHANGES : idleLeft - 1;
-                    exchangesLeft = idleLeft == 0 ? 0 : exchangesLeft - 1;
-                    if (exchangesLeft > 0) {
-                        spread();
-                    }
-                }));
-    }
-
-    private int burstThreshold() {
-        return Math.max(MIN_BURST_SIZE, table.live() / BURST_DIVISOR);
+    RepairExchanges repairs() {
+        return repairs;
     }
 
     // ---- a single push/pull exchange
@@ -308,7 +245,9 @@ final class PushPuller {
             return streams.encodeReply(NO_STATE, from.key());
         }
         roster.negotiateDelegateVersion(state.nodes());
-        byte[] reply = streams.encodeReply(localState(state.join(), possibleSenders(state, from)), from.key());
+        PushPull local = localState(state.join(), possibleSenders(state, from));
+        List<NodeState> nodes = departures.withDepartures(local.nodes(), state.nodes());
+        byte[] reply = streams.encodeReply(new PushPull(local.join(), nodes, local.userState()), from.key());
         merge(state, state.join(), null);
         return reply;
     }
@@ -336,7 +275,7 @@ final class PushPuller {
     /**
      * Merges a peer's state into the local one.
      *
-     * @param peer the peer's gossip address, or null if unknown
+     * @param peer the peer's gossip address, or null if the peer is the caller
      */
     private Exchange merge(PushPull state, boolean join, @Nullable InetSocketAddress peer) {
         String mismatch = VersionRanges.mismatch(table.states(), state.nodes());
@@ -351,19 +290,32 @@ final class PushPuller {
         merges.inspect(state.nodes());
         long changesBefore = roster.changes();
         int sent = table.live();
+        int doubted = 0;
         for (NodeState remote : state.nodes()) {
             NodeState local = table.get(remote.name());
             if (local != null && MemberTable.isLive(local) && local.incarnation() <= remote.incarnation()) {
                 sent--;
             }
-            if (!scope.excludes(remote.meta())) {
-                roster.merge(remote, peer);
+            if (scope.excludes(remote.meta())) {
+                continue;
             }
+            if (local == null) {
+                departures.inherit(remote);
+                // A Dunlin member lists itself first.
+                if (!departures.admits(remote, peer != null ? peer : state.nodes().getFirst().address())) {
+                    doubted++;
+                    continue;
+                }
+            }
+            roster.merge(remote, peer);
         }
         if (state.userState().length() > 0) {
             layer.remoteState(state.userState().array(), join, peer);
         }
-        int learned = (int) (roster.changes() - changesBefore);
+        int learned = (int) (roster.changes() - changesBefore) + doubted;
+        if (learned > 0 && peer != null) {
+            repairs.catchUp();
+        }
         return new Exchange(Math.max(0, sent) + learned, null);
     }
 }

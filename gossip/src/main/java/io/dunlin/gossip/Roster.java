@@ -38,6 +38,7 @@ final class Roster {
     private long incarnation;
     private boolean leaving;
     private long changes;
+    private Runnable refuted = () -> {};
 
     Roster(
             ProtocolConfig config,
@@ -73,6 +74,11 @@ final class Roster {
         routing.stored(self);
         announceAlive(self);
         observer.joined(MemberTable.member(self));
+    }
+
+    /** Sets the action that runs whenever this member refutes an update about itself. */
+    void onRefuted(Runnable action) {
+        refuted = action;
     }
 
     boolean isSelf(String name) {
@@ -347,6 +353,7 @@ final class Roster {
         NodeState state = with(self(), incarnation, State.ALIVE);
         store(state);
         announceAlive(state);
+        refuted.run();
     }
 
     private void announceAlive(NodeState self) {
@@ -393,7 +400,7 @@ final class Roster {
         return true;
     }
 
-    private static boolean isReachable(InetSocketAddress address) {
+    static boolean isReachable(InetSocketAddress address) {
         return address.getPort() != 0
                 && !address.isUnresolved()
                 && !address.getAddress().isAnyLocalAddress()
@@ -413,7 +420,7 @@ final class Roster {
 
     // ---- state changes
 
-    private NodeState self() {
+    NodeState self() {
         NodeState self = table.get(config.name());
         if (self == null) {
             throw new IllegalStateException("the roster has not been started");
@@ -421,7 +428,7 @@ final class Roster {
         return self;
     }
 
-    private static NodeState stateOf(Alive alive) {
+    static NodeState stateOf(Alive alive) {
         return new NodeState(
                 alive.node(), alive.address(), alive.meta(), alive.incarnation(), State.ALIVE, alive.versions());
     }

@@ -31,7 +31,6 @@ final class TableExperiment {
     private final long seed;
     private final SplittableRandom random;
     private final SimulatedCluster cluster;
-    private double membershipSeconds;
     private final Map<Integer, LazyTables> layers = new HashMap<>();
 
     TableExperiment(int members, double loss, long seed) {
@@ -111,7 +110,6 @@ final class TableExperiment {
             }
         }
         require(members * rowsEach);
-        membershipSeconds = agreed < 0 ? Double.POSITIVE_INFINITY : agreed / 1e9;
         String traffic = String.format(
                 Locale.ROOT,
                 "%,.0f kB a member; membership alone agreed after %.1f s",
@@ -123,11 +121,6 @@ final class TableExperiment {
                         Locale.ROOT, "halves apart for 5 minutes, %,d rows rewritten, healed", members * rowsEach),
                 new ArrayList<>(last.values()),
                 traffic);
-    }
-
-    /** Returns how long the members needed to agree on the membership in {@link #heal}. */
-    double membershipSeconds() {
-        return membershipSeconds;
     }
 
     /** Measures the traffic of tables that do not change. */

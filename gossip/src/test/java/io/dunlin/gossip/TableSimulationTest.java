@@ -1,11 +1,11 @@
 package io.dunlin.gossip;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.dunlin.gossip.TableExperiment.Line;
 import java.io.IOException;
-import org.junit.jupiter.api.Test;
+import java.util.function.Function;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Verifies the guarantees of tables on simulated clusters that run the real membership protocol. As in
@@ -15,52 +15,49 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * gossip -am verify -Dtest=TableSimulationTest -Dsurefire.failIfNoSpecifiedTests=false
  */
 class TableSimulationTest {
-    private static final long SEED = 1;
-
-    private final StringBuilder table = new StringBuilder("## Tables\n" + TableExperiment.HEADER);
-
-    @Test
-    void shortTableIsAsReviewed() throws IOException {
-        update(8, 0, 50);
-        update(128, 0.05, 50);
-        heal(8, 10, 3);
-        heal(96, 5, 3);
-        line(new TableExperiment(48, 0, SEED).burst(1_000), 2);
-        line(new TableExperiment(3, 0, SEED).fresh(50_000), 5);
-        line(new TableExperiment(128, 0, SEED).quiet(2), 0);
-        ReviewedTable.compare("simulation-tables-short.md", table.toString(), SEED);
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource(ReviewedTable.SEEDS)
+    void shortTableIsAsReviewed(long seed) throws IOException {
+        var table = new ReviewedTable(seed);
+        table.section("Tables", TableExperiment.HEADER);
+        update(table, 8, 0, 50);
+        update(table, 128, 0.05, 50);
+        row(table, "heal", 8, cluster -> cluster.heal(10), 10);
+        row(table, "heal", 96, cluster -> cluster.heal(5), 10);
+        row(table, "burst", 48, cluster -> cluster.burst(1_000), 2);
+        row(table, "fresh", 3, cluster -> cluster.fresh(50_000), 5);
+        row(table, "quiet", 128, cluster -> cluster.quiet(2), 0);
+        table.assertBoundsAndCompare("simulation-tables-short.md");
     }
 
-    @Test
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource(ReviewedTable.SEEDS)
     @EnabledIfSystemProperty(named = "dunlin.long", matches = "true", disabledReason = "takes some 20 minutes: -Plong")
-    void longTableHoldsWhatIsPromised() {
-        update(1_000, 0.05, 100);
-        heal(1_000, 10, 10);
-        line(new TableExperiment(1_000, 0, SEED).burst(1_000), 5);
-        line(new TableExperiment(8, 0, SEED).fresh(100_000), 5);
-        line(new TableExperiment(1_000, 0, SEED).quiet(10), 0);
-        System.out.print(table);
+    void longTableHoldsWhatIsPromised(long seed) {
+        var table = new ReviewedTable(seed);
+        table.section("Tables", TableExperiment.HEADER);
+        update(table, 1_000, 0.05, 100);
+        row(table, "heal", 1_000, cluster -> cluster.heal(10), 10);
+        row(table, "burst", 1_000, cluster -> cluster.burst(1_000), 5);
+        row(table, "fresh", 8, cluster -> cluster.fresh(100_000), 5);
+        row(table, "quiet", 1_000, cluster -> cluster.quiet(10), 0);
+        table.assertBounds();
     }
 
-    private void update(int members, double loss, int changes) {
-        Line line = new TableExperiment(members, loss, SEED).update(changes);
-        table.append(line);
-        assertThat(line.p99()).as(line.toString()).isLessThanOrEqualTo(1);
+    private static void update(ReviewedTable table, int members, double loss, int changes) {
+        table.row("update " + members, seed -> {
+            Line line = new TableExperiment(members, loss, seed).update(changes);
+            table.atMost(1, "the 99th percentile", line.p99());
+            return line.toString();
+        });
     }
 
-    /**
-     * Bounds how far the tables lag behind the membership, which has the limit of {@link SimulationTest}. A member that misses
-     * the broadcast of another's return waits for a push/pull exchange, and cannot fetch that member's rows earlier.
-     */
-    private void heal(int members, int rowsEach, double lagSeconds) {
-        var experiment = new TableExperiment(members, 0, SEED);
-        Line line = experiment.heal(rowsEach);
-        assertThat(experiment.membershipSeconds()).as(line.toString()).isLessThanOrEqualTo(60);
-        line(line, experiment.membershipSeconds() + lagSeconds);
-    }
-
-    private void line(Line line, double most) {
-        table.append(line);
-        assertThat(line.max()).as(line.toString()).isLessThanOrEqualTo(most);
+    private static void row(
+            ReviewedTable table, String name, int members, Function<TableExperiment, Line> experiment, double maxSeconds) {
+        table.row(name + " " + members, seed -> {
+            Line line = experiment.apply(new TableExperiment(members, 0, seed));
+            table.atMost(maxSeconds, "the longest time", line.max());
+            return line.toString();
+        });
     }
 }
