@@ -57,4 +57,12 @@ class IncarnationsTest {
         assertThat(Incarnations.plausibleAlive(CLOCK, 0, 0)).isTrue();
         assertThat(Incarnations.plausibleAccusation(CLOCK, 0, 0)).isTrue();
     }
+
+    @Test
+    void anotherClockMayBe34YearsAheadOfOursOrOf2020() {
+        assertThat(Instant.ofEpochMilli(Incarnations.latestPlausibleMillis(NOW)))
+                .isBetween("2060-01-01T00:00:00Z", "2060-02-01T00:00:00Z");
+        assertThat(Instant.ofEpochMilli(Incarnations.latestPlausibleMillis(0)))
+                .isBetween("2054-01-01T00:00:00Z", "2054-02-01T00:00:00Z");
+    }
 }
