@@ -1,6 +1,7 @@
 package io.dunlin.ipam;
 
 import io.dunlin.ipam.Refusal.Invalid;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,10 @@ public record AddressPlan(
 
     /** The minimum IPv6 prefix length, which ensures that the host part of an address fits in an unsigned long. */
     static final int MIN_IPV6_PREFIX = 64;
+
+    public AddressPlan {
+        Objects.requireNonNull(subnet, "subnet");
+    }
 
     /** Returns an address plan that uses the default gateway address and allocates from the whole subnet. */
     public static AddressPlan of(Subnet subnet) {

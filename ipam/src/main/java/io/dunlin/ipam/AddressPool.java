@@ -1,5 +1,7 @@
 package io.dunlin.ipam;
 
+import java.util.Objects;
+
 /**
  * An address range that is divided into subnets of equal size, for example 10.0.0.0/8 into /24 subnets.
  *
@@ -15,6 +17,10 @@ public record AddressPool(Subnet range, int subnetPrefix) {
      * The maximum width of a subnet's index within its pool, in bits. A pool thus has at most 2<sup>60</sup> subnets.
      */
     static final int MAX_BITS = 60;
+
+    public AddressPool {
+        Objects.requireNonNull(range, "range");
+    }
 
     /**
      * Returns the number of bits needed to index this pool's subnets, which is the subnet prefix length minus the

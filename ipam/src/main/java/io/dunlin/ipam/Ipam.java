@@ -4,8 +4,12 @@ import io.dunlin.ipam.Result.Granted;
 import io.dunlin.ipam.Result.Refused;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -15,11 +19,12 @@ import java.util.function.Supplier;
  *
  * <p>A lock is used because handling a request is faster than handing it off to another thread. The usage listener is
  * called outside the lock, on the thread whose request crossed the usage threshold. The listener may call back into
- * this allocator.
+ * this allocator. A listener that blocks delays only that request, and one that throws does not change its result.
+ *
+ * <p>If the clock is set back, even between {@link #toBytes} and {@link #read}, each quarantine continues with the time
+ * that it had left at the previous call. A clock that is set forward cannot be told from elapsed time.
  */
 public final class Ipam {
-    private record Warning(int percent, Usage usage) {}
-
     private final ReentrantLock lock = new ReentrantLock();
     private final IpamState state;
     private final InstantSource clock;
@@ -27,19 +32,23 @@ public final class Ipam {
     /**
      * The usage warnings raised by the current request. They are delivered to the listener after the lock is released.
      */
-    private final List<Warning> warnings;
+    private final List<UsageWarning> warnings;
 
-    private Ipam(IpamState state, InstantSource clock, UsageListener listener, List<Warning> warnings) {
+    /** The previous reading of the clock, in milliseconds. Guarded by {@link #lock}. */
+    private long latestMillis;
+
+    private Ipam(IpamState state, InstantSource clock, UsageListener listener, List<UsageWarning> warnings) {
         this.state = state;
-        this.clock = clock;
-        this.listener = listener;
+        this.clock = Objects.requireNonNull(clock, "clock");
+        this.listener = Objects.requireNonNull(listener, "listener");
         this.warnings = warnings;
+        this.latestMillis = state.latestMillis();
     }
 
     /** Creates an allocator with no allocations. Rejects the same configurations as {@link IpamState#of}. */
     public static Result<Ipam> open(IpamConfig config, InstantSource clock, UsageListener listener) {
-        var warnings = new ArrayList<Warning>();
-        return switch (IpamState.of(config, (percent, usage) -> warnings.add(new Warning(percent, usage)))) {
+        var warnings = new ArrayList<UsageWarning>();
+        return switch (IpamState.of(config, (percent, usage) -> warnings.add(new UsageWarning(percent, usage)))) {
             case Granted<IpamState>(IpamState state) -> new Granted<>(new Ipam(state, clock, listener, warnings));
             case Refused<IpamState>(Refusal why) -> new Refused<>(why);
         };
@@ -52,9 +61,26 @@ public final class Ipam {
      *     {@link IpamState#read}
      */
     public static Ipam read(byte[] bytes, InstantSource clock, UsageListener listener) throws MalformedStateException {
-        var warnings = new ArrayList<Warning>();
-        IpamState state = IpamState.read(bytes, (percent, usage) -> warnings.add(new Warning(percent, usage)));
-        return new Ipam(state, clock, listener, warnings);
+        var warnings = new ArrayList<UsageWarning>();
+        IpamState state = IpamState.read(bytes, (percent, usage) -> warnings.add(new UsageWarning(percent, usage)));
+        var ipam = new Ipam(state, clock, listener, warnings);
+        var _ = ipam.locked(ipam::now); // If the clock is behind the state, quarantines continue from this moment.
+        return ipam;
+    }
+
+    /**
+     * Adds a pool after the existing ones, unless the allocator already has it. All allocations remain, including
+     * claimed subnets in the pool's range. The pool becomes part of the {@linkplain #toBytes saved state}.
+     *
+     * @return the pool, or the reason for which {@link #open} would reject it, such as an overlap with another pool
+     */
+    public Result<AddressPool> addPool(AddressPool pool) {
+        return locked(() -> state.addPool(pool));
+    }
+
+    /** Returns the current configuration, which includes the added pools. */
+    public IpamConfig config() {
+        return locked(state::config);
     }
 
     /** Allocates the next free subnet from the IPv4 or IPv6 address pools. */
@@ -109,19 +135,62 @@ public final class Ipam {
     }
 
     private <T> Result<T> apply(LongFunction<Command<T>> command) {
-        List<Warning> due;
+        List<UsageWarning> due;
         Result<T> result;
         lock.lock();
         try {
             // read the clock under the lock, so that commands are applied in timestamp order
-            result = state.apply(command.apply(clock.millis()));
+            result = state.apply(command.apply(now()));
             due = List.copyOf(warnings);
             warnings.clear();
         } finally {
             lock.unlock();
         }
-        due.forEach(warning -> listener.onWarning(warning.percent(), warning.usage()));
+        due.forEach(warning -> warning.deliverTo(listener));
         return result;
+    }
+
+    /** Reads the clock, and moves the state's timestamps back if the clock has been set back. Requires the lock. */
+    private long now() {
+        long now = clock.millis();
+        if (now < latestMillis) {
+            for (ValuePool<?> pool : state.allPools()) {
+                pool.numbers().expireQuarantine(latestMillis);
+                pool.numbers().quarantine().rewind(now);
+            }
+        }
+        latestMillis = now;
+        return now;
+    }
+
+    /**
+     * Returns an unmodifiable snapshot of the allocated subnets and their holders, in ascending order. It omits
+     * quarantined and reserved values. Other calls wait while it is built, which takes one map entry per allocation.
+     */
+    public Map<Subnet, Requester> subnets() {
+        return snapshot(() -> {
+            var holders = new TreeMap<Subnet, Requester>();
+            for (Family family : Family.values()) {
+                holders.putAll(state.pools(family).holders());
+            }
+            return holders;
+        });
+    }
+
+    /** Lists a subnet's allocated addresses like {@link #subnets}. The map is empty if the subnet is not allocated. */
+    public Map<Address, Requester> addresses(Subnet subnet) {
+        Objects.requireNonNull(subnet, "subnet");
+        return snapshot(() -> state.holders(subnet));
+    }
+
+    /** Lists the allocated VNIs or ports like {@link #subnets}. */
+    public Map<Integer, Requester> numbers(NumberSpace space) {
+        Objects.requireNonNull(space, "space");
+        return snapshot(() -> state.numbers(space).holders());
+    }
+
+    private <T> Map<T, Requester> snapshot(Supplier<Map<T, Requester>> holders) {
+        return Collections.unmodifiableMap(locked(holders));
     }
 
     /** Returns the gateway and allocation range of a subnet, or empty if the subnet is not allocated. */
@@ -131,12 +200,12 @@ public final class Ipam {
 
     /** Returns the current usage of every subnet, VNI and port pool. */
     public List<Usage> usage() {
-        return locked(() -> state.usage(clock.millis()));
+        return locked(() -> state.usage(now()));
     }
 
     /** Returns the current address usage of a subnet, or empty if the subnet is not allocated. */
     public Optional<Usage> usage(Subnet subnet) {
-        return locked(() -> state.usage(subnet, clock.millis()));
+        return locked(() -> state.usage(subnet, now()));
     }
 
     /** Serializes the allocator's entire state. Use {@link #read} to restore it. */

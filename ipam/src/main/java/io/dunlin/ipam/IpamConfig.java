@@ -5,6 +5,7 @@ import io.dunlin.ipam.Refusal.Overlaps;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -31,29 +32,34 @@ public record IpamConfig(List<AddressPool> pools, List<Subnet> exclusions, Polic
     private static final Duration DEFAULT_QUARANTINE = Duration.ofMinutes(1);
 
     public IpamConfig {
+        Objects.requireNonNull(policy, "policy");
+        Objects.requireNonNull(quarantine, "quarantine");
         pools = List.copyOf(pools);
         exclusions = List.copyOf(exclusions);
     }
 
     /**
      * Returns the default configuration: /24 subnets of 10.0.0.0/8, next-fit allocation, and a quarantine of one
-     * minute.
+     * minute. Pools that are added to it are used only after 10.0.0.0/8. To replace that pool, start with {@link #of}.
      */
     public static IpamConfig defaults() {
         return of(AddressPool.DEFAULT);
     }
 
-    /** Returns a configuration with the given pools, next-fit allocation, and a quarantine of one minute. */
+    /**
+     * Returns a configuration with only the given pools, next-fit allocation, and a quarantine of one minute. For
+     * example, {@code of().pool("10.20.0.0/16", 26)} replaces the default pool.
+     */
     public static IpamConfig of(AddressPool... pools) {
         return new IpamConfig(List.of(pools), List.of(), Policy.NEXT_FIT, DEFAULT_QUARANTINE);
     }
 
-    /** Returns a copy with a pool added, for example {@code pool("fd00::/8", 64)}. */
+    /** Returns a copy with a pool added after the existing ones, for example {@code pool("fd00::/8", 64)}. */
     public IpamConfig pool(String range, int subnetPrefix) {
         return pool(new AddressPool(Subnet.parse(range), subnetPrefix));
     }
 
-    /** Returns a copy with {@code pool} added. */
+    /** Returns a copy with {@code pool} added after the existing ones. */
     public IpamConfig pool(AddressPool pool) {
         var more = new ArrayList<>(pools);
         more.add(pool);

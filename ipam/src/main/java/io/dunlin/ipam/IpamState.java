@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * access.
  */
 public final class IpamState {
-    private final IpamConfig config;
+    private IpamConfig config;
     private final UsageListener listener;
     private final Map<Family, SubnetPools> subnets = new EnumMap<>(Family.class);
     /**
@@ -90,6 +90,7 @@ public final class IpamState {
      * configuration, or if the excluded networks cover an entire pool.
      */
     public static Result<IpamState> of(IpamConfig config, UsageListener listener) {
+        Objects.requireNonNull(listener, "listener");
         Optional<Refusal> refusal = config.refusal();
         if (refusal.isPresent()) {
             return new Refused<>(refusal.get());
@@ -142,9 +143,7 @@ public final class IpamState {
 
     private Result<Subnet> apply(RequestSubnet request) {
         SubnetPools pools = pools(request.family());
-        Result<Subnet> result = pools.request(request.requester(), request.nowMillis());
-        pools.pool().warn(listener);
-        return result;
+        return checkUsage(pools.pool(), pools.request(request.requester(), request.nowMillis()));
     }
 
     private Result<SubnetPair> apply(RequestSubnetPair request) {
@@ -153,8 +152,9 @@ public final class IpamState {
                 return new Refused<>(pools.pool().exhausted());
             }
         }
-        Result<Subnet> ipv4 = apply(new RequestSubnet(request.requester(), Family.IPV4, request.nowMillis()));
-        Result<Subnet> ipv6 = apply(new RequestSubnet(request.requester(), Family.IPV6, request.nowMillis()));
+        Result<Subnet> ipv4 = pools(Family.IPV4).request(request.requester(), request.nowMillis());
+        Result<Subnet> ipv6 = pools(Family.IPV6).request(request.requester(), request.nowMillis());
+        subnets.values().forEach(pools -> pools.pool().warn(listener));
         return new Granted<>(new SubnetPair(ipv4.orElseThrow(), ipv6.orElseThrow()));
     }
 
@@ -170,8 +170,7 @@ public final class IpamState {
         if (isNew && result instanceof Granted && !claim.plan().equals(AddressPlan.of(subnet))) {
             addresses.put(subnet, newAddresses(claim.plan()));
         }
-        pools.pool().warn(listener);
-        return result;
+        return checkUsage(pools.pool(), result);
     }
 
     private Result<Subnet> apply(ReleaseSubnet release) {
@@ -188,8 +187,7 @@ public final class IpamState {
         if (result instanceof Granted) {
             addresses.remove(subnet);
         }
-        pools.pool().warn(listener);
-        return result;
+        return checkUsage(pools.pool(), result);
     }
 
     private Result<Address> apply(RequestAddress request) {
@@ -197,9 +195,7 @@ public final class IpamState {
         if (pool == null) {
             return new Refused<>(notGranted(request.subnet()));
         }
-        Result<Address> result = pool.request(request.requester(), request.nowMillis());
-        pool.pool().warn(listener);
-        return result;
+        return checkUsage(pool.pool(), pool.request(request.requester(), request.nowMillis()));
     }
 
     private Result<Address> apply(ClaimAddress claim) {
@@ -207,9 +203,7 @@ public final class IpamState {
         if (pool == null) {
             return new Refused<>(notGranted(claim.subnet()));
         }
-        Result<Address> result = pool.claim(claim.address(), claim.requester(), claim.nowMillis());
-        pool.pool().warn(listener);
-        return result;
+        return checkUsage(pool.pool(), pool.claim(claim.address(), claim.requester(), claim.nowMillis()));
     }
 
     private Result<Address> apply(ReleaseAddress release) {
@@ -218,16 +212,12 @@ public final class IpamState {
             return new Refused<>(
                     new NotHeld(release.requester(), release.address().toString()));
         }
-        Result<Address> result = pool.release(release.address(), release.requester(), release.nowMillis());
-        pool.pool().warn(listener);
-        return result;
+        return checkUsage(pool.pool(), pool.release(release.address(), release.requester(), release.nowMillis()));
     }
 
     private Result<Integer> apply(RequestNumber request) {
         ValuePool<Integer> pool = numbers(request.space());
-        Result<Integer> result = pool.request(request.requester(), request.nowMillis());
-        pool.warn(listener);
-        return result;
+        return checkUsage(pool, pool.request(request.requester(), request.nowMillis()));
     }
 
     private Result<Integer> apply(ClaimNumber claim) {
@@ -236,9 +226,7 @@ public final class IpamState {
             return Invalid.because(space + " " + claim.number() + " is out of range: expected 1 to " + space.max());
         }
         ValuePool<Integer> pool = numbers(space);
-        Result<Integer> result = pool.claim(claim.number(), claim.requester(), claim.nowMillis());
-        pool.warn(listener);
-        return result;
+        return checkUsage(pool, pool.claim(claim.number(), claim.requester(), claim.nowMillis()));
     }
 
     private Result<Integer> apply(ReleaseNumber release) {
@@ -247,8 +235,11 @@ public final class IpamState {
             return new Refused<>(new NotHeld(release.requester(), space + " " + release.number()));
         }
         ValuePool<Integer> pool = numbers(space);
-        Result<Integer> result = pool.release(release.number(), release.requester(), release.nowMillis());
-        pool.warn(listener);
+        return checkUsage(pool, pool.release(release.number(), release.requester(), release.nowMillis()));
+    }
+
+    private <T> Result<T> checkUsage(ValuePool<?> changed, Result<T> result) {
+        changed.warn(listener);
         return result;
     }
 
@@ -290,9 +281,10 @@ public final class IpamState {
         if (percent < 0 || percent > 99) {
             throw new IllegalArgumentException("cannot skip " + percent + " % of a pool: expected 0 to 99");
         }
+        List<Subnet> skipped = List.copyOf(granted); // This rejects null before anything changes.
         subnets.values().forEach(pools -> CursorSkip.skip(pools.pool().numbers(), percent));
         numbers.values().forEach(pool -> CursorSkip.skip(pool.numbers(), percent));
-        for (Subnet subnet : granted) {
+        for (Subnet subnet : skipped) {
             SubnetAddresses pool = addressesOf(subnet);
             if (pool != null) {
                 CursorSkip.skip(pool.pool().numbers(), percent);
@@ -356,13 +348,34 @@ public final class IpamState {
      * rest of their quarantine period, and their previous owners can still reclaim them.
      */
     public long latestMillis() {
-        var pools = new ArrayList<ValuePool<?>>(numbers.values());
-        subnets.values().forEach(each -> pools.add(each.pool()));
-        addresses.values().forEach(each -> pools.add(each.pool()));
-        return pools.stream()
+        return allPools().stream()
                 .mapToLong(pool -> pool.numbers().quarantine().nowMillis())
                 .max()
                 .orElse(Long.MIN_VALUE);
+    }
+
+    List<ValuePool<?>> allPools() {
+        var pools = new ArrayList<ValuePool<?>>(numbers.values());
+        subnets.values().forEach(each -> pools.add(each.pool()));
+        addresses.values().forEach(each -> pools.add(each.pool()));
+        return pools;
+    }
+
+    /** Implements {@link Ipam#addPool}. This is not a command, so a replicated state never gains a pool. */
+    Result<AddressPool> addPool(AddressPool pool) {
+        Family family = pool.range().family();
+        if (config.pools().contains(pool)) {
+            return new Granted<>(pool);
+        }
+        return switch (of(config.pool(pool), listener)) {
+            case Refused<IpamState>(Refusal why) -> new Refused<>(why);
+            case Granted<IpamState>(IpamState larger) -> {
+                larger.pools(family).inherit(pools(family));
+                subnets.put(family, larger.pools(family));
+                config = larger.config;
+                yield new Granted<>(pool);
+            }
+        };
     }
 
     SubnetPools pools(Family family) {
@@ -376,6 +389,11 @@ public final class IpamState {
     /** Returns the per-subnet address pools that have been created so far, sorted by subnet. */
     SequencedCollection<SubnetAddresses> addresses() {
         return addresses.sequencedValues();
+    }
+
+    Map<Address, Requester> holders(Subnet subnet) {
+        SubnetAddresses used = addresses.get(subnet);
+        return used == null ? Map.of() : used.pool().holders();
     }
 
     void restore(SubnetAddresses pool) {

@@ -298,6 +298,15 @@ final class NumberPool {
         return all(taken) - all(reserved) - all(quarantine.cells());
     }
 
+    /** Returns a new bitmap of the allocated numbers. */
+    CellTree allocated() {
+        var allocated = new CellTree(Long.SIZE);
+        taken.forEachAllocatedRange(allocated::take);
+        reserved.forEachAllocatedRange(allocated::free);
+        quarantine.cells().forEachAllocatedRange(allocated::free);
+        return allocated;
+    }
+
     private static long all(CellTree tree) {
         return tree.count(0, CellTree.MAX_CELL);
     }
@@ -312,6 +321,18 @@ final class NumberPool {
 
     RequesterIndex index() {
         return index;
+    }
+
+    /** Takes over the state of a pool whose segments are the first ones of this pool, which must be unused. */
+    void inherit(NumberPool smaller) {
+        smaller.taken.forEachAllocatedRange(taken::take);
+        for (int i = 0; i < smaller.segments.size(); i++) {
+            Segment before = smaller.segments.get(i);
+            segments.get(i).restore(before.used(), before.cursor());
+        }
+        quarantine.restoreTime(smaller.quarantine.nowMillis());
+        smaller.quarantine.entries().forEach(quarantine::restore);
+        smaller.index.forEach((requester, number) -> index.put(requester.utf8(), number));
     }
 
     /**

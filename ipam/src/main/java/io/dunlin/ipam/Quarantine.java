@@ -19,7 +19,7 @@ final class Quarantine {
     static final class Entry {
         final long first;
         long last;
-        final long untilMillis;
+        long untilMillis;
         Requester requester;
         private boolean isReclaimed;
 
@@ -41,7 +41,7 @@ final class Quarantine {
 
     private final Map<Requester, Entry> byRequester = new HashMap<>(1);
     private final CellTree cells;
-    /** The latest timestamp seen, in milliseconds. It never decreases. */
+    /** The latest timestamp seen, in milliseconds. Only {@link #rewind} decreases it. */
     private long nowMillis = Long.MIN_VALUE;
 
     /**
@@ -99,6 +99,14 @@ final class Quarantine {
             }
         }
         return null;
+    }
+
+    /** Sets the time back to {@code now}. Each entry keeps the rest of its quarantine period. */
+    void rewind(long now) {
+        for (Entry entry : entries) {
+            entry.untilMillis -= nowMillis - now;
+        }
+        nowMillis = now;
     }
 
     void add(long cell, Requester requester) {

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Maps the name of each requester to the single number allocated to it. This is a chained hash table whose entries are
@@ -296,6 +297,18 @@ final class RequesterIndex {
         end = to;
         removedBytes = 0;
         freeLists = NONE_REUSABLE;
+    }
+
+    /** Passes each requester and its number to the action, in no particular order. */
+    void forEach(ObjLongConsumer<Requester> action) {
+        overflow.forEach((name, cell) -> action.accept(Requester.ofUtf8(name), cell));
+        for (int bucket = 0; bucket < buckets.length; bucket++) {
+            for (int entry = first(bucket); entry != NO_ENTRY; entry = next(entry)) {
+                int name = entry + NAME_OFFSET;
+                action.accept(
+                        Requester.ofUtf8(Arrays.copyOfRange(entries, name, name + lengthAt(entry))), cellAt(entry));
+            }
+        }
     }
 
     /**

@@ -167,8 +167,7 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
 
     private Result<Subnet> claimOther(Subnet wanted, Requester requester) {
         NumberPool numbers = subnets.numbers();
-        List<Overlap> overlaps = overlaps(wanted);
-        for (Overlap range : overlaps) {
+        for (Overlap range : overlaps(wanted)) {
             long taken = numbers.nextTaken(range.first());
             if (taken == CellTree.NONE || taken > range.last() || isShared(taken, wanted)) {
                 continue;
@@ -179,18 +178,23 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
                             ? new InQuarantine(with.toString(), numbers.quarantineMillis())
                             : new Overlaps(wanted, with, "the allocated subnet"));
         }
-        for (Overlap range : overlaps) {
+        allocateOther(wanted, requester);
+        return new Granted<>(wanted);
+    }
+
+    private void allocateOther(Subnet subnet, Requester requester) {
+        NumberPool numbers = subnets.numbers();
+        for (Overlap range : overlaps(subnet)) {
             // skip a pool subnet that is already unavailable because it contains an excluded network or another small
             // subnet
             if (numbers.nextTaken(range.first()) != range.first()) {
                 numbers.takeRange(range.first(), range.last());
             }
         }
-        others.put(wanted, requester);
+        others.put(subnet, requester);
         if (!requester.isAnonymous()) {
-            otherOf.put(requester, wanted);
+            otherOf.put(requester, subnet);
         }
-        return new Granted<>(wanted);
     }
 
     /**
@@ -287,6 +291,33 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
         return Collections.unmodifiableMap(others.all());
     }
 
+    /** Returns a new map from the allocated subnets to their holders. It omits pool subnets that are only blocked. */
+    Map<Subnet, Requester> holders() {
+        CellTree listed = subnets.numbers().allocated();
+        for (Subnet other : others.all().keySet()) {
+            overlaps(other).forEach(range -> listed.free(range.first(), range.last()));
+        }
+        Map<Subnet, Requester> holders = subnets.holders(listed);
+        holders.putAll(others.all());
+        return holders;
+    }
+
+    /**
+     * Takes over the state of the same pools without the last one. Their subnets keep their indexes. An explicitly
+     * requested subnet either becomes a subnet of the new pool, or blocks those that it overlaps.
+     */
+    void inherit(SubnetPools fewer) {
+        NumberPool numbers = subnets.numbers();
+        numbers.inherit(fewer.subnets.numbers());
+        fewer.others.all().forEach((subnet, requester) -> {
+            if (isPoolSubnet(numberedPools.getLast(), subnet)) {
+                var _ = claim(subnet, requester, numbers.quarantine().nowMillis()).orElseThrow();
+            } else {
+                allocateOther(subnet, requester);
+            }
+        });
+    }
+
     /** Returns the total number of subnets in all pools. */
     long size() {
         return numberedPools.isEmpty() ? 0 : numberedPools.getLast().segment().last() + 1;
@@ -313,9 +344,6 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
                     numbers.isAllocatedAnonymously(range.first(), range.last()) || isShared(range.first(), subnet),
                     "pool subnets are marked as free, but the allocated subnet " + subnet + " overlaps them");
         }
-        others.put(subnet, requester);
-        if (!requester.isAnonymous()) {
-            otherOf.put(requester, subnet);
-        }
+        allocateOther(subnet, requester);
     }
 }

@@ -1,6 +1,9 @@
 package io.dunlin.ipam;
 
-/** Receives warnings about pools that are nearly full. */
+/**
+ * Receives warnings about pools that are nearly full. The listener runs on the requesting thread, after the request has
+ * taken effect. Whatever it throws is logged through {@link System.Logger}, and the request still returns its result.
+ */
 @FunctionalInterface
 public interface UsageListener {
     /** A listener that ignores all warnings. */

@@ -3,13 +3,15 @@ package io.dunlin.ipam;
 import io.dunlin.ipam.Result.Granted;
 import io.dunlin.ipam.Result.Refused;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * A typed wrapper around a {@link NumberPool}, which maps the pool's numbers to addresses, subnets or plain integers.
  *
  * @param <T> the type of the values
  */
-final class ValuePool<T> {
+final class ValuePool<T extends Comparable<T>> {
     /**
      * Maps the pool's numbers to values, and supplies the pool's display name. Names are built on demand instead of
      * being stored, because there may be a million pools.
@@ -78,6 +80,21 @@ final class ValuePool<T> {
         return String.valueOf(mapping.valueOf(number));
     }
 
+    /** Returns a new map from the allocated values to their holders. */
+    SortedMap<T, Requester> holders() {
+        return holders(numbers.allocated());
+    }
+
+    /** Like {@link #holders()}, but omits the anonymous allocations whose numbers are not in {@code listed}. */
+    SortedMap<T, Requester> holders(CellTree listed) {
+        var holders = new TreeMap<T, Requester>();
+        for (long number = listed.nextTaken(0); number != CellTree.NONE; number = listed.nextTaken(number + 1)) {
+            holders.put(mapping.valueOf(number), Requester.ANONYMOUS);
+        }
+        numbers.index().forEach((requester, number) -> holders.put(mapping.valueOf(number), requester));
+        return holders;
+    }
+
     List<Usage> usage() {
         return numbers.segments().stream().map(this::usage).toList();
     }
@@ -97,7 +114,7 @@ final class ValuePool<T> {
         for (Segment segment : numbers.segments()) {
             int percent = segment.warning();
             if (percent != 0) {
-                listener.onWarning(percent, usage(segment));
+                new UsageWarning(percent, usage(segment)).deliverTo(listener);
             }
         }
     }

@@ -36,6 +36,13 @@ class NumberPoolPropertyTest {
         }
     }
 
+    @Test
+    void agreesWithTheSlowModelOnTheFirstSeeds() {
+        for (long seed = 1; seed <= 4; seed++) {
+            agreesWithTheSlowModel(seed);
+        }
+    }
+
     @Tag("slow")
     @Property
     void agreesWithTheSlowModel(@ForAll long seed) {
@@ -74,6 +81,7 @@ class NumberPoolPropertyTest {
                 assertThat(pool.release(number, holder, now)).isEqualTo(model.release(number, holder, now));
             }
             if (step % 50 == 0) {
+                assertThat(values.holders()).isEqualTo(model.granted());
                 assertSameFigures(values.usage(), model.usage());
                 assertThat(pool.allocatedCount()).isEqualTo(model.granted().size());
             }

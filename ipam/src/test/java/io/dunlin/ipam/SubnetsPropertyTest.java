@@ -11,6 +11,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /**
  * Compares the allocation of pool subnets, and of subnets of any size inside and outside the pools, with a slow model.
@@ -18,6 +19,13 @@ import net.jqwik.api.Tag;
  */
 class SubnetsPropertyTest {
     private static final int STEPS = 600;
+
+    @Test
+    void agreesWithTheSlowModelOnTheFirstSeeds() throws MalformedStateException {
+        for (long seed = 1; seed <= 4; seed++) {
+            agreesWithTheSlowModel(seed);
+        }
+    }
 
     @Tag("slow")
     @Property
@@ -63,6 +71,7 @@ class SubnetsPropertyTest {
             log.add(command);
             results.add(actual);
             if (step % 100 == 0) {
+                assertThat(state.pools(Family.IPV4).holders()).isEqualTo(model.granted());
                 assertNoneOverlaps(model.granted().keySet());
                 for (Subnet subnet : model.granted().keySet()) {
                     assertThat(state.plan(subnet)).contains(AddressPlan.of(subnet));
