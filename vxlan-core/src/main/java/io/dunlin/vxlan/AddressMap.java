@@ -317,11 +317,14 @@ public final class AddressMap<V> {
         /** Returns the value for the address, including uncommitted changes, or null if there is none. */
         @SuppressWarnings("unchecked") // values are only stored by put()
         public @Nullable V get(int scope, long high, long low) {
+            requireUncommitted();
             long hash = hash(scope, high, low >>> BLOCK_BITS);
             return (V) directory[directoryIndex(hash, depth)].get(scope, high, low, hash);
         }
 
         public void put(int scope, long high, long low, V value) {
+            Objects.requireNonNull(value, "value");
+            requireUncommitted();
             long hash = hash(scope, high, low >>> BLOCK_BITS);
             while (true) {
                 Page page = own(directoryIndex(hash, depth));
@@ -340,6 +343,7 @@ public final class AddressMap<V> {
 
         /** Removes the address. Does nothing if it is absent. */
         public void remove(int scope, long high, long low) {
+            requireUncommitted();
             long hash = hash(scope, high, low >>> BLOCK_BITS);
             int index = directoryIndex(hash, depth);
             Page page = directory[index];
@@ -351,11 +355,18 @@ public final class AddressMap<V> {
 
         /** Returns a new map with the changes applied. */
         public AddressMap<V> commit() {
+            requireUncommitted();
             // The new map takes ownership of the hash pages and the page directory. They are effectively immutable,
             // because only this edit could modify them and it cannot be used after the commit.
             var map = new AddressMap<V>(directory, depth, size);
             directory = new Page[0];
             return map;
+        }
+
+        private void requireUncommitted() {
+            if (directory.length == 0) {
+                throw new IllegalStateException("the edit has been committed: start another from the new map");
+            }
         }
 
         private Page own(int index) {

@@ -2,6 +2,7 @@ package io.dunlin.vxlan;
 
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,11 @@ public final class ForwardingTable {
             int mtu,
             boolean isEncrypted,
             @Nullable IpAddress gatewayIpv4,
-            @Nullable IpAddress gatewayIpv6) {}
+            @Nullable IpAddress gatewayIpv6) {
+        public Network {
+            Objects.requireNonNull(vni, "vni");
+        }
+    }
 
     /**
      * A VTEP that is a member of a network.
@@ -114,6 +119,7 @@ public final class ForwardingTable {
         }
 
         public void putRoute(Vni vni, IpAddress address, Route route) {
+            Objects.requireNonNull(route, "route");
             releaseVtep(vni, address);
             Route kept = route instanceof Route.Remote remote ? adjustReferenceCount(vni, remote, 1) : route;
             routeEdit.put(vni.value(), address.high(), address.low(), kept);

@@ -4,6 +4,7 @@ import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
+import java.util.Objects;
 
 /** The forwarding decision for one address in a network. */
 public sealed interface Route {
@@ -12,7 +13,11 @@ public sealed interface Route {
      *
      * @param mac the endpoint's MAC address, which is the expected destination MAC of incoming frames
      */
-    record Local(PacketDevice device, long mac) implements Route {}
+    record Local(PacketDevice device, long mac) implements Route {
+        public Local {
+            Objects.requireNonNull(device, "device");
+        }
+    }
 
     /**
      * A route to an endpoint behind another VTEP.
@@ -22,6 +27,10 @@ public sealed interface Route {
      *     object, which stays in the CPU caches
      */
     record Remote(IpAddress vtep, long announcedMac) implements Route {
+        public Remote {
+            Objects.requireNonNull(vtep, "vtep");
+        }
+
         /** Creates a route to endpoints whose MAC addresses are derived from their IP addresses. */
         public Remote(IpAddress vtep) {
             this(vtep, 0);
@@ -40,5 +49,9 @@ public sealed interface Route {
     record Gateway() implements Route {}
 
     /** A route that drops packets with the given reason. */
-    record Drop(DropReason reason) implements Route {}
+    record Drop(DropReason reason) implements Route {
+        public Drop {
+            Objects.requireNonNull(reason, "reason");
+        }
+    }
 }

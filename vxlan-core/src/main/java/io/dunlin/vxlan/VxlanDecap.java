@@ -7,6 +7,7 @@ import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.MacAddress;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.VxlanHeader;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,7 @@ public final class VxlanDecap {
      * @param capacity the maximum number of packets per batch
      */
     public VxlanDecap(int capacity, EncryptingVteps encrypting) {
-        this.encrypting = encrypting;
+        this.encrypting = Objects.requireNonNull(encrypting, "encrypting");
         network = new ForwardingTable.Network[capacity];
         etherType = new int[capacity];
         sourceMac = new long[capacity];

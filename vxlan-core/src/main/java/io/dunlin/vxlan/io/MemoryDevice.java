@@ -9,6 +9,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +54,7 @@ public final class MemoryDevice implements PacketDevice {
      * @param mtu the network's inner MTU, in bytes, as returned by {@link #mtu}; larger packets cause an ICMP error
      */
     public MemoryDevice(String name, int mtu) {
-        this.name = name;
+        this.name = Objects.requireNonNull(name, "name");
         this.mtu = mtu;
         this.outbound = new PacketRing(QUEUE_BYTES);
         this.inbound = new PacketRing(QUEUE_BYTES);
@@ -120,9 +122,9 @@ public final class MemoryDevice implements PacketDevice {
      * @return the packet length in bytes, or 0 if the timeout elapsed
      */
     public int read(ByteBuffer into, Duration timeout) throws InterruptedException {
+        long remainingNanos = TimeUnit.NANOSECONDS.convert(timeout);
         waitLock.lock();
         try {
-            long remainingNanos = timeout.toNanos();
             // To avoid a lost wakeup, register as a waiter (a volatile write) before checking the queue. send() does
             // the opposite: it enqueues before reading the waiter count. So either this thread sees the packet, or
             // send() sees the waiter.
@@ -191,7 +193,7 @@ public final class MemoryDevice implements PacketDevice {
     @Override
     public void signalTo(Signal signal) {
         synchronized (writeLock) {
-            worker = signal;
+            worker = Objects.requireNonNull(signal, "signal");
             PacketDevice other = delegate;
             if (other != null) {
                 other.signalTo(signal);
@@ -309,9 +311,16 @@ public final class MemoryDevice implements PacketDevice {
     @Override
     public void close() {
         PacketDevice other = delegate;
-        if (other != null && !closed) {
-            other.close();
+        try {
+            if (other != null && !closed) {
+                other.close();
+            }
+        } finally {
+            closeQueues();
         }
+    }
+
+    private void closeQueues() {
         synchronized (writeLock) {
             synchronized (readLock) {
                 if (closed) {

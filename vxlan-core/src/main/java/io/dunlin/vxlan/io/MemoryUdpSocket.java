@@ -5,6 +5,8 @@ import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 
@@ -19,6 +21,7 @@ final class MemoryUdpSocket implements UdpBatchSocket {
     private final DatagramGatherer datagrams = new DatagramGatherer();
     private final Queue<Datagram> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
     private volatile Signal worker = () -> {};
+    private volatile boolean isClosed;
 
     private record Datagram(
             IpAddress from,
@@ -52,12 +55,12 @@ final class MemoryUdpSocket implements UdpBatchSocket {
 
     @Override
     public boolean isReady() {
-        return !queue.isEmpty();
+        return !isClosed && !queue.isEmpty();
     }
 
     @Override
     public void signalTo(Signal signal) {
-        worker = signal;
+        worker = Objects.requireNonNull(signal, "signal");
     }
 
     /** Queues a datagram and returns false if the queue is full. Called on the sender's thread. */
@@ -68,7 +71,10 @@ final class MemoryUdpSocket implements UdpBatchSocket {
     }
 
     @Override
-    public int receive(PacketBatch batch) {
+    public int receive(PacketBatch batch) throws ClosedChannelException {
+        if (isClosed) {
+            throw new ClosedChannelException();
+        }
         int count = 0;
         while (!batch.isFull()) {
             Datagram datagram = queue.poll();
@@ -91,7 +97,9 @@ final class MemoryUdpSocket implements UdpBatchSocket {
     @Override
     public void send(PacketBatch batch, int from, int to) {
         for (int i = from; i < to; i++) {
-            if (!batch.isDropped(i)) {
+            if (isClosed) {
+                batch.drop(i, DropReason.UNDERLAY_REFUSED);
+            } else if (!batch.isDropped(i)) {
                 send(batch, i);
             }
         }
@@ -113,6 +121,7 @@ final class MemoryUdpSocket implements UdpBatchSocket {
 
     @Override
     public void close() {
+        isClosed = true;
         underlay.closed(this);
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 
@@ -23,7 +24,7 @@ public final class MemoryUnderlay {
      *     address
      */
     public MemoryUnderlay(BiPredicate<InetAddress, InetAddress> passes) {
-        this.passes = passes;
+        this.passes = Objects.requireNonNull(passes, "passes");
     }
 
     /**

@@ -6,6 +6,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** A portable poller based on the JDK's selector, for {@link NioUdpSocket} and in-memory sources. */
 public final class NioPoller implements Poller {
@@ -31,6 +32,11 @@ public final class NioPoller implements Poller {
 
     @Override
     public void add(Pollable source, Duty duty) throws IOException {
+        Objects.requireNonNull(source, "source");
+        Objects.requireNonNull(duty, "duty");
+        if (!selector.isOpen()) {
+            throw new IllegalStateException("the poller is closed");
+        }
         if (source.descriptor() != Pollable.NO_DESCRIPTOR) {
             throw new IllegalArgumentException("the NIO poller does not support native file descriptors");
         }

@@ -3,6 +3,7 @@ package io.dunlin.vxlan.io;
 import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +29,8 @@ public final class NioUdpSocket implements UdpBatchSocket {
     private static final int MAX_DATAGRAM = 65_535;
     private static final int MAX_CACHED_PEERS = 1024;
 
+    private final OverlapCheck receives = new OverlapCheck("NioUdpSocket.receive");
+    private final OverlapCheck sends = new OverlapCheck("NioUdpSocket.send");
     private final DatagramChannel channel;
     private final InetSocketAddress local;
     private final int port;
@@ -129,6 +132,15 @@ public final class NioUdpSocket implements UdpBatchSocket {
 
     @Override
     public int receive(PacketBatch batch) throws IOException {
+        receives.enter();
+        try {
+            return fill(batch);
+        } finally {
+            receives.exit();
+        }
+    }
+
+    private int fill(PacketBatch batch) throws IOException {
         int count = 0;
         while (!batch.isFull()) {
             received.clear();
@@ -164,10 +176,15 @@ public final class NioUdpSocket implements UdpBatchSocket {
 
     @Override
     public void send(PacketBatch batch, int from, int to) {
-        for (int i = from; i < to; i++) {
-            if (!batch.isDropped(i)) {
-                send(batch, i);
+        sends.enter();
+        try {
+            for (int i = from; i < to; i++) {
+                if (!batch.isDropped(i)) {
+                    send(batch, i);
+                }
             }
+        } finally {
+            sends.exit();
         }
     }
 

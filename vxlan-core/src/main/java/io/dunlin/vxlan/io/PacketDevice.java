@@ -5,8 +5,8 @@ import java.io.IOException;
 
 /**
  * A layer-3 network device that carries IPv4 and IPv6 packets without a link-layer header. Only one worker thread calls
- * {@link #receive}. Several workers may call {@link #send} if they share the device; otherwise only one does. Neither
- * method blocks.
+ * {@link #receive}. Several workers may call {@link #send} on a {@link MemoryDevice}, but a TUN device needs a queue
+ * for each worker. Neither method blocks.
  */
 public interface PacketDevice extends Pollable, AutoCloseable {
     /** Returns the device's human-readable name: an interface name, or a name chosen by the embedding application. */

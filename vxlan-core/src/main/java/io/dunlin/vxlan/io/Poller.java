@@ -30,6 +30,7 @@ public interface Poller extends Signal, AutoCloseable {
     /** Returns the handler of the {@code index}-th packet source that the last {@link #poll} found ready. */
     Duty ready(int index);
 
+    /** Closes the poller, but not its sources, and ends a {@link #poll} that is blocked. Idempotent. */
     @Override
     void close();
 

@@ -45,7 +45,10 @@ public interface UdpBatchSocket extends Pollable, AutoCloseable {
         return false;
     }
 
-    /** Closes the socket. The worker must have stopped using it. Idempotent. */
+    /**
+     * Closes the socket. The worker must have stopped using it. Afterwards, {@link #receive} throws and {@link #send}
+     * drops its packets. Idempotent.
+     */
     @Override
     void close();
 }

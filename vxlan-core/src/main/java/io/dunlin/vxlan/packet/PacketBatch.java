@@ -300,6 +300,9 @@ public final class PacketBatch implements AutoCloseable {
 
     /** Returns the offset in {@link #memory()} of the next free receive buffer, which has {@link #room()} bytes. */
     public int nextStart() {
+        if (memory == NO_MEMORY) {
+            throw new IllegalStateException("the batch is closed");
+        }
         return slotStart(slotsUsed);
     }
 
@@ -805,6 +808,7 @@ public final class PacketBatch implements AutoCloseable {
      * packet was already dropped, its original drop reason is kept.
      */
     public void drop(int index, DropReason reason) {
+        Objects.requireNonNull(reason, "reason");
         for (int part = index; part != NO_PACKET; part = next[part]) {
             if (dropped[part] == null) {
                 dropped[part] = reason;

@@ -1,4 +1,7 @@
-/** Threads and locks that keep working on a JDK whose virtual threads are pinned inside monitors. Not API. */
+/**
+ * Threads and locks that keep working on a JDK whose virtual threads are pinned inside monitors, and a check for
+ * concurrent use. Not API.
+ */
 @NullMarked
 package io.dunlin.vxlan.threads;
 

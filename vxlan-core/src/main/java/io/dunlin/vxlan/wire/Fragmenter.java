@@ -54,6 +54,10 @@ public final class Fragmenter {
     public void cut(IpAddress from, IpAddress to, int protocol, ByteBuffer payload, Consumer<ByteBuffer> network) {
         int headerLength = IpHeader.length(from) + (from.isIpv4() ? 0 : Ipv6Extension.LENGTH);
         int maxPayload = (mtu - headerLength) & -UNIT;
+        if (maxPayload <= 0) {
+            throw new IllegalArgumentException(
+                    "cannot fragment for an MTU of " + mtu + ": expected at least " + (headerLength + UNIT));
+        }
         int number = identification.getAndIncrement();
         for (int offset = 0; offset < payload.remaining(); offset += maxPayload) {
             int bytes = Math.min(maxPayload, payload.remaining() - offset);

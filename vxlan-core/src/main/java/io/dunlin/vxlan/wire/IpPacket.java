@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  * @param source the source address
  * @param destination the destination address, of the same IP version
  * @param protocol the IP protocol number (see {@link IpProtocol})
- * @param payload the read-only bytes after the IP header; the whole packet must not exceed 65,535 bytes
+ * @param payload the bytes after the IP header, which are copied; the whole packet must not exceed 65,535 bytes
  */
 public record IpPacket(IpAddress source, IpAddress destination, int protocol, ByteBuffer payload) {
     /** The default TTL recommended by RFC 1700. */
@@ -35,7 +35,7 @@ public record IpPacket(IpAddress source, IpAddress destination, int protocol, By
             throw new IllegalArgumentException(
                     "payload of " + payload.remaining() + " bytes: expected at most " + maxPayload);
         }
-        payload = payload.slice().asReadOnlyBuffer();
+        payload = ByteBuffer.allocate(payload.remaining()).put(payload.duplicate()).flip().asReadOnlyBuffer();
     }
 
     @Override
@@ -47,10 +47,11 @@ public record IpPacket(IpAddress source, IpAddress destination, int protocol, By
     public static IpPacket udp(
             IpAddress source, int sourcePort, IpAddress destination, int destinationPort, byte[] data) {
         int bytes = UdpHeader.LENGTH + data.length;
-        Memory udp = Memory.of(new byte[bytes]);
+        var content = new byte[bytes];
+        Memory udp = Memory.of(content);
         UdpHeader.writeUnsummed(udp, 0, port(sourcePort), port(destinationPort), bytes);
         udp.put(UdpHeader.LENGTH, data);
-        return new IpPacket(source, destination, IpProtocol.UDP, ByteBuffer.wrap(udp.toArray()));
+        return new IpPacket(source, destination, IpProtocol.UDP, ByteBuffer.wrap(content));
     }
 
     private static int port(int port) {

@@ -24,10 +24,12 @@ public final class Memory {
     // Use one buffer in host byte order and swap bytes explicitly. A second, big-endian buffer would double the number
     // of buffer fields that accesses have to load.
     private final ByteBuffer buffer;
+    private final boolean isNative;
 
     private Memory(MemorySegment segment, ByteBuffer buffer) {
         this.segment = segment;
         this.buffer = buffer.order(ByteOrder.nativeOrder());
+        this.isNative = buffer.isDirect();
     }
 
     /**
@@ -64,8 +66,16 @@ public final class Memory {
         return segment;
     }
 
-    /** Returns the start address, for system calls and other native code. */
+    /**
+     * Returns the start address, for system calls and other native code.
+     *
+     * @throws IllegalStateException if the memory is on the heap, or is that of a closed packet batch
+     */
     public long address() {
+        if (!isNative) {
+            throw new IllegalStateException(
+                    "memory on the heap or of a closed batch has no address: expected memory from Memory.allocate");
+        }
         return segment.address();
     }
 

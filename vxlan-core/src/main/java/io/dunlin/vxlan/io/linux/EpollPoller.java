@@ -11,6 +11,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -66,8 +67,8 @@ public final class EpollPoller implements Poller {
     }
 
     private final CallState state = new CallState();
-    // The arena is shared, because the poller is created on one thread and used on the worker thread.
-    private final Arena arena = Arena.ofShared();
+    // The garbage collector frees this memory, so close() cannot free it while the kernel is writing events.
+    private final Arena arena = Arena.ofAuto();
     private final MemorySegment events = arena.allocate((long) MAX_EVENTS * EpollCalls.EVENT_SIZE, 8);
     private final MemorySegment one = CValues.ofLong(arena, 1);
     private final int wakeUp;
@@ -83,7 +84,10 @@ public final class EpollPoller implements Poller {
     private int slots;
     private int[] readySlots = new int[MAX_EVENTS + 8];
     private int readyCount;
-    private boolean closed; // guarded by this
+    private volatile boolean closed; // written while holding this
+
+    /** Held during a blocking poll, so that {@link #close} can wait for its end. */
+    private final Object waitLock = new Object();
 
     private EpollPoller(int epoll, int wakeUp) {
         this.epoll = epoll;
@@ -115,6 +119,11 @@ public final class EpollPoller implements Poller {
 
     @Override
     public void add(Pollable source, Duty duty) throws IOException {
+        Objects.requireNonNull(source, "source");
+        Objects.requireNonNull(duty, "duty");
+        if (closed) {
+            throw new IllegalStateException("the poller is closed");
+        }
         if (slotOf(source) >= 0) {
             throw new IllegalArgumentException(source + " is already registered with the poller");
         }
@@ -152,6 +161,7 @@ public final class EpollPoller implements Poller {
 
     @Override
     public void remove(Pollable source) throws IOException {
+        Objects.requireNonNull(source, "source");
         int slot = slotOf(source);
         if (slot < 0) {
             throw new IllegalArgumentException(source + " is not registered with the poller");
@@ -184,7 +194,7 @@ public final class EpollPoller implements Poller {
         pollMemorySources();
         int milliseconds = raised || readyCount > 0 ? 0 : milliseconds(timeoutNanos);
         boolean waiting = milliseconds != 0 && PHASE.compareAndSet(this, RUNNING, WAITING);
-        int count = EpollCalls.await(state, epoll, events.address(), MAX_EVENTS, waiting ? milliseconds : 0);
+        int count = waiting ? block(milliseconds) : await(0);
         if (milliseconds != 0 && consumeWakeup()) {
             // This cannot report an in-memory source twice, because the poll blocks only if none was ready in the first
             // check.
@@ -200,6 +210,16 @@ public final class EpollPoller implements Poller {
             }
         }
         return readyCount;
+    }
+
+    private int block(int milliseconds) {
+        synchronized (waitLock) {
+            return await(milliseconds);
+        }
+    }
+
+    private int await(int milliseconds) {
+        return closed ? -Errno.EBADF : EpollCalls.await(state, epoll, events.address(), MAX_EVENTS, milliseconds);
     }
 
     /**
@@ -258,10 +278,13 @@ public final class EpollPoller implements Poller {
     public synchronized void close() {
         if (!closed) {
             closed = true;
-            FileCalls.close(wakeUp);
-            FileCalls.close(epoll);
-            epoll = Pollable.NO_DESCRIPTOR;
-            arena.close();
+            // Closing the descriptors would not wake a blocked thread, and would discard a wakeup that it has not seen.
+            FileCalls.writeUnchecked(wakeUp, one.address(), Long.BYTES);
+            synchronized (waitLock) {
+                FileCalls.close(wakeUp);
+                FileCalls.close(epoll);
+                epoll = Pollable.NO_DESCRIPTOR;
+            }
         }
     }
 }

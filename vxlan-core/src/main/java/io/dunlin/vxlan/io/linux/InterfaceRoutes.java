@@ -3,6 +3,7 @@ package io.dunlin.vxlan.io.linux;
 import io.dunlin.vxlan.wire.Cidr;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The routes that use a network interface. The kernel deletes them when the interface goes down, and does not restore
@@ -12,6 +13,8 @@ import java.util.List;
  */
 public record InterfaceRoutes(NetworkNamespace namespace, String device, List<Cidr> routes) {
     public InterfaceRoutes {
+        Objects.requireNonNull(namespace, "namespace");
+        Objects.requireNonNull(device, "device");
         routes = List.copyOf(routes);
     }
 

@@ -4,9 +4,9 @@ import io.dunlin.vxlan.io.Signal;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,6 +39,8 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
 
     private static final int MAX_WORKERS = 256;
 
+    private final OverlapCheck receives = new OverlapCheck("LinuxUdpSocket.receive");
+    private final OverlapCheck sends = new OverlapCheck("LinuxUdpSocket.send");
     private final CallState state = new CallState();
     private final InetSocketAddress localAddress;
     private final int family;
@@ -118,7 +120,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
      */
     public static List<LinuxUdpSocket> openSharing(
             IpAddress address, int port, int sourcePorts, boolean offloads, int workers) throws IOException {
-        requireUsable(address);
+        UdpDescriptors.requireUsable(address);
         if (port < 0 || port > 65_535) {
             throw new IllegalArgumentException("port " + port + " is not between 0 and 65535");
         }
@@ -159,22 +161,6 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
             receiving.forEach(FileCalls::close);
             sockets.forEach(LinuxUdpSocket::close);
             throw t;
-        }
-    }
-
-    private static void requireUsable(IpAddress address) {
-        InetAddress inet = address.toInetAddress();
-        if (inet.isAnyLocalAddress()) {
-            throw new IllegalArgumentException("data-path address " + address
-                    + " is the wildcard address: specify the address that peers send to");
-        }
-        if (inet.isMulticastAddress()) {
-            throw new IllegalArgumentException(
-                    "data-path address " + address + " is multicast: specify a unicast address of this host");
-        }
-        if (!address.isIpv4() && inet.isLinkLocalAddress()) {
-            throw new IllegalArgumentException(
-                    "data-path address " + address + " is link-local: specify a routable address");
         }
     }
 
@@ -219,6 +205,15 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
 
     @Override
     public int receive(PacketBatch batch) throws IOException {
+        receives.enter();
+        try {
+            return fill(batch);
+        } finally {
+            receives.exit();
+        }
+    }
+
+    private int fill(PacketBatch batch) throws IOException {
         int before = batch.count();
         while (!batch.isFull()) {
             int message =
@@ -250,7 +245,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
                     state, receiving, incoming.address(first), requested, SocketCalls.MSG_DONTWAIT);
         } while (count == -Errno.EINTR);
         if (count < 0) {
-            if (isTransient(-count)) {
+            if (UdpDescriptors.isTransient(-count)) {
                 return 0;
             }
             throw new LinuxException("recvmmsg", Sockaddr.text(localAddress), -count);
@@ -291,25 +286,17 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         incoming.resetLengths(message);
     }
 
-    /**
-     * Returns whether a receive error is transient. This covers an empty queue, a memory shortage, and a pending ICMP
-     * error for an earlier datagram. The failed call has already cleared such an ICMP error.
-     */
-    private static boolean isTransient(int errno) {
-        return switch (errno) {
-            case Errno.EAGAIN,
-                    Errno.ENOMEM,
-                    Errno.ENOBUFS,
-                    Errno.ECONNREFUSED,
-                    Errno.EHOSTUNREACH,
-                    Errno.ENETUNREACH,
-                    Errno.EMSGSIZE -> true;
-            default -> false;
-        };
-    }
-
     @Override
     public void send(PacketBatch batch, int from, int to) {
+        sends.enter();
+        try {
+            sendByFlow(batch, from, to);
+        } finally {
+            sends.exit();
+        }
+    }
+
+    private void sendByFlow(PacketBatch batch, int from, int to) {
         PortSpread spread = sending.spread();
         int used = spread.used();
         long small = 0;
@@ -356,7 +343,8 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     }
 
     private void sendFrom(int socket, int used, PacketBatch batch, int from, int to) {
-        sender.begin(sending.descriptor(socket));
+        // A closed socket has given up its share of the sending sockets, which may be closed at any moment.
+        sender.begin(receiving == NO_DESCRIPTOR ? NO_DESCRIPTOR : sending.descriptor(socket));
         for (int i = from; i < to; i++) {
             if (!batch.isDropped(i) && batch.peerPort(i) == 0 && PortSpread.socketOf(batch.flow(i), used) == socket) {
                 sender.add(batch, i);

@@ -5,6 +5,7 @@ import static io.dunlin.vxlan.io.linux.LinuxException.check;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -50,6 +51,7 @@ public final class MountNamespace {
      * @throws LinuxException if a system call fails; the earlier mount may then be gone
      */
     public void rebind(Path source, String target, boolean isReadOnly) throws IOException {
+        Objects.requireNonNull(target, "target");
         var state = new CallState();
         int namespace = check(FileCalls.open(state, path, FileCalls.O_RDONLY | FileCalls.O_CLOEXEC), "open", path);
         try (var arena = Arena.ofShared()) {

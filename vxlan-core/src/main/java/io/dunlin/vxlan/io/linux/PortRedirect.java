@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 
 /**
  * Redirects the UDP and TCP traffic that programs in a network namespace send to one IPv4 address and port. It takes precedence over
@@ -106,6 +107,7 @@ public final class PortRedirect implements AutoCloseable {
      */
     public static PortRedirect add(
             NetworkNamespace namespace, String table, InetSocketAddress from, InetSocketAddress to) throws IOException {
+        Objects.requireNonNull(table, "table");
         if (!(from.getAddress() instanceof Inet4Address && to.getAddress() instanceof Inet4Address)) {
             throw new IllegalArgumentException("redirect from " + from + " to " + to + ": expected IPv4 addresses");
         }

@@ -7,6 +7,7 @@ import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
@@ -68,6 +69,8 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
     private static final int MAX_STALE_RULES = 16;
 
     public ReplyRoutes {
+        Objects.requireNonNull(namespace, "namespace");
+        Objects.requireNonNull(device, "device");
         addresses = List.copyOf(addresses);
     }
 

@@ -37,8 +37,7 @@ public final class SctpSocket implements Pollable, AutoCloseable {
     private static final ThreadLocal<Buffers> BUFFERS = ThreadLocal.withInitial(Buffers::new);
 
     private final IpAddress address;
-    private final int socket;
-    private boolean isClosed;
+    private int socket;
 
     private static final class Buffers {
         private final CallState state = new CallState();
@@ -160,10 +159,10 @@ public final class SctpSocket implements Pollable, AutoCloseable {
     }
 
     @Override
-    public void close() {
-        if (!isClosed) {
-            isClosed = true;
+    public synchronized void close() {
+        if (socket != NO_DESCRIPTOR) {
             FileCalls.close(socket);
+            socket = NO_DESCRIPTOR;
         }
     }
 }

@@ -5,12 +5,15 @@ import static io.dunlin.vxlan.io.linux.SocketCalls.*;
 
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.Signal;
+import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
+import java.util.BitSet;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A socket is identified by its file descriptor. The caller owns it, and must close it exactly once. No method
  * blocks, and reading, writing and polling do not allocate. Not thread-safe.
+ *
+ * <p>The kernel reuses a closed socket's number. Using it here fails with EBADF, and closing it again does nothing,
+ * unless it now belongs to another socket with TCP_NODELAY and SO_KEEPALIVE, such as one that this class has opened.
  */
 public final class TcpDescriptors implements Pollable, AutoCloseable {
     /** The maximum number of sockets per {@link #poll}. The next call reports the others first. */
@@ -51,6 +57,11 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
     private final Memory change = Memory.allocate(EpollCalls.EVENT_SIZE);
     private final Memory name = Memory.allocate(Sockaddr.MAX_SIZE);
     private final Memory nameLength = Memory.allocate(Integer.BYTES);
+    private final OverlapCheck transfers = new OverlapCheck("TcpDescriptors.read or write");
+
+    /** The descriptors that this instance has closed, and has not received from the kernel again. */
+    private final BitSet closed = new BitSet();
+
     private int epoll;
 
     /**
@@ -82,7 +93,7 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
             family = AF_INET;
             socket = socket(state, family, type, 0);
         }
-        check(socket, "socket", Sockaddr.text(address));
+        closed.clear(check(socket, "socket", Sockaddr.text(address)));
         try {
             if (family == AF_INET6) {
                 set(socket, IPPROTO_IPV6, IPV6_V6ONLY, 0);
@@ -113,16 +124,17 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
     public @Nullable Accepted accept(int listener) throws IOException {
         nameLength.hostI32(0, name.size());
         int socket =
-                ACCEPT.call(state, listener, name.address(), nameLength.address(), SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+                ACCEPT.call(state, unlessClosed(listener), name.address(), nameLength.address(), SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
         if (socket == -Errno.EAGAIN || socket == -Errno.ECONNABORTED) {
             return null;
         }
-        return new Accepted(check(socket, "accept", SOCKET), decodeName());
+        closed.clear(check(socket, "accept", SOCKET));
+        return new Accepted(socket, decodeName());
     }
 
     /** Returns the address and port to which a socket is bound. */
     public InetSocketAddress localAddress(int socket) throws IOException {
-        check(getsockname(state, socket, name.segment()), "getsockname", SOCKET);
+        check(getsockname(state, unlessClosed(socket), name.segment()), "getsockname", SOCKET);
         return decodeName();
     }
 
@@ -134,25 +146,37 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
 
     /** Reads at most {@code bytes} bytes into the start of an array. Returns their number, or -1 at the end of the stream. */
     public int read(int socket, byte[] into, int bytes) throws IOException {
-        int count = recv(state, socket, buffer.address(), Math.min(bytes, BUFFER_SIZE), 0);
-        if (count == -Errno.EAGAIN) {
-            return 0;
+        int length = Math.min(bytes, BUFFER_SIZE);
+        Objects.checkFromToIndex(0, length, into.length); // The kernel would take a negative length as a huge one.
+        transfers.enter();
+        try {
+            int count = recv(state, unlessClosed(socket), buffer.address(), length, 0);
+            if (count == -Errno.EAGAIN) {
+                return 0;
+            }
+            buffer.get(0, into, 0, check(count, "recv", SOCKET));
+            return count == 0 && bytes > 0 ? -1 : count;
+        } finally {
+            transfers.exit();
         }
-        buffer.get(0, into, 0, check(count, "recv", SOCKET));
-        return count == 0 && bytes > 0 ? -1 : count;
     }
 
     /** Writes at most {@code bytes} bytes from the start of an array, and returns how many the socket has accepted. */
     public int write(int socket, byte[] from, int bytes) throws IOException {
-        int length = Math.min(bytes, BUFFER_SIZE);
-        buffer.put(0, from, 0, length);
-        int count = send(state, socket, buffer.address(), length, MSG_NOSIGNAL);
-        return count == -Errno.EAGAIN ? 0 : check(count, "send", SOCKET);
+        transfers.enter();
+        try {
+            int length = Math.min(bytes, BUFFER_SIZE);
+            buffer.put(0, from, 0, length);
+            int count = send(state, unlessClosed(socket), buffer.address(), length, MSG_NOSIGNAL);
+            return count == -Errno.EAGAIN ? 0 : check(count, "send", SOCKET);
+        } finally {
+            transfers.exit();
+        }
     }
 
     /** Sends a FIN after the buffered data. Does nothing if the peer has reset the connection. */
     public void shutdownOutput(int socket) throws IOException {
-        int result = SHUTDOWN.call(state, socket, SHUT_WR, 0);
+        int result = SHUTDOWN.call(state, unlessClosed(socket), SHUT_WR, 0);
         if (result != -Errno.ENOTCONN) {
             check(result, "shutdown", SOCKET);
         }
@@ -170,7 +194,7 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
     }
 
     private void set(int socket, int level, int option, int value) throws LinuxException {
-        check(setsockopt(state, socket, level, option, value), "setsockopt", SOCKET);
+        check(setsockopt(state, unlessClosed(socket), level, option, value), "setsockopt", SOCKET);
     }
 
     /**
@@ -190,7 +214,7 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
         int operation = before == 0
                 ? EpollCalls.EPOLL_CTL_ADD
                 : after == 0 ? EpollCalls.EPOLL_CTL_DEL : EpollCalls.EPOLL_CTL_MOD;
-        check(EpollCalls.control(state, epoll, operation, socket, change.address()), "epoll_ctl", SOCKET);
+        check(EpollCalls.control(state, epoll, operation, unlessClosed(socket), change.address()), "epoll_ctl", SOCKET);
     }
 
     /** Finds the sockets that are ready, without waiting, and returns their number. */
@@ -205,15 +229,31 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
 
     /** Closes a socket, which also stops watching it. The kernel still delivers its buffered data. */
     public void close(int socket) {
-        FileCalls.close(socket);
+        if (unlessClosed(socket) >= 0) {
+            FileCalls.close(socket);
+            closed.set(socket);
+        }
+    }
+
+    /** Returns the descriptor, or an invalid one if its socket has been closed. */
+    private int unlessClosed(int socket) {
+        if (socket >= 0 && closed.get(socket)) {
+            // Another instance may have accepted a connection with this number, which then has both options.
+            if (getsockopt(state, socket, SOL_SOCKET, SO_KEEPALIVE) <= 0
+                    || getsockopt(state, socket, IPPROTO_TCP, TCP_NODELAY) <= 0) {
+                return NO_DESCRIPTOR;
+            }
+            closed.clear(socket);
+        }
+        return socket;
     }
 
     /** Closes a socket with a RST, and discards its buffered data. The socket is closed even if this method throws. */
     public void reset(int socket) throws IOException {
         change.hostI32(0, 1); // struct linger: enabled, for zero seconds
         change.hostI32(Integer.BYTES, 0);
-        int result = setsockopt(state, socket, SOL_SOCKET, SO_LINGER, change.address(), 2 * Integer.BYTES);
-        FileCalls.close(socket);
+        int result = setsockopt(state, unlessClosed(socket), SOL_SOCKET, SO_LINGER, change.address(), 2 * Integer.BYTES);
+        close(socket);
         check(result, "setsockopt", SOCKET);
     }
 

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +75,7 @@ public final class TunBuilder {
 
     /** Sets the device's network namespace. The default is the calling thread's namespace. */
     public TunBuilder namespace(NetworkNamespace namespace) {
-        this.namespace = namespace;
+        this.namespace = Objects.requireNonNull(namespace, "namespace");
         return this;
     }
 
@@ -148,7 +149,7 @@ public final class TunBuilder {
      * {@link TunDevice#offloads}).
      */
     public TunBuilder offloads(TunDevice.Offloads offloads) {
-        this.offloads = offloads;
+        this.offloads = Objects.requireNonNull(offloads, "offloads");
         return this;
     }
 

@@ -10,6 +10,7 @@ import io.dunlin.vxlan.io.Traffic;
 import io.dunlin.vxlan.io.TrafficCount;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +97,8 @@ public final class TunDevice implements PacketDevice {
         }
     }
 
+    private final OverlapCheck receives = new OverlapCheck("TunDevice.receive");
+    private final OverlapCheck sends = new OverlapCheck("TunDevice.send");
     private final CallState state = new CallState();
     private final String createdAs;
     private final String name;
@@ -357,6 +361,15 @@ public final class TunDevice implements PacketDevice {
      */
     @Override
     public int receive(PacketBatch batch) throws IOException {
+        receives.enter();
+        try {
+            return fill(batch);
+        } finally {
+            receives.exit();
+        }
+    }
+
+    private int fill(PacketBatch batch) throws IOException {
         int known = batch.count();
         int before = headers ? VirtioNetHeader.LENGTH : 0;
         int count = 0;
@@ -410,8 +423,13 @@ public final class TunDevice implements PacketDevice {
 
     @Override
     public void send(PacketBatch batch, int from, int to) {
-        writer.send(descriptor, batch, from, to);
-        traffic.received(batch, from, to);
+        sends.enter();
+        try {
+            writer.send(descriptor, batch, from, to);
+            traffic.received(batch, from, to);
+        } finally {
+            sends.exit();
+        }
     }
 
     @Override
@@ -427,6 +445,7 @@ public final class TunDevice implements PacketDevice {
      * @param identity any text that differs between devices that cannot replace each other
      */
     public synchronized void persist(String identity) throws IOException {
+        Objects.requireNonNull(identity, "identity");
         namespace.call(() -> {
             try (var netlink = NetlinkSocket.open()) {
                 Link.named(netlink, name).setAlias(AbandonedTuns.alias(identity, queues.length));

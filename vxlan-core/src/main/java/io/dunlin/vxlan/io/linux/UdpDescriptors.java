@@ -6,6 +6,7 @@ import static io.dunlin.vxlan.io.linux.SocketCalls.*;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.Arena;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /** Opens the kernel UDP sockets of a {@link LinuxUdpSocket} and sets the options required for the outer header. */
@@ -199,5 +200,39 @@ final class UdpDescriptors {
         if (setsockopt(state, socket, SOL_SOCKET, force, BUFFER) < 0) {
             setsockopt(state, socket, SOL_SOCKET, plain, BUFFER);
         }
+    }
+
+    /** Checks that peers can send to the address. */
+    static void requireUsable(IpAddress address) {
+        InetAddress inet = address.toInetAddress();
+        if (inet.isAnyLocalAddress()) {
+            throw new IllegalArgumentException("data-path address " + address
+                    + " is the wildcard address: specify the address that peers send to");
+        }
+        if (inet.isMulticastAddress()) {
+            throw new IllegalArgumentException(
+                    "data-path address " + address + " is multicast: specify a unicast address of this host");
+        }
+        if (!address.isIpv4() && inet.isLinkLocalAddress()) {
+            throw new IllegalArgumentException(
+                    "data-path address " + address + " is link-local: specify a routable address");
+        }
+    }
+
+    /**
+     * Returns whether a receive error is transient. This covers an empty queue, a memory shortage, and a pending ICMP
+     * error for an earlier datagram. The failed call has already cleared such an ICMP error.
+     */
+    static boolean isTransient(int errno) {
+        return switch (errno) {
+            case Errno.EAGAIN,
+                    Errno.ENOMEM,
+                    Errno.ENOBUFS,
+                    Errno.ECONNREFUSED,
+                    Errno.EHOSTUNREACH,
+                    Errno.ENETUNREACH,
+                    Errno.EMSGSIZE -> true;
+            default -> false;
+        };
     }
 }

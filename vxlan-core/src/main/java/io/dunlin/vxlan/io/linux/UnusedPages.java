@@ -22,10 +22,14 @@ public final class UnusedPages {
      * on its next access (madvise(2)). Failure is harmless and is ignored.
      */
     public static void release(Memory memory) {
+        if (!memory.segment().isNative() || memory.size() == 0) {
+            return;
+        }
+        var _ = memory.u8(0); // This throws if the arena is closed, when the pages may belong to someone else.
         long from = memory.address() + PAGE - 1 & -PAGE;
         long to = memory.address() + memory.size() & -PAGE;
         try {
-            if (memory.segment().isNative() && to > from) {
+            if (to > from) {
                 MADVISE.callUnchecked(from, to - from, MADV_DONTNEED, 0, 0);
             }
         } finally {
