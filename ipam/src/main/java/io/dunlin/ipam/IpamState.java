@@ -36,10 +36,7 @@ public final class IpamState {
     private IpamConfig config;
     private final UsageListener listener;
     private final Map<Family, SubnetPools> subnets = new EnumMap<>(Family.class);
-    /**
-     * The host address pool for each allocated subnet. A pool is created lazily, on the first address request for its
-     * subnet.
-     */
+    /** The address pool of each allocated subnet, which is created on the first request for an address. */
     private final TreeMap<Subnet, SubnetAddresses> addresses = new TreeMap<>();
 
     /**

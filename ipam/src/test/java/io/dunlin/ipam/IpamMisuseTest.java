@@ -59,15 +59,17 @@ class IpamMisuseTest {
     @Test
     void aListenerThatThrowsLosesNoGrantAndNoLaterWarning() {
         var heard = new ArrayList<Usage>();
+        var failure = new ListenerFailure();
         UsageListener failing = (_, usage) -> {
             heard.add(usage);
-            throw new ListenerFailure();
+            throw failure;
         };
         IpamState state = IpamState.of(CONFIG, failing).orElseThrow();
 
         assertThat(open(failing).requestSubnetPair(ANONYMOUS).orElseThrow()).isEqualTo(PAIR);
         assertThat(state.apply(new Command.RequestSubnetPair(ANONYMOUS, 0)).orElseThrow()).isEqualTo(PAIR);
         assertThat(heard).hasSize(4);
+        assertThat(failure.isLogged).isTrue();
     }
 
     @Test
@@ -119,8 +121,16 @@ class IpamMisuseTest {
     private static final class ListenerFailure extends Error {
         private static final long serialVersionUID = 1;
 
+        private boolean isLogged;
+
         ListenerFailure() {
-            super("expected by the test", null, false, false);
+            super(null, null, false, false);
+        }
+
+        @Override
+        public String getMessage() {
+            isLogged = true;
+            return "expected by the test";
         }
     }
 }

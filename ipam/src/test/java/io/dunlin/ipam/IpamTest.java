@@ -190,6 +190,27 @@ class IpamTest {
     }
 
     @Test
+    void lowestFirstPassesAFullPoolAndReturnsToItAfterARelease() {
+        IpamConfig config = SMALL.pool("10.1.0.0/28", 30).policy(Policy.LOWEST_FIRST);
+        Ipam ipam = Ipam.open(config, NOON, UsageListener.NONE).orElseThrow();
+        var granted = new ArrayList<Subnet>();
+        for (int i = 0; i < 5; i++) {
+            granted.add(ipam.requestSubnet(Requester.ANONYMOUS, Family.IPV4).orElseThrow());
+        }
+        assertThat(granted.getLast()).hasToString("10.1.0.0/30");
+        ipam.releaseSubnet(Requester.ANONYMOUS, granted.get(1)).orElseThrow();
+        assertThat(ipam.requestSubnet(Requester.ANONYMOUS, Family.IPV4).orElseThrow()).isEqualTo(granted.get(1));
+    }
+
+    @Test
+    void refusesAnAddressOfAnotherSubnet() {
+        Ipam ipam = Ipam.open(SMALL, NOON, UsageListener.NONE).orElseThrow();
+        Subnet subnet = ipam.requestSubnet(Requester.ANONYMOUS, Family.IPV4).orElseThrow();
+        assertThat(ipam.claimAddress(Requester.ANONYMOUS, subnet, Address.parse("10.0.0.6")))
+                .isEqualTo(new Refused<Address>(new Refusal.Invalid("10.0.0.6 is not in 10.0.0.0/30")));
+    }
+
+    @Test
     void rejectsAnInvalidConfiguration() {
         assertThat(Ipam.open(IpamConfig.of(), NOON, UsageListener.NONE)).isInstanceOf(Refused.class);
     }
