@@ -182,7 +182,7 @@ final class Roster {
     void dead(Dead dead, @Nullable InetSocketAddress from) {
         String name = dead.node();
         NodeState known = table.get(name);
-        if (isSelf(name) && leaving || !acceptableAccusation(name, dead.incarnation(), known, from)) {
+        if (!acceptableAccusation(name, dead.incarnation(), known, from)) {
             return;
         }
         answerOutdated(dead.from(), dead.incarnation(), known);

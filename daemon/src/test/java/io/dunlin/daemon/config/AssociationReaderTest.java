@@ -38,7 +38,7 @@ class AssociationReaderTest {
     @Test
     void readsEncryptionAndItsAssociations(@TempDir Path directory) throws IOException {
         Path out = keyFile(directory, "out", "0x" + "0123456789abcdef".repeat(2) + "00000001\n", "rw-------");
-        Path in = keyFile(directory, "in", "00".repeat(36), "r--------");
+        Path in = keyFile(directory, "in", "01".repeat(36), "r--------");
         var plan = NodeFile.parse(
                 "node.yaml",
                 association(out, in).replace("socket: auto", "aead: jdk").replace("mtu: 1450", "encrypted: true"));
@@ -71,6 +71,10 @@ class AssociationReaderTest {
                 .isInstanceOf(BadInput.class)
                 .hasMessageContaining("has 38 hexadecimal digits: expected 40 (AES-128")
                 .hasMessageContaining("72 (AES-256");
+        Path zeros = keyFile(directory, "zeros", "00".repeat(20), "rw-------");
+        assertThatThrownBy(() -> NodeFile.parse("node.yaml", association(zeros, good)))
+                .isInstanceOf(BadInput.class)
+                .hasMessageContaining("contains only zeros: generate a key");
         Path text = keyFile(directory, "text", "ab".repeat(19) + "xy", "rw-------");
         assertThatThrownBy(() -> NodeFile.parse("node.yaml", association(text, good)))
                 .isInstanceOf(BadInput.class)

@@ -168,8 +168,16 @@ final class Associations {
     }
 
     /** Removes all security associations and schedules their keys to be wiped. */
-    void retireAll(long nowNanos) {
+    private void retireAll(long nowNanos) {
         List.copyOf(byKey.keySet()).forEach(key -> retire(key, nowNanos));
+    }
+
+    /** Removes all security associations, and wipes every key without waiting for its grace period. */
+    void wipeAll() {
+        retireAll(0);
+        while (!retired.isEmpty()) {
+            retired.remove().keys().forEach(SaKey::close);
+        }
     }
 
     /** Wipes the keys that were retired at least {@code graceNanos} ago. */

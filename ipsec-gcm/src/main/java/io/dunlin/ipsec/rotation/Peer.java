@@ -434,15 +434,12 @@ final class Peer {
         return isNew;
     }
 
-    /** Sets the key rotation state to advertise to this peer, and returns whether that state changed. */
-    boolean setAdvertisement(Advertisement next) {
-        if (next.equals(advertisement)) {
-            return false;
+    /** Sets the key rotation state to advertise to this peer. A change is sent at once. */
+    void setAdvertisement(Advertisement next) {
+        if (!next.equals(advertisement)) {
+            advertisement = next;
+            requestAck();
         }
-        advertisement = next;
-        sequence++;
-        isUrgent = true;
-        return true;
     }
 
     /**

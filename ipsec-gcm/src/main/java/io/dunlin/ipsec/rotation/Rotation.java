@@ -453,8 +453,7 @@ public final class Rotation implements AutoCloseable {
         guard.close(() -> {
             table = AssociationTable.EMPTY;
             guard.publish(table);
-            associations.retireAll(0);
-            associations.wipe(0, 0);
+            associations.wipeAll();
             pairKeys.retireAll();
             peers.forEach(peer -> peer.channel().reset());
             ring.close();
