@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import java.util.Objects;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,6 +38,7 @@ public record Backend(
     }
 
     public Backend {
+        Objects.requireNonNull(state, "state");
         LegalName.check("backend", name);
         LegalName.check("node", node);
         addresses = Service.checkAddresses("backend \"" + name + "\"", addresses);

@@ -202,9 +202,7 @@ sealed interface BackendSelector {
         for (int i = 0; i < length; i++) {
             Turn next = queue.remove();
             schedule[i] = next.candidate();
-            if (next.k() + 1 < next.weight()) {
-                queue.add(new Turn(next.candidate(), next.k() + 1, next.weight()));
-            }
+            queue.add(new Turn(next.candidate(), next.k() + 1, next.weight()));
         }
         return schedule;
     }

@@ -1,5 +1,7 @@
 package io.dunlin.lb;
 
+import io.dunlin.lb.guard.CallGuard;
+import java.util.Objects;
 import io.dunlin.vxlan.UnreachableAnswer;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.DropReason;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * translated in the same way as the first fragment of its datagram.
  *
  * <p>Not thread-safe: each worker has its own instance, and shared state is in the flow table and the service table.
- * Allocation-free.
+ * Overlapping calls throw {@link java.util.ConcurrentModificationException} on a best-effort basis. Allocation-free.
  */
 public final class Balancer {
     private static final int NONE = FlowShard.NONE;
@@ -34,6 +36,7 @@ public final class Balancer {
     private final Counters counters;
     private final LongPredicate mayAnswer;
 
+    private final CallGuard guard = new CallGuard(Balancer.class);
     private final FiveTuple packet = new FiveTuple();
     private final FiveTuple to = new FiveTuple();
     private final IcmpErrorTranslator icmpErrors;
@@ -69,10 +72,10 @@ public final class Balancer {
      */
     public Balancer(
             FlowTable flows, AtomicReference<ServiceTable> services, Counters counters, LongPredicate mayAnswer) {
-        this.flows = flows;
-        this.services = services;
-        this.counters = counters;
-        this.mayAnswer = mayAnswer;
+        this.flows = Objects.requireNonNull(flows, "flows");
+        this.services = Objects.requireNonNull(services, "services");
+        this.counters = Objects.requireNonNull(counters, "counters");
+        this.mayAnswer = Objects.requireNonNull(mayAnswer, "mayAnswer");
         icmpErrors = new IcmpErrorTranslator(flows, services);
         key = flows.newKey();
         fragments = new Fragments(flows.fragments(), counters);
@@ -81,13 +84,15 @@ public final class Balancer {
     }
 
     /**
-     * Makes this balancer send a SYN that fails to another backend. Call this once on each balancer of a flow table,
-     * before its first packet, and run the result whenever it is due.
+     * Makes this balancer send a SYN that fails to another backend. Call this on each balancer of a flow table,
+     * before its first packet, and run the result whenever it is due. Further calls return the same object.
      *
      * @param slots the number of slots of the batches that are passed to {@link Redispatcher#run}
      */
     public Redispatcher enableRedispatch(int slots) {
-        redispatcher = new Redispatcher(flows, services, counters, slots);
+        if (redispatcher == null) {
+            redispatcher = new Redispatcher(flows, services, counters, guard, slots);
+        }
         return redispatcher;
     }
 
@@ -132,6 +137,15 @@ public final class Balancer {
      * @param nowNanos the current monotonic time
      */
     public Verdict outbound(PacketBatch batch, int index, int vni, long nowNanos) {
+        guard.enter();
+        try {
+            return fromEndpoint(batch, index, vni, nowNanos);
+        } finally {
+            guard.exit();
+        }
+    }
+
+    private Verdict fromEndpoint(PacketBatch batch, int index, int vni, long nowNanos) {
         prefetcher.run();
         fragments.begin();
         FiveTuple.Kind kind = packet.read(batch, index);
@@ -162,9 +176,14 @@ public final class Balancer {
      * @param nowNanos the current monotonic time
      */
     public Verdict inbound(PacketBatch batch, int index, int vni, long nowNanos) {
-        prefetcher.run();
-        fragments.begin();
-        return flows.isUsed() ? fromBackend(batch, index, packet.read(batch, index), vni, nowNanos) : Verdict.PASSED;
+        guard.enter();
+        try {
+            prefetcher.run();
+            fragments.begin();
+            return flows.isUsed() ? fromBackend(batch, index, packet.read(batch, index), vni, nowNanos) : Verdict.PASSED;
+        } finally {
+            guard.exit();
+        }
     }
 
     private Verdict toService(PacketBatch batch, int index, VirtualService service, int vni, long nowNanos) {
@@ -230,7 +249,7 @@ public final class Balancer {
         int at = FlowShard.offset(record);
         int state = FlowRecord.state(records, at);
         boolean isUnansweredSyn = mayStartFlow && key.protocol == IpProtocol.TCP && state == FlowState.OPENING;
-        return flows.hasExpired(service, records, at, nowNanos)
+        return flows.hasExpired(service, shard, at, nowNanos)
                 // The client is reusing the source port of a closed connection.
                 || mayStartFlow && state == FlowState.CLOSED
                 || hasLostBackend(service, FlowRecord.member(records, at), isUnansweredSyn, table, nowNanos);

@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import org.jspecify.annotations.Nullable;
 import io.dunlin.vxlan.wire.Memory;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -43,8 +44,11 @@ final class FlowShard {
      */
     private static final int SPINS = 100;
 
-    @SuppressWarnings("unused") // Accessed through LOCKED.
+    /** Written through {@link #LOCKED}. */
     private boolean locked;
+
+    /** The lock's holder while it runs application code. Read without the lock, since a thread looks only for itself. */
+    private @Nullable Thread callbackThread;
 
     private final PendingResets pendingResets = new PendingResets();
     private final FlowKey scratchKey;
@@ -100,13 +104,20 @@ final class FlowShard {
         for (int spins = 0; !LOCKED.weakCompareAndSetAcquire(this, false, true); spins++) {
             if (spins < SPINS) {
                 Thread.onSpinWait();
+            } else if (Thread.currentThread().equals(callbackThread)) {
+                throw new IllegalStateException("ClientSockets.isOpen must not use the flow table, which is locked");
             } else {
                 Thread.yield();
             }
         }
     }
 
+    void setCallbackThread(@Nullable Thread thread) {
+        callbackThread = thread;
+    }
+
     void unlock() {
+        assert locked : "the shard was used without its lock";
         LOCKED.setRelease(this, false); // Pairs with the acquire in lock().
     }
 

@@ -1,5 +1,8 @@
 package io.dunlin.lb;
 
+import io.dunlin.lb.guard.CallGuard;
+import java.util.Objects;
+import java.util.Arrays;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
@@ -26,8 +29,9 @@ public final class FlowSweep {
 
     private final FlowTable flows;
     private final AtomicReference<ServiceTable> services;
-    private final int[] vni;
+    private int[] vni;
 
+    private final CallGuard guard = new CallGuard(FlowSweep.class);
     private final FiveTuple tuple = new FiveTuple();
     private final Memory removed = Memory.allocate(FlowRecord.BYTES);
     private int shardNumber;
@@ -44,8 +48,8 @@ public final class FlowSweep {
      * @param capacity the capacity of the batches passed to {@link #run}
      */
     public FlowSweep(FlowTable flows, AtomicReference<ServiceTable> services, int capacity) {
-        this.flows = flows;
-        this.services = services;
+        this.flows = Objects.requireNonNull(flows, "flows");
+        this.services = Objects.requireNonNull(services, "services");
         this.vni = new int[capacity];
     }
 
@@ -67,8 +71,25 @@ public final class FlowSweep {
      * @param batch an empty batch that receives the generated RSTs. The caller must send each RST as if a local
      *     workload had sent it, in the network given by {@link #vni}
      * @return the number of RSTs
+     * @throws IllegalArgumentException if the batch has fewer than two free slots
      */
     public int run(PacketBatch batch, long nowNanos) {
+        if (!hasCapacity(batch)) {
+            throw new IllegalArgumentException("the batch has " + (batch.slots() - batch.slotsUsed()) + " of " + batch.slots()
+                    + " slots free: expected an empty batch of at least " + RESETS_PER_FLOW);
+        }
+        guard.enter();
+        try {
+            return sweepSlice(batch, nowNanos);
+        } finally {
+            guard.exit();
+        }
+    }
+
+    private int sweepSlice(PacketBatch batch, long nowNanos) {
+        if (vni.length < batch.slots()) {
+            vni = Arrays.copyOf(vni, batch.slots());
+        }
         if (dueNanos(nowNanos) - nowNanos > 0) {
             return 0;
         }
@@ -150,7 +171,7 @@ public final class FlowSweep {
                 resetBoth(batch, records, at, service);
             }
             FlowTable.remove(shard, record, table);
-        } else if (service != null && flows.hasExpired(service, records, at, nowNanos)) {
+        } else if (service != null && flows.hasExpired(service, shard, at, nowNanos)) {
             if (FlowState.isEstablished(FlowRecord.state(records, at))) {
                 resetBoth(batch, records, at, service);
             }

@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import java.util.Objects;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
@@ -70,6 +71,7 @@ public final class FlowTable {
         /**
          * Returns whether a client, whose address is passed as {@link IpAddress#high} and {@link IpAddress#low}, has this
          * connection. It is called while a part of the table is locked, so it must not wait for a thread that sends packets.
+         * Using the locked part, as {@link FlowTable#size} does, throws {@link IllegalStateException}.
          */
         boolean isOpen(int vni, long clientHigh, long clientLow, int clientPort, IpAddress vip, int vipPort);
     }
@@ -100,12 +102,20 @@ public final class FlowTable {
 
     /** Keeps idle TCP flows for as long as their sockets are open, unless their service sets a timeout of its own. */
     public void keepWhileOpen(ClientSockets clients) {
-        sockets = clients;
+        sockets = Objects.requireNonNull(clients, "clients");
     }
 
     /** Returns whether a flow has been idle for too long. The caller must have locked its shard. */
-    boolean hasExpired(VirtualService service, Memory records, int at, long nowNanos) {
-        return service.isExpired(records, at, nowNanos) && !renewIfOpen(service.service(), records, at, nowNanos);
+    boolean hasExpired(VirtualService service, FlowShard shard, int at, long nowNanos) {
+        if (!service.isExpired(shard.records(), at, nowNanos)) {
+            return false;
+        }
+        shard.setCallbackThread(Thread.currentThread());
+        try {
+            return !renewIfOpen(service.service(), shard.records(), at, nowNanos);
+        } finally {
+            shard.setCallbackThread(null);
+        }
     }
 
     private boolean renewIfOpen(Service service, Memory records, int at, long nowNanos) {
@@ -281,7 +291,7 @@ public final class FlowTable {
         int at = FlowShard.offset(record);
         VirtualService service = services.virtualService(FlowRecord.service(records, at));
         boolean isOver = FlowRecord.state(records, at) == FlowState.CLOSED
-                || service != null && hasExpired(service, records, at, nowNanos);
+                || service != null && hasExpired(service, shard, at, nowNanos);
         if (isOver) {
             remove(shard, record, services);
         }

@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import java.util.Objects;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record NamedEndpoint(Vni network, String name, List<IpAddress> addresses) {
     public NamedEndpoint {
+        Objects.requireNonNull(network, "network");
         LegalName.check("endpoint", name);
         addresses = List.copyOf(addresses);
     }

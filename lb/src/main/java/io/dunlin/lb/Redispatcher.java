@@ -1,5 +1,7 @@
 package io.dunlin.lb;
 
+import io.dunlin.lb.guard.CallGuard;
+import java.util.Arrays;
 import io.dunlin.lb.Handshake.Attempt;
 import io.dunlin.lb.Handshake.Outcome;
 import io.dunlin.vxlan.packet.Counter;
@@ -37,19 +39,21 @@ public final class Redispatcher {
     private final FlowTable flows;
     private final AtomicReference<ServiceTable> services;
     private final Counters counters;
+    private final CallGuard guard;
     private final BackendChoice choice;
     private final FiveTuple tuple = new FiveTuple();
-    private final int[] vni;
+    private int[] vni;
 
     /** One bit for each shard in which this worker has a deadline. */
     private long shards;
 
     private long dueNanos;
 
-    Redispatcher(FlowTable flows, AtomicReference<ServiceTable> services, Counters counters, int slots) {
+    Redispatcher(FlowTable flows, AtomicReference<ServiceTable> services, Counters counters, CallGuard guard, int slots) {
         this.flows = flows;
         this.services = services;
         this.counters = counters;
+        this.guard = guard;
         this.choice = new BackendChoice(flows);
         this.vni = new int[slots];
     }
@@ -69,8 +73,24 @@ public final class Redispatcher {
      *
      * @param batch an empty batch. The caller must send its packets, which are already translated, in the networks
      *     given by {@link #vni}
+     * @throws IllegalArgumentException if the batch is full
      */
     public void run(PacketBatch batch, long nowNanos) {
+        if (batch.isFull()) {
+            throw new IllegalArgumentException("the batch is full: clear it before each call");
+        }
+        guard.enter();
+        try {
+            advanceAll(batch, nowNanos);
+        } finally {
+            guard.exit();
+        }
+    }
+
+    private void advanceAll(PacketBatch batch, long nowNanos) {
+        if (vni.length < batch.slots()) {
+            vni = Arrays.copyOf(vni, batch.slots());
+        }
         long due = shards;
         shards = 0;
         for (; due != 0; due &= due - 1) {

@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import java.util.Objects;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
@@ -64,6 +65,10 @@ public record Service(
     }
 
     public Service {
+        Objects.requireNonNull(network, "network");
+        Objects.requireNonNull(mode, "mode");
+        Objects.requireNonNull(strategy, "strategy");
+        Objects.requireNonNull(timeouts, "timeouts");
         LegalName.check("service", name);
         vips = checkAddresses("service \"" + name + "\"", vips);
         ports = List.copyOf(ports);

@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import java.util.Objects;
 import io.dunlin.vxlan.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -74,6 +75,7 @@ public final class ServiceTable {
      * @param node the name of the local node, which determines which backends are local
      */
     public static ServiceTable empty(String node) {
+        Objects.requireNonNull(node, "node");
         return new ServiceTable(
                 node,
                 HashTreePMap.empty(),
@@ -225,7 +227,11 @@ public final class ServiceTable {
     /** Returns a new table with all the given changes applied atomically. */
     public ServiceTable with(Consumer<Edit> changes) {
         var edit = new Edit();
-        changes.accept(edit);
+        try {
+            changes.accept(edit);
+        } finally {
+            edit.isFinished = true;
+        }
         return edit.commit();
     }
 
@@ -240,6 +246,7 @@ public final class ServiceTable {
         private final List<Member> newRemovedBackends = new ArrayList<>(removedBackends);
         private final List<VirtualService> newRemovedServices = new ArrayList<>(removedServices);
         private int newNextId = nextId;
+        private boolean isFinished;
 
         private Edit() {}
 
@@ -261,7 +268,7 @@ public final class ServiceTable {
         /**
          * Adds a service, or replaces the service with the same name.
          *
-         * @throws IllegalArgumentException if another service has one of its VIPs; the edit must then be abandoned
+         * @throws IllegalArgumentException if another service has one of its VIPs; the call then has no effect
          */
         public void putService(Service service) {
             putService(service, Map.of());
@@ -272,20 +279,22 @@ public final class ServiceTable {
          * treated as unhealthy, and a backend that the map omits is {@link Readiness#READY}.
          */
         public void putService(Service service, Map<Backend, Readiness> readiness) {
+            checkOpen();
+            readiness.values().forEach(each -> Objects.requireNonNull(each, "readiness"));
             int vni = service.network().value();
             Name name = Name.of(vni, service.name());
             VirtualService before = newServices.get(name);
             int id = before == null ? newNextId++ : before.id();
-            if (before != null) {
-                removeVips(before.service());
-            }
             for (IpAddress vip : service.vips()) {
                 VirtualService other = vipEdit.get(vni, vip.high(), vip.low());
-                if (other != null) {
+                if (other != null && other.id() != id) {
                     throw new IllegalArgumentException(
                             "VIP " + vip + " of service \"" + service.name() + "\" is already used by service \""
                                     + other.service().name() + "\": choose another VIP");
                 }
+            }
+            if (before != null) {
+                removeVips(before.service());
             }
             List<Member> old = before == null ? List.of() : before.members();
             var all = new ArrayList<Member>();
@@ -311,6 +320,7 @@ public final class ServiceTable {
 
         /** Removes a service and terminates its flows. Does nothing if there is no such service. */
         public void removeService(Vni network, String service) {
+            checkOpen();
             Name name = Name.of(network.value(), service);
             VirtualService before = newServices.get(name);
             if (before != null) {
@@ -323,6 +333,7 @@ public final class ServiceTable {
 
         /** Adds an endpoint, or replaces the endpoint with the same name. */
         public void putEndpoint(NamedEndpoint endpoint) {
+            checkOpen();
             removeEndpoint(endpoint.network(), endpoint.name());
             newEndpoints = newEndpoints.plus(Name.of(endpoint.network().value(), endpoint.name()), endpoint);
             for (IpAddress address : endpoint.addresses()) {
@@ -332,6 +343,7 @@ public final class ServiceTable {
 
         /** Removes an endpoint. Does nothing if there is no such endpoint. */
         public void removeEndpoint(Vni network, String endpoint) {
+            checkOpen();
             Name name = Name.of(network.value(), endpoint);
             NamedEndpoint before = newEndpoints.get(name);
             if (before == null) {
@@ -399,6 +411,12 @@ public final class ServiceTable {
                     List.copyOf(newRemovedBackends),
                     List.copyOf(newRemovedServices),
                     newNextId);
+        }
+
+        private void checkOpen() {
+            if (isFinished) {
+                throw new IllegalStateException("this edit is finished: make all changes inside ServiceTable.with");
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.lb.dns;
 
+import io.dunlin.lb.guard.CallGuard;
 import io.dunlin.vxlan.wire.Memory;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class DnsResponder {
     /** The maximum length of a message over TCP, in bytes (RFC 1035 section 4.2.2). */
     public static final int MAX_MESSAGE = 65_535;
 
+    private final CallGuard guard = new CallGuard(DnsResponder.class);
     private final DnsQuery query = new DnsQuery();
     private final DnsAnswer answer = new DnsAnswer();
     private final ReverseName reverse = new ReverseName();
@@ -42,8 +44,13 @@ public final class DnsResponder {
      * @return the length of the response, {@link #NO_ANSWER} or {@link #ASK_UPSTREAM}
      */
     public int answerDatagram(Memory memory, int at, int length, int room, Zone zone) {
-        int rcode = query.read(memory, at, length);
-        return answer(rcode, memory, at, Math.min(room, query.udpSize()), zone);
+        guard.enter();
+        try {
+            int rcode = query.read(memory, at, length);
+            return answer(rcode, memory, at, Math.min(room, query.udpSize()), zone);
+        } finally {
+            guard.exit();
+        }
     }
 
     /**
@@ -52,7 +59,12 @@ public final class DnsResponder {
      * @param room the buffer space available for the response, at least 512 bytes
      */
     public int answerStream(Memory memory, int at, int length, int room, Zone zone) {
-        return answer(query.read(memory, at, length), memory, at, Math.min(room, MAX_MESSAGE), zone);
+        guard.enter();
+        try {
+            return answer(query.read(memory, at, length), memory, at, Math.min(room, MAX_MESSAGE), zone);
+        } finally {
+            guard.exit();
+        }
     }
 
     /**
@@ -60,13 +72,18 @@ public final class DnsResponder {
      * have space for 512 bytes. Returns the length of the response, or {@link #NO_ANSWER}.
      */
     public int fail(Memory memory, int at, int length) {
-        int rcode = query.read(memory, at, length);
-        if (rcode == DnsQuery.NO_ANSWER) {
-            return NO_ANSWER;
+        guard.enter();
+        try {
+            int rcode = query.read(memory, at, length);
+            if (rcode == DnsQuery.NO_ANSWER) {
+                return NO_ANSWER;
+            }
+            answer.begin(memory, at, query, DnsQuery.MIN_UDP_SIZE, 0);
+            answer.setFlags(DnsHeader.RECURSION_AVAILABLE);
+            return answer.finish(query, rcode == Rcode.NOERROR ? Rcode.SERVFAIL : rcode);
+        } finally {
+            guard.exit();
         }
-        answer.begin(memory, at, query, DnsQuery.MIN_UDP_SIZE, 0);
-        answer.setFlags(DnsHeader.RECURSION_AVAILABLE);
-        return answer.finish(query, rcode == Rcode.NOERROR ? Rcode.SERVFAIL : rcode);
     }
 
     private int answer(int rcode, Memory memory, int at, int size, Zone zone) {

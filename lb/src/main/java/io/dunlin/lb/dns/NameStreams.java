@@ -1,5 +1,7 @@
 package io.dunlin.lb.dns;
 
+import io.dunlin.lb.guard.CallGuard;
+import java.util.Objects;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -70,6 +72,7 @@ public final class NameStreams {
      */
     private record Peer(int vni, IpAddress address) {}
 
+    private final CallGuard guard = new CallGuard(NameStreams.class);
     private final RandomGenerator random;
     private final Memory message = Memory.of(new byte[DnsResponder.MAX_MESSAGE]);
     private final List<StreamConnection> connections = new ArrayList<>();
@@ -81,7 +84,7 @@ public final class NameStreams {
      * @param random an unpredictable source of initial sequence numbers (RFC 9293 section 3.4.1)
      */
     public NameStreams(RandomGenerator random) {
-        this.random = random;
+        this.random = Objects.requireNonNull(random, "random");
     }
 
     /**
@@ -112,6 +115,18 @@ public final class NameStreams {
             DnsResponder responder,
             Zone zone,
             long nowNanos) {
+        Objects.requireNonNull(owner, "owner");
+        Objects.requireNonNull(responder, "responder");
+        Objects.requireNonNull(zone, "zone");
+        guard.enter();
+        try {
+            return onSegment(batch, index, owner, vni, mtu, responder, zone, nowNanos);
+        } finally {
+            guard.exit();
+        }
+    }
+
+    private Outcome onSegment(PacketBatch batch, int index, Object owner, int vni, int mtu, DnsResponder responder, Zone zone, long nowNanos) {
         if (!isStream(batch, index) || !batch.hasRoom(index, StreamReply.maxPacketLength(mtu))) {
             return Outcome.NO_STREAM;
         }
@@ -240,7 +255,8 @@ public final class NameStreams {
     }
 
     /**
-     * Starts sending the response to a forwarded DNS query, by appending its first TCP packet to the batch.
+     * Starts sending the response to a forwarded DNS query, by appending its first TCP packet to the batch. Call this
+     * on the worker's thread, and not in the forwarder's callback.
      *
      * @param batch the batch to append to, which must not be full
      * @param answered the upstream response, or null to respond with SERVFAIL
@@ -248,17 +264,22 @@ public final class NameStreams {
      */
     @SuppressWarnings("ReferenceEquality") // Connections are compared by identity.
     public int answer(PacketBatch batch, Query query, DnsResponder responder, byte @Nullable [] answered) {
-        for (StreamConnection connection : connections) {
-            if (connection == query.connection()) {
-                byte[] bytes = answered == null ? query.message() : answered;
-                message.put(0, bytes);
-                connection.isAwaitingUpstream = false;
-                connection.answer(message, answered == null ? responder.fail(message, 0, bytes.length) : bytes.length);
-                int maxBytes = Math.min(StreamReply.maxPayload(connection), batch.room() - StreamReply.MAX_HEADERS);
-                return StreamReply.append(batch, connection, connection.sendable(maxBytes));
+        guard.enter();
+        try {
+            for (StreamConnection connection : connections) {
+                if (connection == query.connection()) {
+                    byte[] bytes = answered == null ? query.message() : answered;
+                    message.put(0, bytes);
+                    connection.isAwaitingUpstream = false;
+                    connection.answer(message, answered == null ? responder.fail(message, 0, bytes.length) : bytes.length);
+                    int maxBytes = Math.min(StreamReply.maxPayload(connection), batch.room() - StreamReply.MAX_HEADERS);
+                    return StreamReply.append(batch, connection, connection.sendable(maxBytes));
+                }
             }
+            return -1;
+        } finally {
+            guard.exit();
         }
-        return -1;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.dunlin.lb.dns;
 
+import java.util.Objects;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +23,7 @@ import java.util.regex.Pattern;
  * <p>If the host's nsswitch.conf resolves names through a host daemon, the namespace also gets its own nsswitch.conf,
  * which uses the servers in resolv.conf.
  *
- * <p>Not thread-safe. A file is checked for modifications immediately before its removal, but the two steps are not
+ * <p>Thread-safe. A file is checked for modifications immediately before its removal, but the two steps are not
  * atomic.
  */
 public final class NamespaceResolvConf {
@@ -72,7 +73,7 @@ public final class NamespaceResolvConf {
      */
     NamespaceResolvConf(Path root, String node, WritingProcess process, Path hostsLookup) {
         checkName("node", node);
-        this.root = root;
+        this.root = Objects.requireNonNull(root, "root");
         this.hostsLookup = hostsLookup;
         this.process = process;
         this.servers = new NamespaceFile(root, "resolv.conf", node, process);
@@ -93,17 +94,18 @@ public final class NamespaceResolvConf {
      * @param nameservers the gateway addresses of the endpoint's network
      * @param search the search domains, usually the host's; may be empty
      */
-    public Outcome write(String namespace, List<IpAddress> nameservers, List<String> search) throws IOException {
+    public synchronized Outcome write(String namespace, List<IpAddress> nameservers, List<String> search) throws IOException {
         checkName("namespace", namespace);
         if (servers.isWritten(namespace)) {
             return Outcome.KEPT;
         }
+        String contents = format(nameservers, search);
         Path directory = root.resolve(namespace);
         boolean isOwnDirectory = Files.notExists(directory) || servers.hasOwnDirectory(namespace);
         Files.createDirectories(directory);
         Outcome outcome;
         try {
-            outcome = servers.write(namespace, isOwnDirectory, format(nameservers, search));
+            outcome = servers.write(namespace, isOwnDirectory, contents);
         } catch (IOException e) {
             // Without the file, nothing would show that this node has created the directory.
             if (isOwnDirectory) {
@@ -143,7 +145,7 @@ public final class NamespaceResolvConf {
      * @param search the new search domains, as for {@link #write}
      * @return whether the file was updated
      */
-    public boolean change(String namespace, List<IpAddress> nameservers, List<String> search) throws IOException {
+    public synchronized boolean change(String namespace, List<IpAddress> nameservers, List<String> search) throws IOException {
         return servers.change(namespace, ownDirectories.contains(namespace), format(nameservers, search));
     }
 
@@ -151,7 +153,7 @@ public final class NamespaceResolvConf {
      * Removes the files that were written for a namespace, unless someone else has modified them. Does nothing if none
      * were written.
      */
-    public void remove(String namespace) throws IOException {
+    public synchronized void remove(String namespace) throws IOException {
         lookup.remove(namespace);
         servers.remove(namespace);
         if (ownDirectories.remove(namespace)) {
@@ -172,7 +174,7 @@ public final class NamespaceResolvConf {
      *
      * @throws IOException if a file cannot be removed; the other files are still removed
      */
-    public void removeAbandoned() throws IOException {
+    public synchronized void removeAbandoned() throws IOException {
         forEachAbandoned(Files::deleteIfExists);
     }
 
@@ -183,7 +185,7 @@ public final class NamespaceResolvConf {
      *
      * @throws IOException if a file cannot be renamed; the other files are still renamed
      */
-    public void setAsideAbandoned() throws IOException {
+    public synchronized void setAsideAbandoned() throws IOException {
         forEachAbandoned(file -> {
             if (!NamespaceFile.isHidden(file)) {
                 NamespaceFile.hide(file);
@@ -246,10 +248,10 @@ public final class NamespaceResolvConf {
 
     private static String format(List<IpAddress> nameservers, List<String> search) {
         var format = new StringBuilder();
-        nameservers.forEach(
+        List.copyOf(nameservers).forEach(
                 address -> format.append("nameserver ").append(address).append('\n'));
         if (!search.isEmpty()) {
-            format.append("search ").append(String.join(" ", search)).append('\n');
+            format.append("search ").append(String.join(" ", List.copyOf(search))).append('\n');
         }
         // With ndots:0, the resolver tries a single-label name as is before appending the search domains. Such a name
         // may be a service name.

@@ -59,6 +59,7 @@ public final class ServiceDirectory {
 
     /** Returns a service directory with the given table's services and no DNS zones. */
     public static ServiceDirectory of(ServiceTable table) {
+        Objects.requireNonNull(table, "table");
         return new ServiceDirectory(table, Map.of(), Map.of(), HashTreePSet.empty());
     }
 
@@ -85,7 +86,11 @@ public final class ServiceDirectory {
         var qualifiedOnlyAfter = new AtomicReference<>(qualifiedOnly);
         ServiceTable tableAfter = table.with(services -> {
             var edit = new Edit(services, after, edits, specs, aliasesAfter, qualifiedOnly);
-            changes.accept(edit);
+            try {
+                changes.accept(edit);
+            } finally {
+                edit.isFinished = true;
+            }
             edit.updateAliases();
             edit.updateUnqualified();
             qualifiedOnlyAfter.setPlain(edit.qualifiedOnly);
@@ -150,6 +155,7 @@ public final class ServiceDirectory {
         private final Set<Name> staleUnqualified = new HashSet<>();
 
         private PSet<Name> qualifiedOnly;
+        private boolean isFinished;
 
         private Edit(
                 ServiceTable.Edit services,
@@ -171,11 +177,14 @@ public final class ServiceDirectory {
          * that were added earlier.
          */
         public void putZone(Vni network, ZoneSpec spec) {
+            checkOpen();
+            Objects.requireNonNull(spec, "spec");
             specs.put(network.value(), spec);
         }
 
         /** Disables DNS for a network, and removes its aliases. Does nothing if it is not enabled. */
         public void removeZone(Vni network) {
+            checkOpen();
             specs.remove(network.value());
             zones.remove(network.value());
             aliases.remove(network.value());
@@ -193,6 +202,7 @@ public final class ServiceDirectory {
 
         /** Like {@link #putService(Service)}, with the readiness of the backends that are not ready on all ports. */
         public void putService(Service service, Map<Backend, Readiness> readiness) {
+            checkOpen();
             services.putService(service, readiness);
             editZoneIfPresent(service.network(), zone -> zone.putService(service, readiness));
             markStale(service.network(), service.name());
@@ -201,6 +211,7 @@ public final class ServiceDirectory {
 
         /** Removes a service and its DNS names; see {@link ServiceTable.Edit#removeService}. */
         public void removeService(Vni network, String service) {
+            checkOpen();
             services.removeService(network, service);
             editZoneIfPresent(network, zone -> zone.removeService(service));
             markStale(network, service);
@@ -213,6 +224,7 @@ public final class ServiceDirectory {
          * @throws IllegalArgumentException if an alias is not a valid name
          */
         public void putAliases(Vni network, String service, List<String> names) {
+            checkOpen();
             names.forEach(name -> LegalName.check("alias", name));
             markStale(network, service);
             aliases.put(network.value(), aliasesOf(network).with(service, names));
@@ -243,6 +255,7 @@ public final class ServiceDirectory {
 
         /** Adds or replaces an endpoint and its DNS names; see {@link ServiceTable.Edit#putEndpoint}. */
         public void putEndpoint(NamedEndpoint endpoint) {
+            checkOpen();
             services.putEndpoint(endpoint);
             editZoneIfPresent(endpoint.network(), zone -> zone.putEndpoint(endpoint.name(), endpoint.addresses()));
             markWritten(new Name(endpoint.network(), endpoint.name()));
@@ -250,6 +263,7 @@ public final class ServiceDirectory {
 
         /** Removes an endpoint and its DNS names; see {@link ServiceTable.Edit#removeEndpoint}. */
         public void removeEndpoint(Vni network, String endpoint) {
+            checkOpen();
             services.removeEndpoint(network, endpoint);
             editZoneIfPresent(network, zone -> zone.removeEndpoint(endpoint));
         }
@@ -260,6 +274,7 @@ public final class ServiceDirectory {
          * the network's current zone, so {@link #putZone} discards it.
          */
         public void putEndpointAlias(Vni network, String alias, List<IpAddress> addresses) {
+            checkOpen();
             editZoneIfPresent(network, zone -> zone.putEndpointAlias(alias, addresses));
         }
 
@@ -268,6 +283,8 @@ public final class ServiceDirectory {
          * {@code NAME.NETWORK}. The name itself is then treated like any external name, unless it is also an alias.
          */
         public void setQualifiedOnly(Vni network, String name, boolean isQualifiedOnly) {
+            checkOpen();
+            Objects.requireNonNull(network, "network");
             var key = new Name(network, name);
             qualifiedOnly = isQualifiedOnly ? qualifiedOnly.plus(key) : qualifiedOnly.minus(key);
             staleUnqualified.add(key);
@@ -291,6 +308,12 @@ public final class ServiceDirectory {
             Zone zone = zones.get(network.value());
             if (zone != null) {
                 change.accept(edits.computeIfAbsent(network.value(), _ -> zone.edit()));
+            }
+        }
+
+        private void checkOpen() {
+            if (isFinished) {
+                throw new IllegalStateException("this edit is finished: make all changes inside ServiceDirectory.with");
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.dunlin.lb.dns;
 
+import java.util.Objects;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
@@ -21,6 +22,12 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 public record UpstreamQuery(IpAddress asker, int port, IpAddress gateway, byte[] message, int mtu) {
     private static final int TTL = 64;
+
+    public UpstreamQuery {
+        Objects.requireNonNull(asker, "asker");
+        Objects.requireNonNull(gateway, "gateway");
+        Objects.requireNonNull(message, "message");
+    }
 
     /**
      * Copies the query out of a packet whose outcome was {@link NameAnswer.Outcome#ASK_UPSTREAM}. Unlike the fast path,

@@ -1,5 +1,6 @@
 package io.dunlin.lb.dns;
 
+import java.util.Objects;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
@@ -86,7 +87,11 @@ public final class Zone {
     /** Returns a new DNS zone with the given changes applied. */
     public Zone with(Consumer<Edit> changes) {
         Edit edit = edit();
-        changes.accept(edit);
+        try {
+            changes.accept(edit);
+        } finally {
+            edit.isFinished = true;
+        }
         return edit.commit();
     }
 
@@ -193,6 +198,7 @@ public final class Zone {
         private final ZoneSpec spec;
         private final NameIndex.Edit names;
         private final AddressMap.Edit<byte[]> owners;
+        private boolean isFinished;
 
         private Edit(Zone before) {
             spec = before.spec;
@@ -225,6 +231,9 @@ public final class Zone {
          * @param backends the addresses of the healthy backends
          */
         public void putService(String name, List<IpAddress> vips, List<IpAddress> backends) {
+            checkOpen();
+            Objects.requireNonNull(vips, "vips");
+            Objects.requireNonNull(backends, "backends");
             removeReverse(Kind.SERVICE, name);
             put(Kind.SERVICE, name, vips);
             put(Kind.TASKS, TASKS + name, backends);
@@ -237,6 +246,8 @@ public final class Zone {
          * @param backends the addresses of the healthy backends
          */
         public void putRoundRobin(String name, List<IpAddress> backends) {
+            checkOpen();
+            Objects.requireNonNull(backends, "backends");
             removeReverse(Kind.SERVICE, name);
             put(Kind.SERVICE, name, backends);
             put(Kind.TASKS, TASKS + name, backends);
@@ -251,6 +262,7 @@ public final class Zone {
 
         /** Removes a service. Does nothing if there is no such service. */
         public void removeService(String name) {
+            checkOpen();
             removeReverse(Kind.SERVICE, name);
             put(Kind.SERVICE, name, null);
             put(Kind.TASKS, TASKS + name, null);
@@ -258,6 +270,8 @@ public final class Zone {
 
         /** Adds or replaces an endpoint name. The list must contain the addresses of all endpoints with that name. */
         public void putEndpoint(String name, List<IpAddress> addresses) {
+            checkOpen();
+            Objects.requireNonNull(addresses, "addresses");
             removeReverse(Kind.ENDPOINT, name);
             put(Kind.ENDPOINT, name, addresses);
             addReverse(name, addresses);
@@ -265,6 +279,7 @@ public final class Zone {
 
         /** Removes an endpoint name. Does nothing if there is no such name. */
         public void removeEndpoint(String name) {
+            checkOpen();
             removeReverse(Kind.ENDPOINT, name);
             put(Kind.ENDPOINT, name, null);
         }
@@ -348,6 +363,12 @@ public final class Zone {
 
         private byte[] qualified(String name) {
             return DnsName.encode(name + "." + spec.network());
+        }
+
+        private void checkOpen() {
+            if (isFinished) {
+                throw new IllegalStateException("this edit is finished: make all changes inside Zone.with");
+            }
         }
     }
 }

@@ -1,5 +1,9 @@
 package io.dunlin.lb.dns.server;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.util.Objects;
 import io.dunlin.lb.dns.DnsResponder;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.upstream.Forwarder;
@@ -11,9 +15,6 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.nio.channels.AsynchronousCloseException;
-import java.nio.channels.DatagramChannel;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -47,16 +48,19 @@ public final class DnsServer implements AutoCloseable {
      */
     private static final long ACCEPT_BACKOFF_NANOS = 100_000_000L;
 
-    private final DatagramChannel datagrams;
+    /** Unlike a channel, this socket stays open if an interrupted thread sends, as those of a closing forwarder do. */
+    private final DatagramSocket datagrams;
+
     private final ServerSocket listener;
     private final Supplier<Zone> zone;
     private final Forwarder forwarder;
     private final LongSupplier nanoClock;
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isZoneFailing = new AtomicBoolean();
     private volatile boolean isClosed;
 
     private DnsServer(
-            DatagramChannel datagrams,
+            DatagramSocket datagrams,
             ServerSocket listener,
             Supplier<Zone> zone,
             Forwarder forwarder,
@@ -72,13 +76,18 @@ public final class DnsServer implements AutoCloseable {
      * Starts a server.
      *
      * @param address the address to bind; with port 0 the kernel chooses a port, the same for both protocols
-     * @param zone supplies the network's current DNS zone for each query
+     * @param zone supplies the network's current DNS zone for each query, and must not block. While it throws or returns
+     *     null, queries get SERVFAIL; the first failure goes to the uncaught exception handler
      * @param forwarder the forwarder for external names, which is not closed with the server
      * @param nanoClock a monotonic clock, in nanoseconds
      */
     public static DnsServer start(
             InetSocketAddress address, Supplier<Zone> zone, Forwarder forwarder, LongSupplier nanoClock)
             throws IOException {
+        Objects.requireNonNull(address, "address");
+        Objects.requireNonNull(zone, "zone");
+        Objects.requireNonNull(forwarder, "forwarder");
+        Objects.requireNonNull(nanoClock, "nanoClock");
         for (int attempt = 1; ; attempt++) {
             try {
                 return startOnce(address, zone, forwarder, nanoClock);
@@ -93,11 +102,9 @@ public final class DnsServer implements AutoCloseable {
     private static DnsServer startOnce(
             InetSocketAddress address, Supplier<Zone> zone, Forwarder forwarder, LongSupplier nanoClock)
             throws IOException {
-        DatagramChannel datagrams = DatagramChannel.open();
+        DatagramSocket datagrams = new DatagramSocket(address);
         try {
-            datagrams.bind(address);
-            int port = ((InetSocketAddress) datagrams.getLocalAddress()).getPort();
-            var listener = new ServerSocket(port, MAX_CONNECTIONS, address.getAddress());
+            var listener = new ServerSocket(datagrams.getLocalPort(), MAX_CONNECTIONS, address.getAddress());
             var server = new DnsServer(datagrams, listener, zone, forwarder, nanoClock);
             Thread.ofPlatform().name("dunlin-dns-udp").daemon().start(server::answerDatagrams);
             BlockingThreads.builder().name("dunlin-dns-tcp").start(server::accept);
@@ -115,23 +122,27 @@ public final class DnsServer implements AutoCloseable {
 
     private void answerDatagrams() {
         var responder = new DnsResponder();
-        Memory memory = Memory.allocate(DnsResponder.MAX_MESSAGE);
-        ByteBuffer buffer = memory.segment().asByteBuffer();
+        var buffer = new byte[DnsResponder.MAX_MESSAGE];
+        Memory memory = Memory.of(buffer);
+        var packet = new DatagramPacket(buffer, buffer.length);
         while (!isClosed) {
             try {
-                answerDatagram(responder, memory, buffer);
-            } catch (AsynchronousCloseException e) {
-                return;
+                answerDatagram(responder, memory, packet);
             } catch (IOException | OutOfMemoryError e) {
-                // Sending one response failed. Other queries are not affected, so keep serving.
+                // The server was closed, or sending one response failed, which does not affect other queries.
             }
         }
     }
 
-    private void answerDatagram(DnsResponder responder, Memory memory, ByteBuffer buffer) throws IOException {
-        var client = (InetSocketAddress) datagrams.receive(buffer.clear());
-        int length = buffer.position();
-        int answer = responder.answerDatagram(memory, 0, length, memory.size(), zone.get());
+    private void answerDatagram(DnsResponder responder, Memory memory, DatagramPacket packet) throws IOException {
+        packet.setLength(memory.size());
+        datagrams.receive(packet);
+        var client = (InetSocketAddress) packet.getSocketAddress();
+        int length = packet.getLength();
+        Zone current = currentZone();
+        int answer = current == null
+                ? responder.fail(memory, 0, length)
+                : responder.answerDatagram(memory, 0, length, memory.size(), current);
         if (answer == DnsResponder.ASK_UPSTREAM) {
             byte[] query = memory.toArray(0, length);
             if (forwarder.forward(client.getAddress(), query, false, received -> send(query, received, client))) {
@@ -140,14 +151,29 @@ public final class DnsServer implements AutoCloseable {
             answer = responder.fail(memory, 0, length);
         }
         if (answer > 0) {
-            datagrams.send(buffer.clear().limit(answer), client);
+            packet.setLength(answer);
+            datagrams.send(packet);
+        }
+    }
+
+    /** Returns null if the supplier fails, and reports the first of consecutive failures. */
+    private @Nullable Zone currentZone() {
+        try {
+            Zone current = Objects.requireNonNull(zone.get(), "the zone supplier of a DnsServer returned null");
+            isZoneFailing.setRelease(false); // Pairs with getAndSet below.
+            return current;
+        } catch (RuntimeException e) {
+            if (!isZoneFailing.getAndSet(true)) {
+                Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), e);
+            }
+            return null;
         }
     }
 
     private void send(byte[] query, byte @Nullable [] received, InetSocketAddress client) {
         byte[] answer = received == null ? failed(query) : received;
         try {
-            datagrams.send(ByteBuffer.wrap(answer), client);
+            datagrams.send(new DatagramPacket(answer, answer.length, client));
         } catch (IOException e) {
             // The response could not be sent; the client will retry its query.
         }
@@ -207,7 +233,10 @@ public final class DnsServer implements AutoCloseable {
     private byte[] answer(DnsResponder responder, Memory memory, byte[] query, Socket connection)
             throws InterruptedException {
         memory.put(0, query);
-        int answer = responder.answerStream(memory, 0, query.length, memory.size(), zone.get());
+        Zone current = currentZone();
+        int answer = current == null
+                ? responder.fail(memory, 0, query.length)
+                : responder.answerStream(memory, 0, query.length, memory.size(), current);
         if (answer == DnsResponder.ASK_UPSTREAM) {
             BlockingQueue<byte[]> answers = new ArrayBlockingQueue<>(1);
             if (forwarder.forward(

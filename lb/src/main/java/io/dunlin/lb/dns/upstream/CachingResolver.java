@@ -92,7 +92,8 @@ final class CachingResolver {
             return null;
         }
         if ((!isFresh || answer.isWorthRefreshing(PREFETCH_MIN_HITS, now)) && answer.beginRefresh(RECHECK_NANOS, now)) {
-            background.run(() -> refresh(question, query, isStream));
+            byte[] copy = query.clone(); // The caller may reuse its array.
+            background.run(() -> refresh(question, copy, isStream));
         }
         return answer.answer(query, isStream, now);
     }

@@ -1,5 +1,8 @@
 package io.dunlin.lb.dns.upstream;
 
+import io.dunlin.lb.dns.DnsHeader;
+import java.util.Set;
+import java.util.Objects;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.util.List;
 import java.util.Map;
@@ -23,11 +26,15 @@ public final class Forwarder implements AutoCloseable {
      */
     private static final Object BACKGROUND_CLIENT = new Object();
 
+    /** By how much the running callbacks may exceed the limit on queries, so that only blocked ones cause refusals. */
+    private static final int SPARE_CALLBACKS = 64;
+
     private final CachingResolver resolver;
     private final int maxInFlight;
     private final int maxPerClient;
     private final AtomicInteger inFlight = new AtomicInteger();
     private final Map<Object, Integer> inFlightByClient = new ConcurrentHashMap<>();
+    private final Set<Thread> inCallback = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads;
 
     /** Creates a forwarder with the concurrency limits of {@code config} and no search domains. */
@@ -42,6 +49,7 @@ public final class Forwarder implements AutoCloseable {
      * @param search supplies the current search domains, in order
      */
     public Forwarder(UpstreamConfig config, Upstreams upstreams, Supplier<List<String>> search) {
+        Objects.requireNonNull(search, "search");
         this.maxInFlight = config.maxInFlight();
         this.maxPerClient = config.maxPerAsker();
         this.threads = Executors.newThreadPerTaskExecutor(
@@ -77,31 +85,50 @@ public final class Forwarder implements AutoCloseable {
 
     /**
      * Resolves a query asynchronously. If the query is accepted, the callback is guaranteed to be invoked, on another
-     * thread. It receives the response, or null if no server responded.
+     * thread. It receives the response, or null if no server responded. An exception from the callback goes to that
+     * thread's uncaught exception handler. While too many callbacks block, queries are refused.
      *
      * @param asker identifies the client, such as an endpoint or an address, for the per-client limit
+     * @param query the DNS message, which is copied
      * @param isStream whether the query arrived over TCP
      * @return false if a concurrency limit is reached or the forwarder is closed, in which case the callback is not
      *     invoked
+     * @throws IllegalArgumentException if the query is shorter than a DNS header
      */
     public boolean forward(Object asker, byte[] query, boolean isStream, Consumer<byte @Nullable []> answered) {
-        if (!tryAcquire(asker)) {
+        Objects.requireNonNull(asker, "asker");
+        Objects.requireNonNull(answered, "answered");
+        if (!DnsHeader.checkLength(query.length)) {
+            throw new IllegalArgumentException(
+                    "DNS query of " + query.length + " bytes is too short: expected at least " + DnsHeader.LENGTH);
+        }
+        byte[] copy = query.clone();
+        if (inCallback.size() >= maxInFlight + SPARE_CALLBACKS || !tryAcquire(asker)) {
             return false;
         }
         try {
             threads.execute(() -> {
                 byte[] answer = null;
                 try {
-                    answer = resolver.resolve(query, isStream);
+                    answer = resolver.resolve(copy, isStream);
                 } finally {
                     release(asker);
-                    answered.accept(answer);
+                    deliver(answer, answered);
                 }
             });
             return true;
         } catch (RejectedExecutionException | OutOfMemoryError e) { // The process's limit of threads is a limit too.
             release(asker);
             return false;
+        }
+    }
+
+    private void deliver(byte @Nullable [] answer, Consumer<byte @Nullable []> answered) {
+        inCallback.add(Thread.currentThread());
+        try {
+            answered.accept(answer);
+        } finally {
+            inCallback.remove(Thread.currentThread());
         }
     }
 
@@ -129,11 +156,13 @@ public final class Forwarder implements AutoCloseable {
 
     /**
      * Closes the forwarder. Queries in flight are aborted, and their callbacks are invoked as if the queries had
-     * failed.
+     * failed. Interrupts all callbacks, and waits for them unless it is called by one. Idempotent.
      */
     @Override
     public void close() {
         threads.shutdownNow();
-        threads.close();
+        if (!inCallback.contains(Thread.currentThread())) {
+            threads.close();
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.lb.dns.upstream;
 
+import java.util.Objects;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -50,6 +51,7 @@ public record ResolvConf(List<IpAddress> nameservers, List<String> search) {
      * @param leftOut receives each {@code nameserver} line that is invalid or exceeds the name server limit
      */
     public static ResolvConf parse(String text, Consumer<String> leftOut) {
+        Objects.requireNonNull(leftOut, "leftOut");
         var nameservers = new ArrayList<IpAddress>();
         List<String> search = List.of();
         String read = text.substring(0, Math.min(text.length(), MAX_CHARACTERS));
@@ -77,6 +79,8 @@ public record ResolvConf(List<IpAddress> nameservers, List<String> search) {
      * @param leftOut receives skipped lines, as in {@link #parse}
      */
     public static UpstreamConfig upstream(String text, ToIntFunction<String> interfaces, Consumer<String> leftOut) {
+        Objects.requireNonNull(interfaces, "interfaces");
+        Objects.requireNonNull(leftOut, "leftOut");
         var servers = new LinkedHashMap<
                 // Keyed by address string, because InetAddress.equals ignores the IPv6 scope ID.
                 String, InetSocketAddress>();

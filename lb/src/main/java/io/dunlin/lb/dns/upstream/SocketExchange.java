@@ -1,5 +1,6 @@
 package io.dunlin.lb.dns.upstream;
 
+import java.util.Objects;
 import io.dunlin.lb.dns.DnsHeader;
 import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;
@@ -43,8 +44,8 @@ public final class SocketExchange implements Exchange {
      * @param nanoClock a monotonic clock, in nanoseconds
      */
     public SocketExchange(RandomGenerator random, LongSupplier nanoClock) {
-        this.random = random;
-        this.nanoClock = nanoClock;
+        this.random = Objects.requireNonNull(random, "random");
+        this.nanoClock = Objects.requireNonNull(nanoClock, "nanoClock");
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.dunlin.lb.dns.upstream;
 
+import java.util.Objects;
 import io.dunlin.lb.dns.Question;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;
@@ -53,11 +54,11 @@ public final class Upstreams {
             Exchange exchange,
             RandomGenerator random,
             LongSupplier nanoClock) {
-        this.configs = configs;
-        this.isOwnGateway = isOwnGateway;
-        this.exchange = exchange;
-        this.random = random;
-        this.nanoClock = nanoClock;
+        this.configs = Objects.requireNonNull(configs, "configs");
+        this.isOwnGateway = Objects.requireNonNull(isOwnGateway, "isOwnGateway");
+        this.exchange = Objects.requireNonNull(exchange, "exchange");
+        this.random = Objects.requireNonNull(random, "random");
+        this.nanoClock = Objects.requireNonNull(nanoClock, "nanoClock");
     }
 
     /**
