@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import io.dunlin.vxlan.wire.IpProtocol;
 import static io.dunlin.lb.TestPackets.ACK;
 import static io.dunlin.lb.TestPackets.SYN;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -90,6 +91,12 @@ final class BalancerFixture {
             Service web = Objects.requireNonNull(edit.service(NETWORK, "web"));
             edit.putService(change.apply(web));
         }));
+    }
+
+    /** Returns the shard that holds a client's TCP flows. */
+    FlowShard shardOf(AddressPort client) {
+        IpAddress address = client.address();
+        return flows.shard(flows.newKey().set(VNI, IpProtocol.TCP, address.high(), address.low(), client.port()));
     }
 
     void advanceTime(Duration time) {

@@ -100,6 +100,7 @@ class FragmentsTest {
         assertThat(bench.in(fragment(whole, 9, false))).isEqualTo(DROPPED);
         assertThat(bench.balancer.isHeld()).isTrue();
         assertThat(bench.in(fragment(whole, 9, true))).isEqualTo(REWRITTEN);
+        assertThat(bench.balancer.isHeld()).isFalse();
         byte[] first = bench.bytes();
         assertThat(reassembled(first, released(REWRITTEN), Ipv4Header.LENGTH))
                 .isEqualTo(transport(TestPackets.udp(DNS, CLIENT, 1000), Ipv4Header.LENGTH));

@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import io.dunlin.lb.Readiness.PortRange;
 import static io.dunlin.lb.BalancerFixture.TARGET;
 import static io.dunlin.lb.BalancerFixture.VIP;
 import static io.dunlin.lb.BalancerFixture.backend;
@@ -50,6 +51,30 @@ class ReadinessTest {
             counts.merge(bench.connect(nextClient()), 1, Integer::sum);
         }
         return counts;
+    }
+
+    @Test
+    void rangesMayOverlapInAnyOrderAndReachTheLastPort() {
+        assertThat(Readiness.exceptRanges(List.of(new PortRange(90, 65_535), new PortRange(3, 4), new PortRange(1, 9))).closedPorts())
+                .containsExactly(new PortRange(1, 9), new PortRange(90, 65_535));
+    }
+
+    @Test
+    void onlyAReadyBackendCanBeTheLastResort() {
+        var phases = List.of(Readiness.STARTING, Readiness.READY, Readiness.UNHEALTHY);
+        assertThat(phases).filteredOn(Readiness::isStarting).containsExactly(Readiness.STARTING);
+        assertThat(phases).noneMatch(Readiness::isLastResort);
+        assertThat(phases).map(each -> each.asLastResort().toString()).containsExactly("starting", "last resort", "unhealthy");
+    }
+
+    @Test
+    void readinessIsComparedByPhaseAndPorts() {
+        assertThat(Readiness.except(List.of(TARGET)))
+                .isEqualTo(WITHOUT_TARGET)
+                .hasSameHashCodeAs(WITHOUT_TARGET)
+                .isNotEqualTo(WITHOUT_TARGET.asLastResort())
+                .isNotEqualTo(Readiness.READY)
+                .doesNotHaveSameHashCodeAs(Readiness.READY);
     }
 
     @Test

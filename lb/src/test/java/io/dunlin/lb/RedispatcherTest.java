@@ -13,13 +13,11 @@ import io.dunlin.lb.Balancer.Verdict;
 import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.DropReason;
-import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Ipv4Header;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,15 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RedispatcherTest {
-    private static final AddressPort ONE = BalancerFixture.backendEnd(1, TARGET);
-    private static final AddressPort TWO = BalancerFixture.backendEnd(2, TARGET);
-
-    private final BalancerFixture bench = new BalancerFixture();
-    private final Redispatcher redispatcher = bench.balancer.enableRedispatch(bench.batch.slots());
-    private int nextPort = 1024;
-
-    private record Sent(AddressPort from, AddressPort to, int flags) {}
+class RedispatcherTest extends RedispatchFixture {
+    record Sent(AddressPort from, AddressPort to, int flags) {}
 
     @Test
     void aRefusedSynGoesToAnotherBackendWithItsOptions() {
@@ -341,72 +332,5 @@ class RedispatcherTest {
         bench.sweepAll();
         after(5000);
         assertThat(redispatcher.isPending()).isFalse();
-    }
-
-    private AddressPort newClient() {
-        return new AddressPort(CLIENT.address(), nextPort++);
-    }
-
-    private AddressPort syn(AddressPort client) {
-        assertThat(bench.out(tcp(client, VIP, SYN, 999, 0, 0))).isEqualTo(Verdict.REWRITTEN);
-        return bench.destination();
-    }
-
-    private Verdict refuse(AddressPort backend, AddressPort client) {
-        return bench.in(tcp(backend, client, RST | ACK, 0, 1000, 0));
-    }
-
-    private Verdict accept(AddressPort backend, AddressPort client) {
-        return bench.in(tcp(backend, client, SYN | ACK, 4999, 1000, 0));
-    }
-
-    private void assertConnectedTo(AddressPort backend) {
-        assertThat(bench.out(tcp(CLIENT, VIP, ACK, 1000, 5000, 1))).isEqualTo(Verdict.REWRITTEN);
-        assertThat(bench.destination()).isEqualTo(backend);
-    }
-
-    /** Opens a connection, and returns the backends that its SYN reached. */
-    private List<AddressPort> connect(Set<AddressPort> refusing) {
-        AddressPort client = newClient();
-        var tried = new ArrayList<>(List.of(syn(client)));
-        while (refusing.contains(tried.getLast())) {
-            refuse(tried.getLast(), client);
-            tried.add(after(0).getFirst().to());
-        }
-        assertThat(accept(tried.getLast(), client)).isEqualTo(Verdict.REWRITTEN);
-        return tried;
-    }
-
-    private Map<AddressPort, Integer> attempts(int connections, Set<AddressPort> refusing) {
-        var counts = new HashMap<AddressPort, Integer>();
-        for (int i = 0; i < connections; i++) {
-            connect(refusing).forEach(backend -> counts.merge(backend, 1, Integer::sum));
-        }
-        return counts;
-    }
-
-    /** Lets time pass as a worker does, and returns the generated packets. */
-    private List<Sent> after(int millis) {
-        long end = bench.now + Duration.ofMillis(millis).toNanos();
-        var sent = new ArrayList<Sent>();
-        while (redispatcher.isPending() && redispatcher.dueNanos() <= end) {
-            bench.now = Math.max(bench.now, redispatcher.dueNanos());
-            PacketBatch batch = bench.batch;
-            batch.clear();
-            redispatcher.run(batch, bench.now);
-            for (int i = 0; i < batch.count(); i++) {
-                TestPackets.assertChecksumsValid(batch, i);
-                int flags = TcpHeader.flags(batch.memory(), batch.transport(i));
-                sent.add(new Sent(TestPackets.source(batch, i), TestPackets.destination(batch, i), flags));
-            }
-        }
-        bench.now = end;
-        return sent;
-    }
-
-    private List<String> avoided() {
-        return bench.services.getPlain().avoided(BalancerFixture.VNI, "web", bench.now).entrySet().stream()
-                .map(each -> each.getKey().name() + " " + each.getValue())
-                .toList();
     }
 }

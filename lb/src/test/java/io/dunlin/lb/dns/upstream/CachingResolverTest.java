@@ -123,6 +123,24 @@ class CachingResolverTest {
     }
 
     @Test
+    void aRefreshIsNotAffectedByTheReuseOfTheQuerysArray() {
+        for (int i = 0; i < CachingResolver.PREFETCH_MIN_HITS; i++) {
+            ask(query("a.test."));
+        }
+        advanceTime(91);
+        ask(query("other.test."));
+        byte[] buffer = query("a.test.").toWire();
+        assertThat(resolver.cached(buffer, false)).isNotNull();
+        System.arraycopy(query("b.test.").toWire(), 0, buffer, 0, buffer.length);
+        servers.put(SERVER, sent -> {
+            assertThat(message(sent).getQuestion().getName()).hasToString("a.test.");
+            return List.of(addresses(sent, TTL, 1));
+        });
+        runBackground();
+        assertThat(ttl(ask(query("a.test.")))).isEqualTo(TTL);
+    }
+
+    @Test
     void cachesAnAnswerUntilItsTtlExpires() {
         assertThat(ttl(ask(query("www.test.")))).isEqualTo(TTL);
         advanceTime(60);
