@@ -142,6 +142,28 @@ class EndpointProtocolTest {
     }
 
     @Test
+    void removingTheLeaderInterruptsNeitherTheOthersNorTheirRotation() {
+        network.start("a");
+        network.run(35);
+        network.running.remove("a");
+        b.setPeers(Set.of("c"));
+        c.setPeers(Set.of("b"));
+        b.rotate();
+        network.runWithoutLoss(5);
+        assertThat(c.epoch()).isEqualTo(2);
+    }
+
+    @Test
+    void aMalformedControlMessageIsCounted() {
+        try (var cipher = new ControlCipher("b", SimulatedEndpoints.secret(), network.random)) {
+            byte[] message = {-1, -1};
+            assertThat(c.receive(cipher.encrypt("c", message))).isNull();
+            assertThat(message).as("wiped").containsOnly(0);
+            assertThat(c.rejected()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void sendingStopsAtThePacketLimitUntilThereIsANewKey() {
         RotationConfig usual = SimulatedEndpoints.CONFIG;
         EndpointProtocol a = network.start(

@@ -38,7 +38,9 @@ class AssociationsTest {
         OutboundSa first = associations.outbound(ringKey(K1), PEER, spiOf(K1));
 
         assertThat(associations.outbound(ringKey(K1), PEER, spiOf(K2))).isNull();
-        assertThat(associations.outbound(ringKey(K1), PEER, spiOf(K1))).isNotNull().isSameAs(first);
+        assertThat(associations.outbound(ringKey(K1), PEER, spiOf(K1)))
+                .isNotNull()
+                .isSameAs(first);
     }
 
     @Test

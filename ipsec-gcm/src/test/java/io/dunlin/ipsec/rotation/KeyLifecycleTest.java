@@ -71,7 +71,9 @@ class KeyLifecycleTest {
         var node = new ScriptedNode(ringOf(K1, K2), "b");
         node.receive("b", new Fetch());
 
-        assertThat(node.sent("b", Grant.class)).extracting(grant -> grant.key().id()).containsExactly(K2);
+        assertThat(node.sent("b", Grant.class))
+                .extracting(grant -> grant.key().id())
+                .containsExactly(K2);
     }
 
     @Test
@@ -125,7 +127,8 @@ class KeyLifecycleTest {
 
     @Test
     void aFullRingDropsItsOldestUnusedKeyForANewerOne() {
-        var node = new ScriptedNode(ringOf(LongStream.rangeClosed(1, 8).mapToObj(TestKeys::keyId).toArray(KeyId[]::new)), "b");
+        var node = new ScriptedNode(
+                ringOf(LongStream.rangeClosed(1, 8).mapToObj(TestKeys::keyId).toArray(KeyId[]::new)), "b");
         node.agree("b", K1, keyId(9));
         node.grant("b", keyId(9));
 

@@ -51,7 +51,8 @@ class PairKeyLifecycleTest {
         converse();
         assertThat(a.rotation.protection()).containsEntry("b", KeyProtection.SIGNED);
         assertThat(b.rotation.protection()).containsEntry("a", KeyProtection.SIGNED);
-        return requireNonNull(a.rotation.pairKeys().keyFor(ringKey(K1), new Incarnation("b", PEER_BOOT.withKeyExchange())));
+        return requireNonNull(
+                a.rotation.pairKeys().keyFor(ringKey(K1), new Incarnation("b", PEER_BOOT.withKeyExchange())));
     }
 
     @Test

@@ -38,7 +38,8 @@ class PeerTest {
 
     /** Sends a status, which the peer answers with offers. */
     private void offer(KeyId... keys) {
-        assertThat(peer.apply(status(PEER_BOOT, send().number(), keys), OWN_BOOT)).isTrue();
+        assertThat(peer.apply(status(PEER_BOOT, send().number(), keys), OWN_BOOT))
+                .isTrue();
     }
 
     private static Status status(BootId from, long seen, KeyId... keys) {
@@ -179,7 +180,9 @@ class PeerTest {
             assertThat(peer.isDue(NOW + delay - 1, RETRY, 0)).isFalse();
             assertThat(peer.isDue(NOW + delay, RETRY, 0)).isTrue();
         }
-        assertThat(peer.isDue(NOW + RETRY, RETRY, 2 * RETRY)).as("during a backoff").isFalse();
+        assertThat(peer.isDue(NOW + RETRY, RETRY, 2 * RETRY))
+                .as("during a backoff")
+                .isFalse();
 
         offer(K1);
         assertThat(peer.isDue(NOW + RETRY, RETRY, 0)).isFalse();

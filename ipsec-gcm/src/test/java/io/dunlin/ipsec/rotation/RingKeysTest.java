@@ -19,7 +19,8 @@ class RingKeysTest {
 
     @Test
     void acceptsOnlyNewerKeysAndAtMostEight() {
-        KeyRing full = ringOf(LongStream.rangeClosed(1, 8).mapToObj(TestKeys::keyId).toArray(KeyId[]::new));
+        KeyRing full =
+                ringOf(LongStream.rangeClosed(1, 8).mapToObj(TestKeys::keyId).toArray(KeyId[]::new));
 
         assertThatThrownBy(() -> ring.with(ringKey(K2), 0))
                 .hasMessage("ring key %s cannot be added to key ring [%s, %s] current %s", K2, K1, K2, K1);
@@ -37,8 +38,11 @@ class RingKeysTest {
     void subkeysAreListedNewestFirstAndDependOnTheKeyAndThePurpose() {
         List<byte[]> subkeys = ring.derived("gossip");
 
-        assertThat(subkeys).containsExactly(ringKey(K2).derive("gossip"), ringKey(K1).derive("gossip"));
-        assertThat(subkeys.getFirst()).isNotEqualTo(subkeys.getLast()).isNotEqualTo(ring.derived("other").getFirst());
+        assertThat(subkeys)
+                .containsExactly(ringKey(K2).derive("gossip"), ringKey(K1).derive("gossip"));
+        assertThat(subkeys.getFirst())
+                .isNotEqualTo(subkeys.getLast())
+                .isNotEqualTo(ring.derived("other").getFirst());
     }
 
     @Test
@@ -65,7 +69,8 @@ class RingKeysTest {
         assertThat(ringKey(K1).replace(bytes(64, 2), bytes(32, 3), 32).copy())
                 .hasSize(32)
                 .isEqualTo(ringKey(K2).replace(bytes(64, 2), bytes(32, 3), 32).copy())
-                .isNotEqualTo(ringKey(K1).replace(bytes(64, 4), bytes(32, 3), 32).copy());
+                .isNotEqualTo(
+                        ringKey(K1).replace(bytes(64, 4), bytes(32, 3), 32).copy());
     }
 
     private static byte[] bytes(int length, int value) {

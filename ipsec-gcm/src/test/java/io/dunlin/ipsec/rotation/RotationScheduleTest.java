@@ -30,7 +30,8 @@ class RotationScheduleTest {
     private static final long OVERDUE = START + Duration.ofMinutes(5).toNanos();
 
     private final Peers peers = new Peers(new PairKeys(false, PeerAuthenticator.NONE));
-    private final RotationSchedule schedule = new RotationSchedule(peers, RotationConfig.DEFAULT, new SplittableRandom(1));
+    private final RotationSchedule schedule =
+            new RotationSchedule(peers, RotationConfig.DEFAULT, new SplittableRandom(1));
     private final KeyRing pending = ringOf(K1, K2);
     private final KeyRing promoted = pending.promote(K2);
 
@@ -49,7 +50,8 @@ class RotationScheduleTest {
 
     private void failWhileStillSending() {
         Peer peer = requireNonNull(peers.get("b"));
-        InboundSa sa = requireNonNull(new Associations(new Incarnation("a", OWN_BOOT), 1, 0).inbound(ringKey(K1), peer));
+        InboundSa sa =
+                requireNonNull(new Associations(new Incarnation("a", OWN_BOOT), 1, 0).inbound(ringKey(K1), peer));
         peers.setAlive(Set.of("c"));
         peer.watchInbound(sa);
         receivePacket(sa, K1);
@@ -128,14 +130,19 @@ class RotationScheduleTest {
 
     @Test
     void followersTakeOverFromASilentLeaderDuringTheSecondMinute() {
-        assertThat(takeoverSeconds()).allMatch(seconds -> seconds >= 60 && seconds <= 120).hasSizeGreaterThan(10);
+        assertThat(takeoverSeconds())
+                .allMatch(seconds -> seconds >= 60 && seconds <= 120)
+                .hasSizeGreaterThan(10);
     }
 
     @Test
     void theFollowersOfALargeClusterSpreadOverOneSecondEach() {
-        peers.setAlive(Set.copyOf(IntStream.range(0, 300).mapToObj(Integer::toString).toList()));
+        peers.setAlive(
+                Set.copyOf(IntStream.range(0, 300).mapToObj(Integer::toString).toList()));
 
-        assertThat(takeoverSeconds()).allMatch(seconds -> seconds <= 60 + peers.size()).anyMatch(seconds -> seconds > 240);
+        assertThat(takeoverSeconds())
+                .allMatch(seconds -> seconds <= 60 + peers.size())
+                .anyMatch(seconds -> seconds > 240);
     }
 
     /** Returns the distinct waits for the leader in thirty rotations. */
@@ -144,7 +151,8 @@ class RotationScheduleTest {
         for (int i = 0; i < 30; i++) {
             assertThat(schedule.isLeaderOverdue(false, START)).isFalse();
             waits.add(IntStream.range(0, 1_000)
-                    .filter(second -> schedule.isLeaderOverdue(true, START + Duration.ofSeconds(second).toNanos()))
+                    .filter(second -> schedule.isLeaderOverdue(
+                            true, START + Duration.ofSeconds(second).toNanos()))
                     .findFirst()
                     .orElseThrow());
         }

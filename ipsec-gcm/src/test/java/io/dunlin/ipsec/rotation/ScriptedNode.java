@@ -24,7 +24,14 @@ final class ScriptedNode implements Outlet {
 
     private static final RotationConfig DEFAULT = RotationConfig.DEFAULT;
     private static final RotationConfig CONFIG = new RotationConfig(
-            16, DEFAULT.interval(), PACKET_LIMIT, DEFAULT.bytes(), DEFAULT.mtu(), DEFAULT.grace(), DEFAULT.retry(), DEFAULT.pause());
+            16,
+            DEFAULT.interval(),
+            PACKET_LIMIT,
+            DEFAULT.bytes(),
+            DEFAULT.mtu(),
+            DEFAULT.grace(),
+            DEFAULT.retry(),
+            DEFAULT.pause());
 
     final Rotation rotation;
     final List<TestCluster.Message> outbox = new ArrayList<>();
@@ -45,12 +52,15 @@ final class ScriptedNode implements Outlet {
 
     ScriptedNode(String name, BootId boot, KeyRing ring, @Nullable PeerAuthenticator authenticator) {
         this.name = name;
-        rotation = TestRotations.create(name, boot, ring, CONFIG, new SplittableRandom(boot.low()), this, authenticator);
+        rotation =
+                TestRotations.create(name, boot, ring, CONFIG, new SplittableRandom(boot.low()), this, authenticator);
     }
 
     /** Sets the live peers. The member with the smallest name is the leader. */
     void setLiving(String... peers) {
-        rotation.members(Stream.concat(Stream.of(name), Stream.of(peers)).map(each -> new Member(each, 0)).toList());
+        rotation.members(Stream.concat(Stream.of(name), Stream.of(peers))
+                .map(each -> new Member(each, 0))
+                .toList());
     }
 
     void tick() {
@@ -79,7 +89,18 @@ final class ScriptedNode implements Outlet {
         Status last = lastStatus(peer);
         KeyId newest = keys.length == 0 ? null : keys[keys.length - 1];
         KeyId sending = keys.length == 0 ? null : keys[0];
-        receive(peer, new Status(PEER_BOOT, last.from(), ++peerSequence, last.number(), false, false, newest, sending, offersOf(keys)));
+        receive(
+                peer,
+                new Status(
+                        PEER_BOOT,
+                        last.from(),
+                        ++peerSequence,
+                        last.number(),
+                        false,
+                        false,
+                        newest,
+                        sending,
+                        offersOf(keys)));
     }
 
     /** Lets a peer {@linkplain #hear report its keys}, and acknowledge the node's reply. */

@@ -103,7 +103,8 @@ class SteadyRotationTest {
         rotation.expedite(List.of("d", "unknown"), node.nowNanos);
 
         assertThat(node.outbox).extracting(TestCluster.Message::to).containsExactly("d");
-        assertThat(node.published.inbound()).containsKey(node.lastStatus("d").offers().getFirst().spi());
+        assertThat(node.published.inbound())
+                .containsKey(node.lastStatus("d").offers().getFirst().spi());
     }
 
     @Test

@@ -84,7 +84,8 @@ final class TestKeys {
         var sender = new Associations(new Incarnation("b", PEER_BOOT), 1, 0);
         OutboundSa outbound = requireNonNull(sender.outbound(ringKey(key), new Incarnation("a", OWN_BOOT), sa.spi()));
         try (var traffic = new Traffic(ENGINE)) {
-            traffic.take(new AssociationTable(Map.of("a", outbound), Map.of(sa.spi(), new AssociationTable.Inbound("b", sa))));
+            traffic.take(new AssociationTable(
+                    Map.of("a", outbound), Map.of(sa.spi(), new AssociationTable.Inbound("b", sa))));
             assertThat(traffic.seal("a", 7).flatMap(traffic::open)).contains(7L);
         }
     }
