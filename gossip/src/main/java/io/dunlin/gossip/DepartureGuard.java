@@ -116,7 +116,10 @@ final class DepartureGuard {
                         member,
                         hasLeft
                                 ? new Dead(departure.incarnation(), name, name)
-                                : new Suspect(departure.incarnation(), name, roster.self().name()));
+                                : new Suspect(
+                                        departure.incarnation(),
+                                        name,
+                                        roster.self().name()));
                 return;
             }
         }

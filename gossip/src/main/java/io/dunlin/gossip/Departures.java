@@ -32,7 +32,9 @@ final class Departures {
 
         /** Returns whether a state describes the very process that has left. */
         boolean disproves(NodeState claim) {
-            return isFinal && claim.incarnation() == incarnation && claim.address().equals(address);
+            return isFinal
+                    && claim.incarnation() == incarnation
+                    && claim.address().equals(address);
         }
 
         /** Returns the entry for a push/pull. Peers check the versions even of departed members. */

@@ -420,7 +420,8 @@ final class Protocol {
             case Ack ack -> expected(acks.ack(ack.sequence()), from.address());
             case Nack nack -> expected(acks.nack(nack.sequence()), from.address());
             case Alive alive -> {
-                if (!routing.scope().excludes(alive.meta()) && departures.admits(Roster.stateOf(alive), from.address())) {
+                if (!routing.scope().excludes(alive.meta())
+                        && departures.admits(Roster.stateOf(alive), from.address())) {
                     roster.alive(alive, from.address());
                 }
             }

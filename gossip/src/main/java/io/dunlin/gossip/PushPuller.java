@@ -302,7 +302,8 @@ final class PushPuller {
             if (local == null) {
                 departures.inherit(remote);
                 // A Dunlin member lists itself first.
-                if (!departures.admits(remote, peer != null ? peer : state.nodes().getFirst().address())) {
+                if (!departures.admits(
+                        remote, peer != null ? peer : state.nodes().getFirst().address())) {
                     doubted++;
                     continue;
                 }

@@ -69,7 +69,9 @@ class DepartureGuardTest {
     @ParameterizedTest
     @CsvSource({"DEAD, true, 5, 2", "DEAD, true, 1, 9", "LEFT, true, 1, 2", "LEFT, true, 5, 9", "LEFT, false, 5, 2"})
     void aMemberThatRespondsJoinsWithinARoundTrip(State state, boolean isDunlin, long incarnation, int host) {
-        departures().remember(new NodeState("gone", gone.address(), Bytes.EMPTY, 5, state, isDunlin ? DEFAULT_VERSIONS : MEMBERLIST));
+        departures()
+                .remember(new NodeState(
+                        "gone", gone.address(), Bytes.EMPTY, 5, state, isDunlin ? DEFAULT_VERSIONS : MEMBERLIST));
         Peer restarted = new Peer(cluster, host).thatAcknowledges();
 
         say(alive("gone", incarnation, restarted.address()));
@@ -118,7 +120,11 @@ class DepartureGuardTest {
         remember("gone", State.DEAD);
         InetSocketAddress moved = new Peer(cluster, 9).thatAcknowledges().address();
 
-        say(alive("gone", 5, gone.address()), alive("gone", 1, moved), alive("gone", 3, moved), alive("gone", 2, moved));
+        say(
+                alive("gone", 5, gone.address()),
+                alive("gone", 1, moved),
+                alive("gone", 3, moved),
+                alive("gone", 2, moved));
 
         assertThat(node.protocol.table().get("gone")).isEqualTo(state("gone", moved, 3, State.ALIVE));
         pass(2000);
@@ -146,7 +152,8 @@ class DepartureGuardTest {
         pass(10);
         assertThat(gone.received(Ping.class)).hasSize(ReturnChecks.MAX_RUNNING);
         pass(3100);
-        assertThat(gone.received(Ping.class).stream().map(Ping::node).distinct()).hasSize(100);
+        assertThat(gone.received(Ping.class).stream().map(Ping::node).distinct())
+                .hasSize(100);
         assertThat(told()).hasSize(DepartureGuard.MAX_TOLD);
     }
 
@@ -219,9 +226,12 @@ class DepartureGuardTest {
         InetSocketAddress address = straggler.address();
 
         assertThat(departedInResponseTo(state("new", address, 1, State.ALIVE))).isEqualTo(latest);
-        assertThat(departedInResponseTo(state("straggler", address, 2, State.ALIVE))).isEqualTo(latest);
-        assertThat(departedInResponseTo(state("gone-1", address, 5, State.ALIVE))).isEqualTo(all.subList(2, all.size()));
-        assertThat(departedInResponseTo(new NodeState("go", address, Bytes.EMPTY, 1, State.ALIVE, MEMBERLIST))).isEmpty();
+        assertThat(departedInResponseTo(state("straggler", address, 2, State.ALIVE)))
+                .isEqualTo(latest);
+        assertThat(departedInResponseTo(state("gone-1", address, 5, State.ALIVE)))
+                .isEqualTo(all.subList(2, all.size()));
+        assertThat(departedInResponseTo(new NodeState("go", address, Bytes.EMPTY, 1, State.ALIVE, MEMBERLIST)))
+                .isEmpty();
         assertThat(departedInResponseTo()).isEmpty();
     }
 
@@ -237,9 +247,12 @@ class DepartureGuardTest {
     }
 
     private List<NodeState> departedInResponseTo(NodeState... request) {
-        var response = (PushPull) requireNonNull(straggler.call(cluster, node, new PushPull(true, List.of(request), Bytes.EMPTY)));
+        var response = (PushPull)
+                requireNonNull(straggler.call(cluster, node, new PushPull(true, List.of(request), Bytes.EMPTY)));
         assertThat(response.nodes()).startsWith(node.self());
-        return response.nodes().stream().filter(each -> !MemberTable.isLive(each)).toList();
+        return response.nodes().stream()
+                .filter(each -> !MemberTable.isLive(each))
+                .toList();
     }
 
     private Departures departures() {
@@ -268,7 +281,8 @@ class DepartureGuardTest {
     /** Returns the leaves and suspicions that the straggler has received since the last call. */
     private List<Message> told() {
         return straggler.received(Message.class).stream()
-                .filter(each -> each instanceof Dead || (each instanceof Suspect suspect && !suspect.node().isEmpty()))
+                .filter(each -> each instanceof Dead
+                        || (each instanceof Suspect suspect && !suspect.node().isEmpty()))
                 .toList();
     }
 

@@ -16,7 +16,8 @@ class DeparturesTest {
     private final Departures departures = new Departures(3);
 
     private void remember(String name, long incarnation, State state) {
-        departures.remember(new NodeState(name, SimulatedNetwork.address(1), Bytes.EMPTY, incarnation, state, DEFAULT_VERSIONS));
+        departures.remember(
+                new NodeState(name, SimulatedNetwork.address(1), Bytes.EMPTY, incarnation, state, DEFAULT_VERSIONS));
     }
 
     @Test

@@ -20,8 +20,12 @@ class GossipRoundsTest {
 
     /** Returns the messages of a type that did not travel with a ping. */
     private List<ScriptedMember.Sent> gossiped(Class<? extends Message> type) {
-        List<Long> probes = member.sent(Ping.class).stream().map(ScriptedMember.Sent::millis).toList();
-        return member.sent(type).stream().filter(sent -> !probes.contains(sent.millis())).toList();
+        List<Long> probes = member.sent(Ping.class).stream()
+                .map(ScriptedMember.Sent::millis)
+                .toList();
+        return member.sent(type).stream()
+                .filter(sent -> !probes.contains(sent.millis()))
+                .toList();
     }
 
     @Test
@@ -44,7 +48,9 @@ class GossipRoundsTest {
         member.receive(new Dead(5, "b", SELF), new Dead(5, "c", "c"));
         member.clock.pass(200);
 
-        assertThat(gossiped(Dead.class)).extracting(ScriptedMember.Sent::to).containsOnly(addressOf("b"), addressOf("d"));
+        assertThat(gossiped(Dead.class))
+                .extracting(ScriptedMember.Sent::to)
+                .containsOnly(addressOf("b"), addressOf("d"));
     }
 
     @Test
@@ -53,7 +59,9 @@ class GossipRoundsTest {
         member.roster().leave(() -> {});
         member.clock.pass(200);
 
-        assertThat(gossiped(Dead.class)).extracting(ScriptedMember.Sent::to).containsOnly(addressOf("c"), addressOf("d"));
+        assertThat(gossiped(Dead.class))
+                .extracting(ScriptedMember.Sent::to)
+                .containsOnly(addressOf("c"), addressOf("d"));
     }
 
     @Test
@@ -62,7 +70,10 @@ class GossipRoundsTest {
         member.receive(new Dead(5, "b", SELF));
         member.clock.pass(40_000);
 
-        assertThat(member.sent(Suspect.class)).extracting(ScriptedMember.Sent::to).hasSize(30).containsOnly(addressOf("b"));
+        assertThat(member.sent(Suspect.class))
+                .extracting(ScriptedMember.Sent::to)
+                .hasSize(30)
+                .containsOnly(addressOf("b"));
         assertThat(member.protocol.member("b")).isEmpty();
     }
 

@@ -41,7 +41,9 @@ class ProberTest {
     }
 
     private List<Long> timesOf(Class<? extends Message> type) {
-        return member.sent(type).stream().map(sent -> sent.millis() - startMillis).toList();
+        return member.sent(type).stream()
+                .map(sent -> sent.millis() - startMillis)
+                .toList();
     }
 
     private void addHelper(String name, int protocolMax) {
@@ -52,7 +54,9 @@ class ProberTest {
     void aSilentMemberGetsThreePingsAndOneOverTcpBeforeItIsSuspected() {
         clock.pass(999);
         assertThat(timesOf(Ping.class)).containsExactly(0L, 250L, 500L);
-        assertThat(member.streamPings).extracting(ScriptedMember.StreamPing::timeoutNanos).containsExactly(MILLISECONDS.toNanos(500));
+        assertThat(member.streamPings)
+                .extracting(ScriptedMember.StreamPing::timeoutNanos)
+                .containsExactly(MILLISECONDS.toNanos(500));
         assertThat(member.sent(Suspect.class)).isEmpty();
         assertThat(member.events).isEmpty();
 
@@ -96,7 +100,15 @@ class ProberTest {
         clock.pass(500);
 
         assertThat(member.sent(IndirectPing.class))
-                .containsExactly(new ScriptedMember.Sent(startMillis + 500, addressOf("c"), new IndirectPing(sequence, addressOf("b"), "b", true, member.roster().source())));
+                .containsExactly(new ScriptedMember.Sent(
+                        startMillis + 500,
+                        addressOf("c"),
+                        new IndirectPing(
+                                sequence,
+                                addressOf("b"),
+                                "b",
+                                true,
+                                member.roster().source())));
     }
 
     @ParameterizedTest

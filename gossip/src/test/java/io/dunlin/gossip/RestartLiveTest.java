@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @SuppressWarnings("try") // Closing an agent may be interrupted.
 class RestartLiveTest {
     /** Purges a departed member in the next gossip round, and leaves nothing to periodic exchanges. */
-    private static final Profile PROFILE = StragglerTest.with(JavaMember.profile(), Duration.ofMillis(1), Duration.ofDays(1));
+    private static final Profile PROFILE =
+            StragglerTest.with(JavaMember.profile(), Duration.ofMillis(1), Duration.ofDays(1));
 
     @ParameterizedTest
     @CsvSource({"left, true", "left, false", "failed, true", "failed, false"})
@@ -63,12 +64,18 @@ class RestartLiveTest {
         ours.await(departure + " other");
         long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
         while (ours.gossip().members().size() > 1) {
-            assertThat(deadline - System.nanoTime()).as("time left for the purge").isPositive();
+            assertThat(deadline - System.nanoTime())
+                    .as("time left for the purge")
+                    .isPositive();
             Thread.onSpinWait();
         }
     }
 
     private static void awaitSecondJoin(JavaMember ours) throws InterruptedException {
-        ours.events().await("second join", Duration.ofSeconds(5), _ -> ours.events().all("joined other"::equals).size() == 2);
+        ours.events()
+                .await(
+                        "second join",
+                        Duration.ofSeconds(5),
+                        _ -> ours.events().all("joined other"::equals).size() == 2);
     }
 }

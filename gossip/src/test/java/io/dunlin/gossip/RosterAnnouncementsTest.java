@@ -78,7 +78,8 @@ class RosterAnnouncementsTest {
         roster.updateMeta(META);
 
         assertThat(member.events).hasSize(1);
-        assertThat(member.gossip()).containsExactly(new Alive(first + 2, SELF, addressOf(SELF), META, DEFAULT_VERSIONS));
+        assertThat(member.gossip())
+                .containsExactly(new Alive(first + 2, SELF, addressOf(SELF), META, DEFAULT_VERSIONS));
     }
 
     @Test
@@ -119,7 +120,8 @@ class RosterAnnouncementsTest {
 
     private boolean negotiate(int min, int max) {
         var versions = new Versions(1, 5, 2, min, max, min);
-        return roster.negotiateDelegateVersion(List.of(new NodeState("x", ELSEWHERE, Bytes.EMPTY, 1, State.ALIVE, versions)));
+        return roster.negotiateDelegateVersion(
+                List.of(new NodeState("x", ELSEWHERE, Bytes.EMPTY, 1, State.ALIVE, versions)));
     }
 
     @Test

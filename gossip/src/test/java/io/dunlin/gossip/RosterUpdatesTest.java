@@ -79,7 +79,8 @@ class RosterUpdatesTest {
 
         member.clock.pass(500);
         assertThat(member.sent)
-                .contains(new ScriptedMember.Sent(member.clock.currentTimeMillis(), addressOf("b"), new Suspect(5, "b", SELF)));
+                .contains(new ScriptedMember.Sent(
+                        member.clock.currentTimeMillis(), addressOf("b"), new Suspect(5, "b", SELF)));
         member.clock.pass(1_499);
         assertThat(member.events).containsExactly("suspected b");
         member.clock.pass(1);
@@ -97,9 +98,12 @@ class RosterUpdatesTest {
 
     @Test
     void onlyTheAccusersOfAnOldIncarnationAreCorrected() {
-        member.receive(new Suspect(4, "b", "c"), new Dead(4, "b", "d"), new Dead(4, "b", "b"), new Suspect(5, "b", "e"));
+        member.receive(
+                new Suspect(4, "b", "c"), new Dead(4, "b", "d"), new Dead(4, "b", "b"), new Suspect(5, "b", "e"));
 
-        assertThat(member.sent(Alive.class)).extracting(ScriptedMember.Sent::to).containsExactly(addressOf("c"), addressOf("d"));
+        assertThat(member.sent(Alive.class))
+                .extracting(ScriptedMember.Sent::to)
+                .containsExactly(addressOf("c"), addressOf("d"));
     }
 
     @Test
@@ -159,7 +163,8 @@ class RosterUpdatesTest {
         merge("f", addressOf("f"), 1, State.ALIVE);
 
         assertThat(member.gossip())
-                .containsExactlyInAnyOrder(alive("b", 6), new Suspect(5, "c", SELF), new Dead(5, "d", "d"), alive("f", 1));
+                .containsExactlyInAnyOrder(
+                        alive("b", 6), new Suspect(5, "c", SELF), new Dead(5, "d", "d"), alive("f", 1));
         assertThat(member.drops(DropReason.NAME_CONFLICT)).isOne();
     }
 
@@ -176,7 +181,8 @@ class RosterUpdatesTest {
                 alive("f", Incarnations.MAX),
                 new Suspect(Incarnations.MAX, "b", "c"));
 
-        assertThat(member.protocol.drops()).isEqualTo(Map.of("NAME", 1L, "ADDRESS", 1L, "VERSIONS", 1L, "INCARNATION", 2L));
+        assertThat(member.protocol.drops())
+                .isEqualTo(Map.of("NAME", 1L, "ADDRESS", 1L, "VERSIONS", 1L, "INCARNATION", 2L));
         assertThat(member.events).isEmpty();
     }
 
@@ -192,7 +198,17 @@ class RosterUpdatesTest {
         ProtocolConfig usual = ProtocolConfig.of(SELF, Profile.lan());
         long heapForTwoMembers = 8_192;
         var small = new ScriptedMember(
-                new ProtocolConfig(SELF, null, usual.meta(), usual.profile(), usual.versions(), usual.maxPacket(), usual.reclaimAfter(), usual.lifeguard(), usual.interner(), heapForTwoMembers),
+                new ProtocolConfig(
+                        SELF,
+                        null,
+                        usual.meta(),
+                        usual.profile(),
+                        usual.versions(),
+                        usual.maxPacket(),
+                        usual.reclaimAfter(),
+                        usual.lifeguard(),
+                        usual.interner(),
+                        heapForTwoMembers),
                 "b");
         small.receive(alive("c", 1), alive("b", 6));
 

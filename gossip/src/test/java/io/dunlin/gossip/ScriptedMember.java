@@ -74,7 +74,8 @@ final class ScriptedMember {
 
     ScriptedMember(ProtocolConfig config, String... peers) {
         var recorder = new Recorder();
-        protocol = new Protocol(config, clock, new Wire(), random, packets, streams, null, new NoLayer(), recorder, recorder);
+        protocol = new Protocol(
+                config, clock, new Wire(), random, packets, streams, null, new NoLayer(), recorder, recorder);
         try {
             protocol.start();
         } catch (IOException e) {
@@ -114,7 +115,8 @@ final class ScriptedMember {
 
     void receive(Message... messages) {
         for (Message message : messages) {
-            requireNonNull(receiver).packet(addressOf("z"), packets.encode(List.of(MessageCodec.encode(message)), false));
+            requireNonNull(receiver)
+                    .packet(addressOf("z"), packets.encode(List.of(MessageCodec.encode(message)), false));
         }
         assertThat(drops(DropReason.FAILED)).isZero();
     }
@@ -160,7 +162,12 @@ final class ScriptedMember {
         }
 
         @Override
-        public void call(InetSocketAddress to, byte[] request, boolean wantsReply, long timeoutNanos, Consumer<CallResult> done) {
+        public void call(
+                InetSocketAddress to,
+                byte[] request,
+                boolean wantsReply,
+                long timeoutNanos,
+                Consumer<CallResult> done) {
             try {
                 if (streams.decode(request).message() instanceof Ping ping) {
                     Bytes ack = Bytes.wrap(streams.encodeReply(new Ack(ping.sequence(), Bytes.EMPTY)));

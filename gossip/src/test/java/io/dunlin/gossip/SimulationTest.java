@@ -92,7 +92,8 @@ class SimulationTest {
         table.assertBoundsAndCompare("simulation-long.md");
     }
 
-    private static void crashes(ReviewedTable table, int members, Conditions conditions, int clusters, int crashesInEach) {
+    private static void crashes(
+            ReviewedTable table, int members, Conditions conditions, int clusters, int crashesInEach) {
         table.row("crashes " + members + " " + conditions, seed -> {
             var experiment = new CrashExperiment(members, conditions);
             for (int i = 0; i < clusters; i++) {
@@ -115,7 +116,8 @@ class SimulationTest {
         table.row("pauses " + members + " " + ill + " " + illness, seed -> {
             PauseExperiment ours = new PauseExperiment(members, ill, illness, true, duration).run(seed);
             PauseExperiment plain = new PauseExperiment(members, ill, illness, false, duration).run(seed);
-            table.atMost(plain.falsePositives() / 100.0, "the number of false positives", (double) ours.falsePositives());
+            table.atMost(
+                    plain.falsePositives() / 100.0, "the number of false positives", (double) ours.falsePositives());
             return ours.row() + plain.row();
         });
     }

@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A clock on {@link VirtualTime} that a test advances in milliseconds. Like a real one, it does not start at zero. */
 final class SteppedClock implements Clock {
-    private static final long START_MILLIS = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
+    private static final long START_MILLIS =
+            Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
     private final VirtualTime time = new VirtualTime();
     private long resumedNanos;

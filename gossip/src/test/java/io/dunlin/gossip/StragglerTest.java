@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StragglerTest {
     private static final Duration PUSH_PULL = Duration.ofDays(1);
 
-    private final SimulatedCluster cluster = new SimulatedCluster(
-            1, Options.of(with(Profile.lan(), Profile.lan().gossipToTheDead(), PUSH_PULL)));
+    private final SimulatedCluster cluster =
+            new SimulatedCluster(1, Options.of(with(Profile.lan(), Profile.lan().gossipToTheDead(), PUSH_PULL)));
 
     StragglerTest() {
         cluster.startFormed(6);
@@ -26,9 +26,19 @@ class StragglerTest {
     }
 
     static Profile with(Profile base, Duration gossipToTheDead, Duration pushPullInterval) {
-        return new Profile(base.probeInterval(), base.probeTimeout(), base.indirectChecks(), base.suspicionMult(),
-                base.suspicionMaxTimeoutMult(), base.awarenessMax(), base.gossipInterval(), base.gossipNodes(),
-                gossipToTheDead, pushPullInterval, base.streamTimeout(), base.retransmitMult());
+        return new Profile(
+                base.probeInterval(),
+                base.probeTimeout(),
+                base.indirectChecks(),
+                base.suspicionMult(),
+                base.suspicionMaxTimeoutMult(),
+                base.awarenessMax(),
+                base.gossipInterval(),
+                base.gossipNodes(),
+                gossipToTheDead,
+                pushPullInterval,
+                base.streamTimeout(),
+                base.retransmitMult());
     }
 
     @ParameterizedTest

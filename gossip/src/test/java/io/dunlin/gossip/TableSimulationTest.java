@@ -53,7 +53,11 @@ class TableSimulationTest {
     }
 
     private static void row(
-            ReviewedTable table, String name, int members, Function<TableExperiment, Line> experiment, double maxSeconds) {
+            ReviewedTable table,
+            String name,
+            int members,
+            Function<TableExperiment, Line> experiment,
+            double maxSeconds) {
         table.row(name + " " + members, seed -> {
             Line line = experiment.apply(new TableExperiment(members, 0, seed));
             table.atMost(maxSeconds, "the longest time", line.max());

@@ -84,8 +84,7 @@ public sealed interface Command<T> {
     }
 
     /** Allocates a specific VNI or port. */
-    record ClaimNumber(Requester requester, NumberSpace space, int number, long nowMillis)
-            implements Command<Integer> {
+    record ClaimNumber(Requester requester, NumberSpace space, int number, long nowMillis) implements Command<Integer> {
         public ClaimNumber {
             Objects.requireNonNull(requester, "requester");
             Objects.requireNonNull(space, "space");

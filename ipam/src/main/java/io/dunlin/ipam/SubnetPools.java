@@ -311,7 +311,8 @@ final class SubnetPools implements ValuePool.Mapping<Subnet> {
         numbers.inherit(fewer.subnets.numbers());
         fewer.others.all().forEach((subnet, requester) -> {
             if (isPoolSubnet(numberedPools.getLast(), subnet)) {
-                var _ = claim(subnet, requester, numbers.quarantine().nowMillis()).orElseThrow();
+                var _ = claim(subnet, requester, numbers.quarantine().nowMillis())
+                        .orElseThrow();
             } else {
                 allocateOther(subnet, requester);
             }

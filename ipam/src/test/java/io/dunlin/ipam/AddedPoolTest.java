@@ -15,9 +15,8 @@ class AddedPoolTest {
     private static final Requester WEB = new Requester("web");
     private static final Requester DB = new Requester("db");
     private static final InstantSource CLOCK = InstantSource.fixed(Instant.ofEpochMilli(1_019));
-    private static final IpamConfig CONFIG = IpamConfig.of()
-            .pool("10.0.0.0/24", 24)
-            .exclude(Subnet.parse("10.9.0.0/25"), Subnet.parse("10.9.1.0/25"));
+    private static final IpamConfig CONFIG =
+            IpamConfig.of().pool("10.0.0.0/24", 24).exclude(Subnet.parse("10.9.0.0/25"), Subnet.parse("10.9.1.0/25"));
 
     private final Ipam ipam = open(CONFIG);
 
@@ -61,7 +60,8 @@ class AddedPoolTest {
                 pool("172.17.0.0/16", 24),
                 pool("192.168.0.0/16", 24),
                 pool("fc00::/8", 64))) {
-            IpamState expected = IpamState.of(SampleLog.CONFIG.pool(pool), UsageListener.NONE).orElseThrow();
+            IpamState expected = IpamState.of(SampleLog.CONFIG.pool(pool), UsageListener.NONE)
+                    .orElseThrow();
             SampleLog.COMMANDS.forEach(command -> expected.apply(command).orElseThrow());
             Ipam grown = Ipam.read(SampleLog.applied().toBytes(), CLOCK, UsageListener.NONE);
 
@@ -74,8 +74,10 @@ class AddedPoolTest {
 
     @Test
     void claimsThatShareANewPoolSubnetBlockItUntilBothAreReleased() {
-        Subnet low = ipam.claimSubnet(WEB, AddressPlan.of(Subnet.parse("10.1.0.0/26"))).orElseThrow();
-        Subnet high = ipam.claimSubnet(DB, AddressPlan.of(Subnet.parse("10.1.0.64/26"))).orElseThrow();
+        Subnet low = ipam.claimSubnet(WEB, AddressPlan.of(Subnet.parse("10.1.0.0/26")))
+                .orElseThrow();
+        Subnet high = ipam.claimSubnet(DB, AddressPlan.of(Subnet.parse("10.1.0.64/26")))
+                .orElseThrow();
         ipam.requestSubnet(ANONYMOUS, IPV4).orElseThrow();
         ipam.addPool(pool("10.1.0.0/24", 24)).orElseThrow();
 

@@ -36,7 +36,8 @@ class CursorSkipTest {
 
     @Test
     void skipsPortsToo() {
-        IpamState skipped = IpamState.of(IpamConfig.defaults(), UsageListener.NONE).orElseThrow();
+        IpamState skipped =
+                IpamState.of(IpamConfig.defaults(), UsageListener.NONE).orElseThrow();
         skipped.skip(50, List.of());
         var request = new Command.RequestNumber(Requester.ANONYMOUS, NumberSpace.TCP_PORT, 0);
         assertThat(skipped.apply(request).orElseThrow()).isEqualTo(31_384);

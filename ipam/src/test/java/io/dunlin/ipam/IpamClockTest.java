@@ -17,7 +17,8 @@ class IpamClockTest {
 
     private long millis = 100 * EIGHT_HOURS;
     private final InstantSource clock = () -> Instant.ofEpochMilli(millis);
-    private Ipam ipam = Ipam.open(IpamConfig.defaults(), clock, UsageListener.NONE).orElseThrow();
+    private Ipam ipam =
+            Ipam.open(IpamConfig.defaults(), clock, UsageListener.NONE).orElseThrow();
     private final Subnet subnet = ipam.requestSubnet(ANONYMOUS, IPV4).orElseThrow();
     private final Subnet other = ipam.requestSubnet(WEB, IPV4).orElseThrow();
     private final Address address = ipam.requestAddress(WEB, subnet).orElseThrow();

@@ -24,7 +24,8 @@ class IpamMisuseTest {
     private static final InstantSource CLOCK = InstantSource.fixed(Instant.EPOCH);
 
     /** Each pool has one subnet, so the first request raises a warning. */
-    private static final IpamConfig CONFIG = IpamConfig.of().pool("10.0.0.0/24", 24).pool("fd00::/64", 64);
+    private static final IpamConfig CONFIG =
+            IpamConfig.of().pool("10.0.0.0/24", 24).pool("fd00::/64", 64);
 
     private static final Subnet SUBNET = Subnet.parse("10.0.0.0/24");
     private static final SubnetPair PAIR = new SubnetPair(SUBNET, Subnet.parse("fd00::/64"));
@@ -67,7 +68,8 @@ class IpamMisuseTest {
         IpamState state = IpamState.of(CONFIG, failing).orElseThrow();
 
         assertThat(open(failing).requestSubnetPair(ANONYMOUS).orElseThrow()).isEqualTo(PAIR);
-        assertThat(state.apply(new Command.RequestSubnetPair(ANONYMOUS, 0)).orElseThrow()).isEqualTo(PAIR);
+        assertThat(state.apply(new Command.RequestSubnetPair(ANONYMOUS, 0)).orElseThrow())
+                .isEqualTo(PAIR);
         assertThat(heard).hasSize(4);
         assertThat(failure.isLogged).isTrue();
     }
@@ -96,7 +98,10 @@ class IpamMisuseTest {
         UsageListener greedy = (_, _) -> states.getFirst().apply(new Command.RequestSubnet(ANONYMOUS, IPV6, 0));
         states.add(IpamState.of(CONFIG, greedy).orElseThrow());
 
-        assertThat(states.getFirst().apply(new Command.RequestSubnetPair(ANONYMOUS, 0)).orElseThrow()).isEqualTo(PAIR);
+        assertThat(states.getFirst()
+                        .apply(new Command.RequestSubnetPair(ANONYMOUS, 0))
+                        .orElseThrow())
+                .isEqualTo(PAIR);
     }
 
     @Test

@@ -199,7 +199,8 @@ class IpamTest {
         }
         assertThat(granted.getLast()).hasToString("10.1.0.0/30");
         ipam.releaseSubnet(Requester.ANONYMOUS, granted.get(1)).orElseThrow();
-        assertThat(ipam.requestSubnet(Requester.ANONYMOUS, Family.IPV4).orElseThrow()).isEqualTo(granted.get(1));
+        assertThat(ipam.requestSubnet(Requester.ANONYMOUS, Family.IPV4).orElseThrow())
+                .isEqualTo(granted.get(1));
     }
 
     @Test

@@ -38,7 +38,8 @@ class ListedAllocationsTest {
 
     @Test
     void addressesOmitTheGatewayAndTheQuarantine() {
-        assertThat(ipam.addresses(Subnet.parse("10.20.0.0/26"))).containsExactly(entry(Address.parse("10.20.0.3"), PROBE));
+        assertThat(ipam.addresses(Subnet.parse("10.20.0.0/26")))
+                .containsExactly(entry(Address.parse("10.20.0.3"), PROBE));
         assertThat(ipam.addresses(Subnet.parse("10.20.0.128/26"))).isEmpty();
         assertThat(ipam.addresses(Subnet.parse("10.99.0.0/26"))).isEmpty();
     }
@@ -46,7 +47,8 @@ class ListedAllocationsTest {
     @Test
     void theLastAddressOfAnIpv6SubnetIsListed() {
         Subnet subnet = Subnet.parse("fd00::/64");
-        Address last = ipam.claimAddress(ANONYMOUS, subnet, Address.parse("fd00::ffff:ffff:ffff:ff7f")).orElseThrow();
+        Address last = ipam.claimAddress(ANONYMOUS, subnet, Address.parse("fd00::ffff:ffff:ffff:ff7f"))
+                .orElseThrow();
         assertThat(ipam.addresses(subnet))
                 .containsExactly(entry(Address.parse("fd00::1234:56ff:fe78:9abc"), PROBE), entry(last, ANONYMOUS));
     }
@@ -54,7 +56,8 @@ class ListedAllocationsTest {
     @Test
     void aClaimThatBlocksAHugePoolIsListedOnce() {
         ipam.addPool(new AddressPool(Subnet.parse("fc00::/64"), 120)).orElseThrow();
-        Subnet all = ipam.claimSubnet(WEB, AddressPlan.of(Subnet.parse("fc00::/64"))).orElseThrow();
+        Subnet all =
+                ipam.claimSubnet(WEB, AddressPlan.of(Subnet.parse("fc00::/64"))).orElseThrow();
         assertThat(ipam.subnets()).hasSize(7).containsEntry(all, WEB);
     }
 

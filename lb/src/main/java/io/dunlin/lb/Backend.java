@@ -1,10 +1,10 @@
 package io.dunlin.lb;
 
-import java.util.Objects;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

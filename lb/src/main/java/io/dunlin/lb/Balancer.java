@@ -1,14 +1,14 @@
 package io.dunlin.lb;
 
-import io.dunlin.lb.guard.CallGuard;
-import java.util.Objects;
 import io.dunlin.vxlan.UnreachableAnswer;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ public final class Balancer {
     private final Counters counters;
     private final LongPredicate mayAnswer;
 
-    private final CallGuard guard = new CallGuard(Balancer.class);
+    private final OverlapCheck guard = new OverlapCheck("Balancer");
     private final FiveTuple packet = new FiveTuple();
     private final FiveTuple to = new FiveTuple();
     private final IcmpErrorTranslator icmpErrors;
@@ -180,7 +180,9 @@ public final class Balancer {
         try {
             prefetcher.run();
             fragments.begin();
-            return flows.isUsed() ? fromBackend(batch, index, packet.read(batch, index), vni, nowNanos) : Verdict.PASSED;
+            return flows.isUsed()
+                    ? fromBackend(batch, index, packet.read(batch, index), vni, nowNanos)
+                    : Verdict.PASSED;
         } finally {
             guard.exit();
         }

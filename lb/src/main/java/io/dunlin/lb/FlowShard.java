@@ -1,9 +1,9 @@
 package io.dunlin.lb;
 
-import org.jspecify.annotations.Nullable;
 import io.dunlin.vxlan.wire.Memory;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One shard of the flow table, which holds the flows for a subset of the clients. Callers must hold the shard's

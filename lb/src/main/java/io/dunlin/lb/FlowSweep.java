@@ -1,12 +1,12 @@
 package io.dunlin.lb;
 
-import io.dunlin.lb.guard.CallGuard;
-import java.util.Objects;
-import java.util.Arrays;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ public final class FlowSweep {
     private final AtomicReference<ServiceTable> services;
     private int[] vni;
 
-    private final CallGuard guard = new CallGuard(FlowSweep.class);
+    private final OverlapCheck guard = new OverlapCheck("FlowSweep");
     private final FiveTuple tuple = new FiveTuple();
     private final Memory removed = Memory.allocate(FlowRecord.BYTES);
     private int shardNumber;
@@ -75,8 +75,8 @@ public final class FlowSweep {
      */
     public int run(PacketBatch batch, long nowNanos) {
         if (!hasCapacity(batch)) {
-            throw new IllegalArgumentException("the batch has " + (batch.slots() - batch.slotsUsed()) + " of " + batch.slots()
-                    + " slots free: expected an empty batch of at least " + RESETS_PER_FLOW);
+            throw new IllegalArgumentException("the batch has " + (batch.slots() - batch.slotsUsed()) + " of "
+                    + batch.slots() + " slots free: expected an empty batch of at least " + RESETS_PER_FLOW);
         }
         guard.enter();
         try {

@@ -1,9 +1,9 @@
 package io.dunlin.lb;
 
-import java.util.Objects;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,15 +1,15 @@
 package io.dunlin.lb;
 
-import io.dunlin.lb.guard.CallGuard;
-import java.util.Arrays;
 import io.dunlin.lb.Handshake.Attempt;
 import io.dunlin.lb.Handshake.Outcome;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -39,7 +39,7 @@ public final class Redispatcher {
     private final FlowTable flows;
     private final AtomicReference<ServiceTable> services;
     private final Counters counters;
-    private final CallGuard guard;
+    private final OverlapCheck guard;
     private final BackendChoice choice;
     private final FiveTuple tuple = new FiveTuple();
     private int[] vni;
@@ -49,7 +49,8 @@ public final class Redispatcher {
 
     private long dueNanos;
 
-    Redispatcher(FlowTable flows, AtomicReference<ServiceTable> services, Counters counters, CallGuard guard, int slots) {
+    Redispatcher(
+            FlowTable flows, AtomicReference<ServiceTable> services, Counters counters, OverlapCheck guard, int slots) {
         this.flows = flows;
         this.services = services;
         this.counters = counters;

@@ -1,10 +1,10 @@
 package io.dunlin.lb;
 
-import java.util.concurrent.atomic.AtomicLong;
 import static io.dunlin.lb.BalancerFixture.backend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.vxlan.wire.IpAddress;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,13 +16,15 @@ class BackendSelectorTest {
     @ParameterizedTest
     @CsvSource({"1, 2, 101", "20, 40, 101", "2, 3, 10101", "4, 1, 00100"})
     void roundRobinInterleavesTheTurns(int first, int second, String cycle) {
-        BackendSelector selector = selector(Strategy.ROUND_ROBIN, backend(1).weight(first), backend(2).weight(second));
+        BackendSelector selector = selector(
+                Strategy.ROUND_ROBIN, backend(1).weight(first), backend(2).weight(second));
         assertThat(choices(selector, 2 * cycle.length())).isEqualTo(cycle.repeat(2));
     }
 
     @Test
     void leastFlowsRotatesAmongEquals() {
-        assertThat(choices(selector(Strategy.LEAST_FLOWS, backend(1), backend(2), backend(3)), 6)).isEqualTo("012012");
+        assertThat(choices(selector(Strategy.LEAST_FLOWS, backend(1), backend(2), backend(3)), 6))
+                .isEqualTo("012012");
     }
 
     @Test
@@ -42,7 +44,9 @@ class BackendSelectorTest {
     }
 
     private static BackendSelector selector(Strategy strategy, Backend... backends) {
-        Member[] members = IntStream.range(0, backends.length).mapToObj(i -> Member.create(i, 0, backends[i])).toArray(Member[]::new);
+        Member[] members = IntStream.range(0, backends.length)
+                .mapToObj(i -> Member.create(i, 0, backends[i]))
+                .toArray(Member[]::new);
         return BackendSelector.of(strategy, members, new Candidates.Cursors(new AtomicLong(), new AtomicLong()));
     }
 

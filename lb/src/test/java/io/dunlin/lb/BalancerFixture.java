@@ -1,6 +1,5 @@
 package io.dunlin.lb;
 
-import io.dunlin.vxlan.wire.IpProtocol;
 import static io.dunlin.lb.TestPackets.ACK;
 import static io.dunlin.lb.TestPackets.SYN;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +8,7 @@ import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Vni;
 import java.time.Duration;
 import java.util.Objects;

@@ -1,7 +1,5 @@
 package io.dunlin.lb;
 
-import java.util.List;
-import java.util.stream.IntStream;
 import static io.dunlin.lb.BalancerFixture.CLIENT;
 import static io.dunlin.lb.BalancerFixture.TARGET;
 import static io.dunlin.lb.BalancerFixture.VIP;
@@ -20,8 +18,10 @@ import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Ipv4Header;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,7 +64,8 @@ class HandshakeTest extends RedispatchFixture {
 
     @Test
     void aRetransmissionKeepsAllAttemptsAtTheirLimit() {
-        bench.change(web -> web.backends(IntStream.rangeClosed(1, 9).mapToObj(BalancerFixture::backend).toList()));
+        bench.change(web -> web.backends(
+                IntStream.rangeClosed(1, 9).mapToObj(BalancerFixture::backend).toList()));
         syn(CLIENT);
         List<Sent> copies = after(4000);
         syn(CLIENT);
@@ -217,7 +218,8 @@ class HandshakeTest extends RedispatchFixture {
     }
 
     private static boolean isLocking(StackTraceElement frame) {
-        return frame.getClassName().equals(FlowShard.class.getName()) && frame.getMethodName().equals("lock");
+        return frame.getClassName().equals(FlowShard.class.getName())
+                && frame.getMethodName().equals("lock");
     }
 
     /** All connections from one client port are in the same shard. */

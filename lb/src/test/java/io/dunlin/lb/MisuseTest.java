@@ -42,7 +42,11 @@ class MisuseTest extends RedispatchFixture {
         assertRejects("timeouts", () -> WEB.timeouts(null));
         assertRejects("state", () -> new Backend("web.1", WEB.vips(), "node-01", 1, null, 0));
         assertRejects("network", () -> new NamedEndpoint(null, "web.1", List.of()));
-        assertRejects("readiness", () -> bench.services.get().with(edit -> edit.putService(WEB, Collections.singletonMap(backend(1), null))));
+        assertRejects(
+                "readiness",
+                () -> bench.services
+                        .get()
+                        .with(edit -> edit.putService(WEB, Collections.singletonMap(backend(1), null))));
     }
 
     @Test
@@ -60,14 +64,18 @@ class MisuseTest extends RedispatchFixture {
     void aFinishedEditRejectsChanges() {
         var edits = new ArrayList<ServiceTable.Edit>();
         var _ = bench.services.get().with(edits::add);
-        assertThatIllegalStateException().isThrownBy(() -> edits.getFirst().putService(WEB)).withMessageContaining("inside ServiceTable.with");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> edits.getFirst().putService(WEB))
+                .withMessageContaining("inside ServiceTable.with");
     }
 
     @Test
     void aServiceKeepsItsVipIfItsChangeIsRejected() {
         bench.services.set(bench.services.get().with(edit -> {
             edit.putService(Service.named(NETWORK, "api").vip("10.0.0.6"));
-            assertThatIllegalArgumentException().isThrownBy(() -> edit.putService(Service.named(NETWORK, "web").vip("10.0.0.6")));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(
+                            () -> edit.putService(Service.named(NETWORK, "web").vip("10.0.0.6")));
         }));
         assertThat(syn(CLIENT)).isEqualTo(ONE);
     }
@@ -99,9 +107,13 @@ class MisuseTest extends RedispatchFixture {
     @Test
     void aBatchThatAllowsNoProgressIsRejected() {
         try (var small = new PacketBatch(1, 1500)) {
-            assertThatIllegalArgumentException().isThrownBy(() -> bench.sweep.run(small, 0)).withMessageContaining("at least 2");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> bench.sweep.run(small, 0))
+                    .withMessageContaining("at least 2");
             small.append(20);
-            assertThatIllegalArgumentException().isThrownBy(() -> redispatcher.run(small, 0)).withMessageContaining("full");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> redispatcher.run(small, 0))
+                    .withMessageContaining("full");
         }
     }
 

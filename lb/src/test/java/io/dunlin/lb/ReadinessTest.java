@@ -1,6 +1,5 @@
 package io.dunlin.lb;
 
-import io.dunlin.lb.Readiness.PortRange;
 import static io.dunlin.lb.BalancerFixture.TARGET;
 import static io.dunlin.lb.BalancerFixture.VIP;
 import static io.dunlin.lb.BalancerFixture.backend;
@@ -8,6 +7,7 @@ import static io.dunlin.lb.BalancerFixture.backendEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.lb.Readiness.PortRange;
 import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
@@ -55,7 +55,8 @@ class ReadinessTest {
 
     @Test
     void rangesMayOverlapInAnyOrderAndReachTheLastPort() {
-        assertThat(Readiness.exceptRanges(List.of(new PortRange(90, 65_535), new PortRange(3, 4), new PortRange(1, 9))).closedPorts())
+        assertThat(Readiness.exceptRanges(List.of(new PortRange(90, 65_535), new PortRange(3, 4), new PortRange(1, 9)))
+                        .closedPorts())
                 .containsExactly(new PortRange(1, 9), new PortRange(90, 65_535));
     }
 
@@ -64,7 +65,9 @@ class ReadinessTest {
         var phases = List.of(Readiness.STARTING, Readiness.READY, Readiness.UNHEALTHY);
         assertThat(phases).filteredOn(Readiness::isStarting).containsExactly(Readiness.STARTING);
         assertThat(phases).noneMatch(Readiness::isLastResort);
-        assertThat(phases).map(each -> each.asLastResort().toString()).containsExactly("starting", "last resort", "unhealthy");
+        assertThat(phases)
+                .map(each -> each.asLastResort().toString())
+                .containsExactly("starting", "last resort", "unhealthy");
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.dunlin.lb;
 
-import io.dunlin.lb.RedispatcherTest.Sent;
-import org.junit.jupiter.api.AfterEach;
 import static io.dunlin.lb.BalancerFixture.CLIENT;
 import static io.dunlin.lb.BalancerFixture.TARGET;
 import static io.dunlin.lb.BalancerFixture.VIP;
@@ -13,6 +11,7 @@ import static io.dunlin.lb.TestPackets.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.lb.Balancer.Verdict;
+import io.dunlin.lb.RedispatcherTest.Sent;
 import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.TcpHeader;
@@ -22,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
 
 /** A worker that redispatches, and the steps of a TCP handshake, on virtual time. */
 abstract class RedispatchFixture {

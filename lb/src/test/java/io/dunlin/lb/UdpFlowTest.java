@@ -1,6 +1,5 @@
 package io.dunlin.lb;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import static io.dunlin.lb.BalancerFixture.CLIENT;
 import static io.dunlin.lb.BalancerFixture.VIP;
 import static io.dunlin.lb.BalancerFixture.backendEnd;
@@ -12,6 +11,7 @@ import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.Memory;
 import java.time.Duration;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class UdpFlowTest {
@@ -43,18 +43,21 @@ class UdpFlowTest {
     @Test
     void aFlowForWhichThereIsNoMemoryIsRefusedAndCounted() {
         var isScarce = new AtomicBoolean();
-        var scarce = new BalancerFixture(new FlowTable(1 << 14, new Random(1), new FlowMemory(Memory::allocate, words -> {
-            if (isScarce.get()) {
-                throw new OutOfMemoryError("Java heap space");
-            }
-            return new long[words];
-        })));
+        var scarce =
+                new BalancerFixture(new FlowTable(1 << 14, new Random(1), new FlowMemory(Memory::allocate, words -> {
+                    if (isScarce.get()) {
+                        throw new OutOfMemoryError("Java heap space");
+                    }
+                    return new long[words];
+                })));
         scarce.change(_ -> BalancerFixture.WITH_ALL_PORTS);
         isScarce.set(true);
         for (int port = 1; port <= 100; port++) {
             scarce.out(udp(CLIENT, new AddressPort(VIP.address(), port), 1));
         }
-        assertThat(scarce.counters.get(DropReason.SERVICE_UNAVAILABLE)).isPositive().isEqualTo(100 - scarce.flows.size());
+        assertThat(scarce.counters.get(DropReason.SERVICE_UNAVAILABLE))
+                .isPositive()
+                .isEqualTo(100 - scarce.flows.size());
     }
 
     @Test

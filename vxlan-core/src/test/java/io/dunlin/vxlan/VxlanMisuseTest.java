@@ -103,16 +103,19 @@ class VxlanMisuseTest {
     @Test
     void anMtuWithoutRoomForDataYieldsNoFragments() {
         IpPacket packet = IpPacket.udp(HOST, 1, HOST, 2, new byte[100]);
-        fails("expected at least 28", () -> new Fragmenter(27, 0).cut(packet, _ -> {
-            throw new AssertionError("an empty fragment");
-        }));
+        fails(
+                "expected at least 28",
+                () -> new Fragmenter(27, 0).cut(packet, _ -> {
+                    throw new AssertionError("an empty fragment");
+                }));
     }
 
     @Test
     void aReadMayWaitForever() throws InterruptedException {
         try (device) {
             device.send(batch, batch.append(40), 1);
-            assertThat(device.read(ByteBuffer.allocate(40), ChronoUnit.FOREVER.getDuration())).isEqualTo(40);
+            assertThat(device.read(ByteBuffer.allocate(40), ChronoUnit.FOREVER.getDuration()))
+                    .isEqualTo(40);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.dunlin.lb.dns;
 
-import io.dunlin.lb.guard.CallGuard;
+import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.Memory;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,7 @@ public final class DnsResponder {
     /** The maximum length of a message over TCP, in bytes (RFC 1035 section 4.2.2). */
     public static final int MAX_MESSAGE = 65_535;
 
-    private final CallGuard guard = new CallGuard(DnsResponder.class);
+    private final OverlapCheck guard = new OverlapCheck("DnsResponder");
     private final DnsQuery query = new DnsQuery();
     private final DnsAnswer answer = new DnsAnswer();
     private final ReverseName reverse = new ReverseName();

@@ -1,8 +1,7 @@
 package io.dunlin.lb.dns;
 
-import io.dunlin.lb.guard.CallGuard;
-import java.util.Objects;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
@@ -13,6 +12,7 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +72,7 @@ public final class NameStreams {
      */
     private record Peer(int vni, IpAddress address) {}
 
-    private final CallGuard guard = new CallGuard(NameStreams.class);
+    private final OverlapCheck guard = new OverlapCheck("NameStreams");
     private final RandomGenerator random;
     private final Memory message = Memory.of(new byte[DnsResponder.MAX_MESSAGE]);
     private final List<StreamConnection> connections = new ArrayList<>();
@@ -126,7 +126,15 @@ public final class NameStreams {
         }
     }
 
-    private Outcome onSegment(PacketBatch batch, int index, Object owner, int vni, int mtu, DnsResponder responder, Zone zone, long nowNanos) {
+    private Outcome onSegment(
+            PacketBatch batch,
+            int index,
+            Object owner,
+            int vni,
+            int mtu,
+            DnsResponder responder,
+            Zone zone,
+            long nowNanos) {
         if (!isStream(batch, index) || !batch.hasRoom(index, StreamReply.maxPacketLength(mtu))) {
             return Outcome.NO_STREAM;
         }
@@ -271,7 +279,8 @@ public final class NameStreams {
                     byte[] bytes = answered == null ? query.message() : answered;
                     message.put(0, bytes);
                     connection.isAwaitingUpstream = false;
-                    connection.answer(message, answered == null ? responder.fail(message, 0, bytes.length) : bytes.length);
+                    connection.answer(
+                            message, answered == null ? responder.fail(message, 0, bytes.length) : bytes.length);
                     int maxBytes = Math.min(StreamReply.maxPayload(connection), batch.room() - StreamReply.MAX_HEADERS);
                     return StreamReply.append(batch, connection, connection.sendable(maxBytes));
                 }

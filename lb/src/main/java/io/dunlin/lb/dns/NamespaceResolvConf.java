@@ -1,6 +1,5 @@
 package io.dunlin.lb.dns;
 
-import java.util.Objects;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -94,7 +94,8 @@ public final class NamespaceResolvConf {
      * @param nameservers the gateway addresses of the endpoint's network
      * @param search the search domains, usually the host's; may be empty
      */
-    public synchronized Outcome write(String namespace, List<IpAddress> nameservers, List<String> search) throws IOException {
+    public synchronized Outcome write(String namespace, List<IpAddress> nameservers, List<String> search)
+            throws IOException {
         checkName("namespace", namespace);
         if (servers.isWritten(namespace)) {
             return Outcome.KEPT;
@@ -145,7 +146,8 @@ public final class NamespaceResolvConf {
      * @param search the new search domains, as for {@link #write}
      * @return whether the file was updated
      */
-    public synchronized boolean change(String namespace, List<IpAddress> nameservers, List<String> search) throws IOException {
+    public synchronized boolean change(String namespace, List<IpAddress> nameservers, List<String> search)
+            throws IOException {
         return servers.change(namespace, ownDirectories.contains(namespace), format(nameservers, search));
     }
 
@@ -248,10 +250,12 @@ public final class NamespaceResolvConf {
 
     private static String format(List<IpAddress> nameservers, List<String> search) {
         var format = new StringBuilder();
-        List.copyOf(nameservers).forEach(
-                address -> format.append("nameserver ").append(address).append('\n'));
+        List.copyOf(nameservers)
+                .forEach(address -> format.append("nameserver ").append(address).append('\n'));
         if (!search.isEmpty()) {
-            format.append("search ").append(String.join(" ", List.copyOf(search))).append('\n');
+            format.append("search ")
+                    .append(String.join(" ", List.copyOf(search)))
+                    .append('\n');
         }
         // With ndots:0, the resolver tries a single-label name as is before appending the search domains. Such a name
         // may be a service name.

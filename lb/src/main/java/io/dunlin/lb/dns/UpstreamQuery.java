@@ -1,12 +1,12 @@
 package io.dunlin.lb.dns;
 
-import java.util.Objects;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**

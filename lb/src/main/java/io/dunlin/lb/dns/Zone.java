@@ -1,6 +1,5 @@
 package io.dunlin.lb.dns;
 
-import java.util.Objects;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
@@ -14,6 +13,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Consumer;

@@ -1,16 +1,10 @@
 package io.dunlin.lb.dns;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.concurrent.atomic.AtomicReference;
-import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.TcpHeader;
-import io.dunlin.vxlan.wire.IpHeader;
-import io.dunlin.vxlan.IpCheck;
-import io.dunlin.vxlan.packet.PacketBatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.lb.ServiceTable;
 import io.dunlin.lb.dns.server.DnsServer;
@@ -20,8 +14,13 @@ import io.dunlin.lb.dns.upstream.ResolvConf;
 import io.dunlin.lb.dns.upstream.SocketExchange;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.lb.dns.upstream.Upstreams;
+import io.dunlin.vxlan.IpCheck;
+import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpHeader;
+import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,6 +36,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -89,7 +89,8 @@ class DnsMisuseTest {
         assertRejects("forwarder", () -> DnsServer.start(ANY_PORT, () -> zone, null, System::nanoTime));
         assertRejects("nanoClock", () -> DnsServer.start(ANY_PORT, () -> zone, forwarder, null));
         assertRejects("root", () -> new NamespaceResolvConf(null, "node-01"));
-        assertThatNullPointerException().isThrownBy(() -> new NamespaceResolvConf(root, "node-01").write("web", List.of(), null));
+        assertThatNullPointerException()
+                .isThrownBy(() -> new NamespaceResolvConf(root, "node-01").write("web", List.of(), null));
         assertThat(root).isEmptyDirectory();
         assertThat(forwarder.inFlight()).isZero();
     }
@@ -99,7 +100,8 @@ class DnsMisuseTest {
         var late = new ArrayList<ThrowingCallable>();
         var _ = zone.with(edit -> late.add(() -> edit.removeService("web")));
         var _ = directory.with(edit -> late.add(() -> edit.putZone(NETWORK, zone.spec())));
-        late.forEach(call -> assertThatIllegalStateException().isThrownBy(call).withMessageContaining("edit is finished"));
+        late.forEach(
+                call -> assertThatIllegalStateException().isThrownBy(call).withMessageContaining("edit is finished"));
     }
 
     @Test
@@ -134,7 +136,8 @@ class DnsMisuseTest {
         var client = IpAddress.parse("10.0.0.2");
         try (var batch = new PacketBatch(2, 65_535)) {
             int ip = batch.nextStart();
-            IpHeader.write(batch.memory(), ip, TcpHeader.LENGTH, 64, IpProtocol.TCP, client, IpAddress.parse("10.0.0.1"));
+            IpHeader.write(
+                    batch.memory(), ip, TcpHeader.LENGTH, 64, IpProtocol.TCP, client, IpAddress.parse("10.0.0.1"));
             int header = IpHeader.length(client);
             TcpHeader.write(batch.memory(), ip + header, 40_000, NameAnswer.PORT, 1, 0, TcpHeader.FLAG_SYN);
             IpCheck.check(batch, batch.append(header + TcpHeader.LENGTH));
@@ -163,7 +166,11 @@ class DnsMisuseTest {
                 var client = new Forwarder(config, upstreams)) {
             byte[] buffer = query("web");
             var isAnswered = new CompletableFuture<Boolean>();
-            client.forward("client", buffer, false, answer -> isAnswered.complete(answer != null && Question.isAnswered(query("web"), answer)));
+            client.forward(
+                    "client",
+                    buffer,
+                    false,
+                    answer -> isAnswered.complete(answer != null && Question.isAnswered(query("web"), answer)));
             Arrays.fill(buffer, (byte) 0);
             wiped.complete(config.servers(List.of(server.address())));
             assertThat(isAnswered.get()).isTrue();
@@ -230,7 +237,8 @@ class DnsMisuseTest {
             return zones.next();
         };
         var server = DnsServer.start(ANY_PORT, failing, forwarder, System::nanoTime);
-        try (server; var client = sockets.open(server.address(), isStream, TIMEOUT_NANOS)) {
+        try (server;
+                var client = sockets.open(server.address(), isStream, TIMEOUT_NANOS)) {
             for (int expected : List.of(Rcode.SERVFAIL, Rcode.SERVFAIL, Rcode.NOERROR, Rcode.SERVFAIL)) {
                 client.send(query("web"));
                 assertThat(rcode(client)).isEqualTo(expected);

@@ -273,6 +273,7 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
                                 "io.dunlin.lb",
+                                "io.dunlin.vxlan.threads",
                                 "io.dunlin.vxlan",
                                 "io.dunlin.vxlan.packet..",
                                 "io.dunlin.vxlan.wire..",

@@ -35,7 +35,10 @@ public record IpPacket(IpAddress source, IpAddress destination, int protocol, By
             throw new IllegalArgumentException(
                     "payload of " + payload.remaining() + " bytes: expected at most " + maxPayload);
         }
-        payload = ByteBuffer.allocate(payload.remaining()).put(payload.duplicate()).flip().asReadOnlyBuffer();
+        payload = ByteBuffer.allocate(payload.remaining())
+                .put(payload.duplicate())
+                .flip()
+                .asReadOnlyBuffer();
     }
 
     @Override

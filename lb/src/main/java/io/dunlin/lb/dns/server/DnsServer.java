@@ -1,9 +1,5 @@
 package io.dunlin.lb.dns.server;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
-import java.util.Objects;
 import io.dunlin.lb.dns.DnsResponder;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.upstream.Forwarder;
@@ -12,14 +8,18 @@ import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;

@@ -1,11 +1,11 @@
 package io.dunlin.lb.dns.upstream;
 
 import io.dunlin.lb.dns.DnsHeader;
-import java.util.Set;
-import java.util.Objects;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

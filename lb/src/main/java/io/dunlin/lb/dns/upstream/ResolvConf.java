@@ -1,6 +1,5 @@
 package io.dunlin.lb.dns.upstream;
 
-import java.util.Objects;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -8,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 

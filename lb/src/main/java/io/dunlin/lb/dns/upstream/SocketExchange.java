@@ -1,6 +1,5 @@
 package io.dunlin.lb.dns.upstream;
 
-import java.util.Objects;
 import io.dunlin.lb.dns.DnsHeader;
 import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.net.SocketTimeoutException;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package io.dunlin.lb.dns.upstream;
 
-import java.util.Objects;
 import io.dunlin.lb.dns.Question;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;

@@ -123,8 +123,8 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
     /** Accepts a connection, or returns null if none is waiting. */
     public @Nullable Accepted accept(int listener) throws IOException {
         nameLength.hostI32(0, name.size());
-        int socket =
-                ACCEPT.call(state, unlessClosed(listener), name.address(), nameLength.address(), SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+        int socket = ACCEPT.call(
+                state, unlessClosed(listener), name.address(), nameLength.address(), SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
         if (socket == -Errno.EAGAIN || socket == -Errno.ECONNABORTED) {
             return null;
         }
@@ -252,7 +252,8 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
     public void reset(int socket) throws IOException {
         change.hostI32(0, 1); // struct linger: enabled, for zero seconds
         change.hostI32(Integer.BYTES, 0);
-        int result = setsockopt(state, unlessClosed(socket), SOL_SOCKET, SO_LINGER, change.address(), 2 * Integer.BYTES);
+        int result =
+                setsockopt(state, unlessClosed(socket), SOL_SOCKET, SO_LINGER, change.address(), 2 * Integer.BYTES);
         close(socket);
         check(result, "setsockopt", SOCKET);
     }
