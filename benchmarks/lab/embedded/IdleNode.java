@@ -21,6 +21,6 @@ void main(String[] arguments) throws Exception {
 }
 
 OverlayNode start(String name, String address) throws IOException {
-    var gossip = GossipConfig.named(name).listen(address).encrypted(KeyRing.of(new byte[32])).join("127.0.156.1");
+    var gossip = GossipConfig.named(name).listen(address).encrypted(KeyRing.of("k".repeat(32).getBytes())).join("127.0.156.1");
     return OverlayNode.start(NodeConfig.named(name).dataPath(address).underlayMtu(1500).gossip(gossip));
 }

@@ -1,6 +1,7 @@
 package io.dunlin.cli;
 
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -68,8 +69,9 @@ class PathCommandsTest {
     }
 
     private static OverlayNetwork start(int host, NodeOptions options) throws IOException {
-        GossipConfig gossip =
-                GossipConfig.named("host" + host).listen(PREFIX + host).encrypted(KeyRing.of(new byte[32]));
+        GossipConfig gossip = GossipConfig.named("host" + host)
+                .listen(PREFIX + host)
+                .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8)));
         gossip = host == 1 ? gossip : gossip.join(PREFIX + 1);
         OverlayNode node = OverlayNode.start(
                 NodeConfig.named("host" + host)

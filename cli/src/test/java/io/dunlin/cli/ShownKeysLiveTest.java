@@ -2,6 +2,7 @@ package io.dunlin.cli;
 
 import static io.dunlin.testkit.Await.await;
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -67,7 +68,7 @@ class ShownKeysLiveTest {
         var gossip = GossipConfig.named(name)
                 .listen(address)
                 .profile(Profile.local())
-                .encrypted(KeyRing.of(new byte[16]))
+                .encrypted(KeyRing.of("k".repeat(16).getBytes(UTF_8)))
                 .join(seeds);
         return OverlayNode.start(NodeConfig.named(name)
                 .dataPath(address)

@@ -1,5 +1,6 @@
 package io.dunlin.daemon;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,7 +28,7 @@ class OverlayDiagnosticsTest {
     private static Overlay.Builder program() {
         return Overlay.named("diagnosed-" + ProcessHandle.current().pid())
                 .address(PORT.getHostString())
-                .key(new byte[32]);
+                .key("k".repeat(32).getBytes(UTF_8));
     }
 
     private static String send(String request) throws IOException {

@@ -1,62 +1,49 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.links.Links;
+import static java.util.Objects.requireNonNull;
+
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.gossip.loop.LoopClock;
-import io.dunlin.gossip.routing.ProtocolHooks;
 import io.dunlin.gossip.routing.Router;
 import io.dunlin.gossip.routing.Routing;
 import io.dunlin.gossip.routing.RoutingOptions;
-import io.dunlin.gossip.routing.SocketLinks;
-import io.dunlin.gossip.sockets.SocketTransport;
 import io.dunlin.gossip.sockets.TransportCounters;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.transport.MemoryNetwork;
-import io.dunlin.gossip.transport.Transport;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.gossip.wire.PacketCodec;
 import io.dunlin.gossip.wire.StreamCodec;
 import io.dunlin.gossip.wire.TurningKeys;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An embeddable member of a gossip cluster:
  * <pre>{@code
  * try (var gossip = Gossip.start(GossipConfig.named("node-01").listen("192.168.39.1").join("192.168.39.2"))) {
- *     gossip.members().forEach(member -> System.out.println(member.name() + " at " + member.address()));
+ *     gossip.liveMembers().forEach(member -> System.out.println(member.name() + " at " + member.address()));
  *     gossip.broadcast(Bytes.utf8("hello"));
  *     gossip.leave(Duration.ofSeconds(5)).join();
  * }
  * }</pre>
  *
  * <p>A member runs on its own daemon thread, {@code dunlin-gossip-<name>}, or on a thread of a {@link GossipThreads}
- * pool. Its {@link GossipListener} is called on that thread. All methods are thread-safe, and only {@link #start},
- * which binds the sockets, and {@link #close} block. Each returned {@link CompletableFuture} is completed on a
- * different thread. Several members can run in one JVM.
+ * pool. Its {@link GossipListener} is called on a second thread. All methods are thread-safe, and only {@link #start},
+ * which binds the sockets, and {@link #close} block. Messages and metadata are copied. Each returned
+ * {@link CompletableFuture} is completed on a different thread. Several members can run in one JVM.
  */
 public final class Gossip implements AutoCloseable {
     private static final PrintableLog LOG = PrintableLog.of(Gossip.class);
 
-    /**
-     * The secure random source for encryption nonces. It also seeds a faster generator that supplies all other
-     * randomness.
-     */
-    private static final Supplier<SecureRandom> ENTROPY = SecureRandom::new;
-
     private final GossipConfig config;
     private final ProtocolThread thread;
-    private final TransportCounters counters = new TransportCounters();
+    private final TransportCounters counters;
     private final PendingSends pendingSends = new PendingSends();
     private final UserMessages messages;
     private final @Nullable Tables tables;
@@ -119,7 +106,7 @@ public final class Gossip implements AutoCloseable {
      */
     public static Gossip startInMemory(GossipConfig config, GossipListener listener, MemoryNetwork network)
             throws IOException {
-        return start(config, listener, null, network, null);
+        return start(config, listener, null, requireNonNull(network, "network"), null);
     }
 
     /**
@@ -143,87 +130,31 @@ public final class Gossip implements AutoCloseable {
             @Nullable MemoryNetwork network,
             @Nullable RoutingOptions routing)
             throws IOException {
-        InetSocketAddress listen = resolve("listen", config.listen());
-        HostPort advertised = config.advertise();
-        if (advertised == null && listen.getAddress().isAnyLocalAddress()) {
-            throw new IllegalArgumentException(
-                    "member \"" + config.name() + "\" listens on all addresses (" + config.listen()
-                            + "): set a specific listen address, or an advertise address that other members can reach");
-        }
-        InetSocketAddress advertise = advertised == null ? null : resolve("advertised", advertised);
-        var thread = new ProtocolThread(config.name(), threads);
-        Gossip gossip;
+        config.checkKeyRing();
+        var thread = new ProtocolThread(config.name(), threads, requireNonNull(listener, "listener"));
         try {
-            gossip = new Gossip(config, listen, advertise, listener, thread, network, routing);
-        } catch (RuntimeException | Error e) {
-            thread.release();
+            GossipAssembly parts = GossipAssembly.of(config, listener, thread, network, routing);
+            var gossip = new Gossip(config, thread, parts);
+            thread.start(parts.protocol()::start, parts::stop);
+            if (!config.seeds().isEmpty()) {
+                thread.run(() -> gossip.protocol.join(addresses(config.seeds()), gossip::logFailedSeeds));
+            }
+            return gossip;
+        } catch (IOException | RuntimeException | Error e) {
+            thread.close();
             throw e;
         }
-        try {
-            thread.call(gossip.protocol::start);
-        } catch (IOException | RuntimeException e) {
-            gossip.close();
-            throw e;
-        }
-        if (!config.seeds().isEmpty()) {
-            thread.loop().execute(() -> gossip.protocol.join(addresses(config.seeds()), gossip::logFailedSeeds));
-        }
-        return gossip;
     }
 
-    private Gossip(
-            GossipConfig config,
-            InetSocketAddress listen,
-            @Nullable InetSocketAddress advertise,
-            GossipListener listener,
-            ProtocolThread thread,
-            @Nullable MemoryNetwork network,
-            @Nullable RoutingOptions routing) {
+    private Gossip(GossipConfig config, ProtocolThread thread, GossipAssembly parts) {
         this.config = config;
         this.thread = thread;
-        var clock = new LoopClock(thread.loop(), System::currentTimeMillis);
-        long maxHeap = Runtime.getRuntime().maxMemory();
-        Transport transport = network == null
-                ? new SocketTransport(thread.loop(), listen, config.profile().streamTimeout(), counters, maxHeap)
-                : network.transport(clock, listen);
-        var dispatcher = new ListenerDispatcher(config.name(), listener, clock);
-        this.messages = new UserMessages(dispatcher::message);
-        SecureRandom entropy = ENTROPY.get();
-        // Before Java 23, the generators of RandomGeneratorFactory are services that some class loaders cannot see.
-        RandomGenerator random = new SplittableRandom(entropy.nextLong());
-        TableLimits limits = config.tables();
-        this.tables = limits == null ? null : new Tables(config.name(), clock, random, limits.within(maxHeap));
-        this.keys = config.keyRing() == null ? null : new TurningKeys(config.keyRing());
-        if (routing != null && transport instanceof SocketTransport sockets) {
-            var identity = new Links.Identity(config.name(), config.label(), config.keyRing());
-            var links =
-                    new SocketLinks(identity, routing.links(), clock::nanoTime, entropy, maxHeap, sockets::acceptLinks);
-            this.router = new Router(identity, routing, clock, random, sockets, links, maxHeap);
-        } else {
-            this.router = null;
-        }
-        this.protocol = new Protocol(
-                ProtocolConfig.of(config, advertise, maxHeap),
-                clock,
-                router == null ? transport : router,
-                random,
-                new PacketCodec(config.label(), keys, config.compression(), entropy).withProtocol(config.protocol()),
-                new StreamCodec(config.label(), keys, config.compression(), entropy)
-                        .withProtocol(config.protocol())
-                        .withHeap(maxHeap),
-                keys,
-                tables == null ? messages : new LayerPair(tables.layer(), messages),
-                dispatcher,
-                router == null ? ProtocolHooks.NONE : router);
-    }
-
-    private static InetSocketAddress resolve(String what, HostPort where) throws IOException {
-        var address = new InetSocketAddress(where.host(), where.port());
-        if (address.isUnresolved()) {
-            throw new IOException("unknown host in the " + what + " address " + where
-                    + ": use an IP address or a host name that resolves");
-        }
-        return address;
+        this.counters = parts.counters();
+        this.messages = parts.messages();
+        this.tables = parts.tables();
+        this.keys = parts.keys();
+        this.router = parts.router();
+        this.protocol = parts.protocol();
     }
 
     /**
@@ -281,15 +212,22 @@ public final class Gossip implements AutoCloseable {
 
     /**
      * Returns all known members, including this one, in no particular order. Members that failed or left are included
-     * until they are purged.
+     * until they are purged; {@link #liveMembers} omits them.
      */
     public List<Member> members() {
         return protocol.members();
     }
 
+    /** Returns the {@link #members} that are alive or only suspected, as memberlist's {@code Members} does. */
+    public List<Member> liveMembers() {
+        return members().stream()
+                .filter(member -> member.state() == Member.State.ALIVE || member.state() == Member.State.SUSPECT)
+                .toList();
+    }
+
     /** Returns the member with the given name, if it is known. */
     public Optional<Member> member(String name) {
-        return protocol.member(name);
+        return protocol.member(requireNonNull(name, "name"));
     }
 
     /** Returns the local member as other members see it. */
@@ -327,7 +265,9 @@ public final class Gossip implements AutoCloseable {
     public GossipStats stats() {
         var transport = counters.snapshot();
         pendingSends.addDropsTo(transport);
-        return new GossipStats(transport, protocol.drops(), protocol.health());
+        var drops = new TreeMap<>(protocol.drops());
+        drops.putAll(thread.callbacks().drops());
+        return new GossipStats(transport, drops, protocol.health());
     }
 
     /**
@@ -339,8 +279,10 @@ public final class Gossip implements AutoCloseable {
             throw new IllegalArgumentException(
                     "cannot join " + members.size() + " members: expected 1 to " + GossipConfig.MAX_SEEDS);
         }
-        return thread.submit(answer -> protocol.join(
-                addresses(members), result -> answer.accept(new Joined(result.answered(), result.errors()))));
+        config.checkKeyRing();
+        List<InetSocketAddress> seeds = addresses(members);
+        return thread.submit(answer ->
+                protocol.join(seeds, result -> answer.accept(new Joined(result.answered(), result.errors()))));
     }
 
     /**
@@ -348,14 +290,16 @@ public final class Gossip implements AutoCloseable {
      * when the announcement has reached its retransmit limit, or after {@code timeout}. Call {@link #close} afterwards.
      */
     public CompletableFuture<Void> leave(Duration timeout) {
-        return thread.<Boolean>submit(answer -> protocol.leave(timeout, () -> answer.accept(true)))
+        Duration saturated = Duration.ofNanos(TimeUnit.NANOSECONDS.convert(requireNonNull(timeout, "timeout")));
+        return thread.<Boolean>submit(answer -> protocol.leave(saturated, () -> answer.accept(true)))
                 .thenApply(left -> null);
     }
 
     /** Replaces this member's metadata and announces the change to the cluster. */
     public void updateMeta(Bytes meta) {
         config.checkMeta(meta);
-        thread.run(() -> protocol.updateMeta(meta));
+        Bytes copy = Bytes.copyOf(meta.array());
+        thread.run(() -> protocol.updateMeta(copy));
     }
 
     /**
@@ -395,11 +339,11 @@ public final class Gossip implements AutoCloseable {
      * @throws IllegalArgumentException if the message does not fit in a packet
      */
     public boolean broadcast(Bytes data) {
-        checkFits(data);
+        Bytes copy = copyForPacket(data);
         if (!messages.reserveBroadcast()) {
             return false;
         }
-        thread.run(() -> messages.broadcast(data));
+        thread.run(() -> messages.broadcast(copy));
         return true;
     }
 
@@ -410,26 +354,29 @@ public final class Gossip implements AutoCloseable {
      * @throws IllegalArgumentException if the message does not fit in a packet
      */
     public void send(String name, Bytes data) {
-        checkFits(data);
-        thread.requireOpen();
-        if (!pendingSends.reserve(data)) {
+        requireNonNull(name, "name");
+        Bytes copy = copyForPacket(data);
+        if (!pendingSends.reserve(copy)) {
             return;
         }
         thread.run(() -> {
-            pendingSends.release(data);
+            pendingSends.release(copy);
             Member member = protocol.membership().member(name);
             if (member != null) {
-                protocol.membership().send(member, data.array());
+                protocol.membership().send(member, copy.array());
             }
         });
     }
 
-    private void checkFits(Bytes data) {
+    private Bytes copyForPacket(Bytes data) {
         int maxLength = protocol.membership().maxPacketMessage();
         if (data.length() > maxLength) {
             throw new IllegalArgumentException("user message of " + data.length()
                     + " bytes does not fit in a packet: the maximum is " + maxLength + "; use sendReliably");
         }
+        thread.requireOpen();
+        config.checkKeyRing();
+        return Bytes.copyOf(data.array());
     }
 
     /**
@@ -441,7 +388,10 @@ public final class Gossip implements AutoCloseable {
             throw new IllegalArgumentException("user message of " + data.length()
                     + " bytes is too long: the maximum is " + StreamCodec.MAX_USER_MESSAGE);
         }
-        return thread.submit(answer -> {
+        requireNonNull(name, "name");
+        config.checkKeyRing();
+        byte[] copy = data.array().clone();
+        return thread.submitUnordered(answer -> {
             Member member = protocol.membership().member(name);
             if (member == null) {
                 answer.accept(Delivery.NO_SUCH_MEMBER);
@@ -449,7 +399,7 @@ public final class Gossip implements AutoCloseable {
                 protocol.membership()
                         .sendReliably(
                                 member,
-                                data.array(),
+                                copy,
                                 isDelivered -> answer.accept(isDelivered ? Delivery.DELIVERED : Delivery.FAILED));
             }
         });
@@ -457,16 +407,12 @@ public final class Gossip implements AutoCloseable {
 
     /**
      * Stops this member immediately without notifying the cluster. Other members will report it as failed unless it has
-     * {@link #leave left}. Idempotent. Waits until the sockets are closed and the member's own thread has terminated,
-     * except when called on that thread, for example by a listener.
+     * {@link #leave left}. Idempotent. Completes all futures, and waits until the sockets are closed. Unless a listener or
+     * watcher calls it, it also waits up to two seconds for them to receive the remaining events; the rest are discarded.
+     * Afterwards, the methods that send anything throw {@link IllegalStateException}.
      */
     @Override
     public void close() {
-        thread.close(() -> {
-            protocol.stop();
-            if (keys != null) {
-                keys.close();
-            }
-        });
+        thread.close();
     }
 }

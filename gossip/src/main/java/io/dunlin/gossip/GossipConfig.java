@@ -1,6 +1,7 @@
 package io.dunlin.gossip;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
@@ -79,6 +80,9 @@ public record GossipConfig(
             throw new IllegalArgumentException("invalid member name \"" + name + "\": expected 1 to "
                     + MessageCodec.MAX_NAME + " bytes of UTF-8 without spaces or control characters");
         }
+        requireNonNull(listen, "listen");
+        requireNonNull(profile, "profile");
+        meta = Bytes.copyOf(meta.array());
         seeds = List.copyOf(seeds);
         if (seeds.size() > MAX_SEEDS) {
             throw new IllegalArgumentException("member \"" + name + "\": too many seeds (" + seeds.size()
@@ -111,6 +115,14 @@ public record GossipConfig(
      */
     void checkMeta(Bytes other) {
         checkMeta(name, keyRing, other);
+    }
+
+    /** Throws {@link IllegalStateException} if the key ring has been closed, so that nothing can be encrypted. */
+    void checkKeyRing() {
+        if (keyRing != null && keyRing.keys().isEmpty()) {
+            throw new IllegalStateException(
+                    "member \"" + name + "\": the key ring is closed: close it after the member");
+        }
     }
 
     private static boolean isPrintable(int c) {
@@ -186,6 +198,7 @@ public record GossipConfig(
 
     /** Returns a copy that encrypts gossip traffic with the given key ring. */
     public GossipConfig encrypted(KeyRing keyRing) {
+        requireNonNull(keyRing, "keyRing is null: pass a key ring, or omit encrypted() for plaintext");
         return new GossipConfig(
                 name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables);
     }

@@ -3,10 +3,14 @@ package io.dunlin.gossip;
 import io.dunlin.gossip.wire.Bytes;
 
 /**
- * Receives the membership events and user messages of a {@link Gossip} member. All methods are called on the member's
- * thread, one at a time and in event order; events are never dropped or queued. The methods must return quickly and
- * never block, because the member neither sends nor answers probes while they run. Hand longer work to another thread.
- * The methods may call the {@link Gossip}. Exceptions they throw are logged and not propagated.
+ * Receives the membership events and user messages of a {@link Gossip} member. The methods are called one at a time and
+ * in event order, on a thread that also calls the member's {@linkplain TableWatcher table watchers}. The protocol runs on
+ * another thread, so {@link Gossip#members} may be ahead of the events.
+ *
+ * <p>A method may block, call or close the {@link Gossip}, and wait for its futures. Whatever it throws is logged.
+ * Meanwhile, each kind of event is queued in up to a sixteenth of the heap, and at most 64 MiB. Beyond that, messages are
+ * dropped, and successive changes of one member or row are coalesced into their net effect. Both are logged, and counted
+ * in {@link GossipStats#drops} as {@code LISTENER_DROPPED} and {@code LISTENER_COALESCED}.
  */
 public interface GossipListener {
     /** A listener that ignores all events. */

@@ -1,24 +1,47 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.callbacks.CallbackThread;
 import io.dunlin.gossip.loop.EventLoop;
+import io.dunlin.gossip.loop.LoopClock;
+import io.dunlin.gossip.transport.Clock;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A pool of threads shared by members in one JVM. Each member runs on one thread of the pool; without a pool, each
- * member has its own thread. One thread can serve several hundred idle members. Close the pool after closing its
- * members.
+ * member has its own thread. One thread can serve several hundred idle members. The members of one thread also share the
+ * thread that calls their {@linkplain GossipListener listeners}, so a listener that blocks delays the others.
  */
 public final class GossipThreads implements AutoCloseable {
     private static final int MAX_THREADS = 64;
+    private static final Duration LISTENER_TIMEOUT = Duration.ofSeconds(2);
 
-    private final List<EventLoop> loops;
+    /** The memory for each kind of event that waits for a listener, in bytes. */
+    private static final long LISTENER_BUDGET =
+            Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+    private final List<Pair> pairs;
     private final AtomicInteger assigned = new AtomicInteger();
 
-    private GossipThreads(List<EventLoop> loops) {
-        this.loops = List.copyOf(loops);
+    // Guarded by this.
+    private final Set<ProtocolThread> members = new HashSet<>();
+    private boolean isClosed;
+
+    /** An event loop, and the thread for the listeners of its members. */
+    record Pair(EventLoop loop, Clock clock, CallbackThread listeners) {
+        void shutdown() {
+            loop.shutdown();
+            listeners.shutdown();
+        }
+    }
+
+    private GossipThreads(List<Pair> pairs) {
+        this.pairs = List.copyOf(pairs);
     }
 
     /** Starts a pool of daemon threads named {@code dunlin-gossip-<number>}. */
@@ -26,46 +49,63 @@ public final class GossipThreads implements AutoCloseable {
         if (count < 1 || count > MAX_THREADS) {
             throw new IllegalArgumentException("invalid thread count " + count + ": expected 1 to " + MAX_THREADS);
         }
-        var loops = new ArrayList<EventLoop>();
+        var pairs = new ArrayList<Pair>();
         try {
-            while (loops.size() < count) {
-                loops.add(startLoop(Integer.toString(loops.size())));
+            while (pairs.size() < count) {
+                pairs.add(startPair(Integer.toString(pairs.size())));
             }
-            return new GossipThreads(loops);
+            return new GossipThreads(pairs);
         } catch (IOException e) {
             throw new IllegalStateException("cannot start " + count + " gossip threads: " + e.getMessage(), e);
         } finally {
-            if (loops.size() < count) {
-                loops.forEach(EventLoop::shutdown);
+            if (pairs.size() < count) {
+                pairs.forEach(Pair::shutdown);
             }
         }
     }
 
     /** Starts a pool with one thread for a single member. */
     static GossipThreads of(String member) throws IOException {
-        return new GossipThreads(List.of(startLoop(member)));
+        return new GossipThreads(List.of(startPair(member)));
     }
 
-    private static EventLoop startLoop(String name) throws IOException {
-        return EventLoop.start("dunlin-gossip-" + name, System::nanoTime);
+    private static Pair startPair(String suffix) throws IOException {
+        String name = "dunlin-gossip-" + suffix;
+        EventLoop loop = EventLoop.start(name, System::nanoTime);
+        var clock = new LoopClock(loop, System::currentTimeMillis);
+        return new Pair(loop, clock, new CallbackThread(name + "-listener", clock, LISTENER_BUDGET, LISTENER_TIMEOUT));
     }
 
-    /** Returns the event loop to assign to the next member. */
-    EventLoop next() {
-        return loops.get(Math.floorMod(assigned.getAndIncrement(), loops.size()));
+    /** Returns the threads to assign to the next member. */
+    Pair next() {
+        return pairs.get(Math.floorMod(assigned.getAndIncrement(), pairs.size()));
     }
 
-    /**
-     * Stops the threads and waits for them to terminate. Idempotent. Must not be called from one of the pool's threads.
-     */
+    synchronized void add(ProtocolThread member) {
+        if (isClosed) {
+            throw new IllegalStateException("the gossip threads are closed");
+        }
+        members.add(member);
+    }
+
+    synchronized void remove(ProtocolThread member) {
+        members.remove(member);
+    }
+
+    /** Closes the members that are still running, stops the threads, and waits for the protocol's to end. Idempotent. */
     @Override
     public void close() {
-        shutdown();
-        loops.forEach(EventLoop::awaitTermination);
-    }
-
-    /** Stops the threads after their pending tasks have run, without waiting for termination. */
-    void shutdown() {
-        loops.forEach(EventLoop::shutdown);
+        List<ProtocolThread> running;
+        synchronized (this) {
+            isClosed = true;
+            running = List.copyOf(members);
+        }
+        running.forEach(ProtocolThread::close);
+        pairs.forEach(Pair::shutdown);
+        for (Pair pair : pairs) {
+            if (!pair.loop().inEventLoop()) {
+                pair.loop().awaitTermination();
+            }
+        }
     }
 }

@@ -1,56 +1,44 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.callbacks.Callback;
+import io.dunlin.gossip.callbacks.Callbacks;
 import io.dunlin.gossip.forwarding.RoutingDrop;
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Refused;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Forwards protocol events to a {@link GossipListener}, isolates the protocol from the listener's exceptions, and logs
- * dropped messages.
- */
+/** Forwards protocol events to a {@link GossipListener}, and logs dropped messages. */
 final class ListenerDispatcher implements Observer {
     private static final PrintableLog LOG = PrintableLog.of(ListenerDispatcher.class);
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final String name;
     private final GossipListener listener;
-    private final Clock clock;
-    private long nextLogNanos;
+    private final Callbacks callbacks;
 
-    ListenerDispatcher(String name, GossipListener listener, Clock clock) {
+    ListenerDispatcher(String name, GossipListener listener, Callbacks callbacks) {
         this.name = name;
         this.listener = listener;
-        this.clock = clock;
-        this.nextLogNanos = clock.nanoTime();
+        this.callbacks = callbacks;
     }
 
     @Override
     public void joined(Member member) {
-        dispatch(() -> listener.joined(member));
+        dispatch(new MemberChanged(this, member, false, true));
     }
 
     @Override
     public void updated(Member member) {
-        dispatch(() -> listener.updated(member));
+        dispatch(new MemberChanged(this, member, true, true));
     }
 
     @Override
     public void departed(Member member) {
-        dispatch(() -> {
-            if (member.state() == Member.State.LEFT) {
-                listener.left(member);
-            } else {
-                listener.failed(member);
-            }
-        });
+        dispatch(new MemberChanged(this, member, true, false));
     }
 
     @Override
@@ -83,19 +71,56 @@ final class ListenerDispatcher implements Observer {
     }
 
     void message(Bytes data) {
-        dispatch(() -> listener.message(data));
+        dispatch(new Received(listener, data));
     }
 
-    private void dispatch(Runnable call) {
-        try {
-            call.run();
-        } catch (RuntimeException e) {
-            long now = clock.nanoTime();
-            if (now - nextLogNanos
-                    >= 0) { // rate-limited, because a peer's messages could trigger the failure repeatedly
-                nextLogNanos = now + LOG_INTERVAL_NANOS;
-                LOG.error("gossip {}: the listener threw an exception", name, e);
+    private void dispatch(Callback call) {
+        if (!GossipListener.NONE.equals(listener)) { // Without calls, no listener thread starts.
+            callbacks.dispatch(call);
+        }
+    }
+
+    private record MemberChanged(ListenerDispatcher to, Member member, boolean wasLive, boolean isLive)
+            implements Callback.Change {
+        @Override
+        public void run() {
+            if (!wasLive) {
+                to.listener.joined(member);
+            } else if (isLive) {
+                to.listener.updated(member);
+            } else if (member.state() == Member.State.LEFT) {
+                to.listener.left(member);
+            } else {
+                to.listener.failed(member);
             }
+        }
+
+        @Override
+        public int retainedBytes() {
+            return member.name().length() + member.meta().length();
+        }
+
+        @Override
+        public Object subject() {
+            return List.of(to, member.name());
+        }
+
+        @Override
+        public Callback.@Nullable Change after(Callback.Change earlier) {
+            boolean isKnown = ((MemberChanged) earlier).wasLive;
+            return isKnown || isLive ? new MemberChanged(to, member, isKnown, isLive) : null;
+        }
+    }
+
+    private record Received(GossipListener listener, Bytes data) implements Callback {
+        @Override
+        public void run() {
+            listener.message(data);
+        }
+
+        @Override
+        public int retainedBytes() {
+            return data.length();
         }
     }
 

@@ -1,5 +1,7 @@
 package io.dunlin.gossip;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 
 /**
@@ -42,6 +44,21 @@ public record Profile(
         Duration pushPullInterval,
         Duration streamTimeout,
         int retransmitMult) {
+
+    public Profile {
+        requirePositive(probeInterval, "probeInterval");
+        requirePositive(probeTimeout, "probeTimeout");
+        requirePositive(gossipInterval, "gossipInterval");
+        requirePositive(pushPullInterval, "pushPullInterval");
+        requirePositive(streamTimeout, "streamTimeout");
+        requireNonNull(gossipToTheDead, "gossipToTheDead");
+    }
+
+    private static void requirePositive(Duration value, String name) {
+        if (requireNonNull(value, name).isNegative() || value.isZero()) {
+            throw new IllegalArgumentException("invalid " + name + " " + value + ": expected a positive duration");
+        }
+    }
 
     /**
      * Returns the preset for a LAN or a single data center, where round trips take milliseconds and packet loss is

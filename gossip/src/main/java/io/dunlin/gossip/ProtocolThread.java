@@ -1,72 +1,92 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.callbacks.Callbacks;
 import io.dunlin.gossip.loop.EventLoop;
+import io.dunlin.gossip.routing.NonBlocking;
+import io.dunlin.gossip.transport.Clock;
 import java.io.IOException;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The thread that runs a member's protocol, as its callers see it. It passes their requests to the event loop until the
- * member is closed, and then fails those that are still unanswered. Thread-safe.
+ * member is closed. Thread-safe.
  */
 final class ProtocolThread {
     private final String member;
     private final GossipThreads threads;
     private final boolean ownsThreads;
     private final EventLoop loop;
-    private final Set<CompletableFuture<?>> pendingFutures = ConcurrentHashMap.newKeySet();
+    private final Clock clock;
+    private final Callbacks callbacks;
     private final AtomicBoolean closed = new AtomicBoolean();
+    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+
+    /** Stops the protocol. Confined to the event loop. */
+    private Runnable lastTask = () -> {};
 
     /** Uses a thread of the shared pool or, if there is none, starts one for this member. */
-    ProtocolThread(String member, @Nullable GossipThreads shared) throws IOException {
+    ProtocolThread(String member, @Nullable GossipThreads shared, GossipListener listener) throws IOException {
         this.member = member;
         this.threads = shared == null ? GossipThreads.of(member) : shared;
         this.ownsThreads = shared == null;
-        this.loop = threads.next();
+        GossipThreads.Pair pair = threads.next();
+        this.loop = pair.loop();
+        this.clock = pair.clock();
+        this.callbacks = new Callbacks(member, clock, listener instanceof NonBlocking ? null : pair.listeners());
     }
 
     EventLoop loop() {
         return loop;
     }
 
+    Clock clock() {
+        return clock;
+    }
+
+    Callbacks callbacks() {
+        return callbacks;
+    }
+
+    /** Runs the member's first task, and waits for it and for its events. {@link #close} runs the last task. */
+    void start(Callable<?> first, Runnable last) throws IOException {
+        threads.add(this);
+        var _ = call(() -> {
+            requireOpen();
+            lastTask = last;
+            return first.call();
+        });
+        callbacks.flush();
+    }
+
     /** Runs a task on the event loop, unless the member is closed before its turn. */
     void run(Runnable task) {
         requireOpen();
-        try {
-            loop.execute(() -> {
-                if (!closed.get()) {
-                    task.run();
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            throw closed();
-        }
+        clock.execute(() -> {
+            if (!closed.get()) {
+                task.run();
+            }
+        });
     }
 
-    /**
-     * Runs a request on the event loop. The future is completed on another thread, because its dependent actions may be
-     * slow. That is not one of the common pool, which the application may have occupied.
-     */
-    @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
+    /** Runs a request on the event loop. The future completes on a new thread, after the request's events. */
     <T> CompletableFuture<T> submit(Consumer<Consumer<T>> request) {
-        var future = new CompletableFuture<T>();
-        pendingFutures.add(future);
-        run(() -> request.accept(answer -> {
-            pendingFutures.remove(future);
-            future.completeAsync(() -> answer, Thread.ofPlatform().daemon().name("dunlin-gossip-answer")::start);
-        }));
-        return future;
+        requireOpen();
+        return Callbacks.detached(callbacks.request(request));
+    }
+
+    /** Like {@link #submit}, for a request that causes no events. */
+    <T> CompletableFuture<T> submitUnordered(Consumer<Consumer<T>> request) {
+        requireOpen();
+        return Callbacks.detached(callbacks.requestUnordered(request));
     }
 
     /** Runs a task on the event loop and waits for its result. If called on the event loop, runs the task directly. */
-    <T> T call(Callable<T> task) throws IOException {
+    private <T> T call(Callable<T> task) throws IOException {
         try {
             return loop.inEventLoop() ? task.call() : loop.submit(task).get();
         } catch (ExecutionException e) {
@@ -95,46 +115,36 @@ final class ProtocolThread {
 
     void requireOpen() {
         if (closed.get()) {
-            throw closed();
+            throw callbacks.closed();
         }
     }
 
-    private IllegalStateException closed() {
-        return new IllegalStateException("gossip \"" + member + "\" is closed");
-    }
-
-    /** Runs the member's last task, and waits for it and for a thread of its own to end. Idempotent. */
-    void close(Runnable lastTask) {
+    /** Runs the member's last task, and waits for it, for its events, and for an event loop of its own. Idempotent. */
+    void close() {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        Runnable end = () -> {
-            lastTask.run();
-            pendingFutures.forEach(future -> future.completeExceptionally(closed()));
-        };
         if (loop.inEventLoop()) {
-            end.run();
-            if (ownsThreads) {
-                threads.shutdown(); // A thread cannot wait for itself.
-            }
-        } else {
-            var ended = new CompletableFuture<Boolean>();
-            loop.execute(() -> {
-                try {
-                    end.run();
-                } finally {
-                    ended.complete(true);
-                }
-            });
-            ended.join();
-            release();
+            stop();
+        } else if (loop.offer(this::stop)) {
+            var _ = stopped.join();
+        } else { // The pool is being closed at the same time.
+            loop.awaitTermination();
+            callbacks.stop();
+        }
+        callbacks.close();
+        threads.remove(this);
+        if (ownsThreads) {
+            threads.close();
         }
     }
 
-    /** Stops the thread and waits for it, unless it is shared. */
-    void release() {
-        if (ownsThreads) {
-            threads.close();
+    private void stop() {
+        try {
+            lastTask.run();
+        } finally {
+            callbacks.stop();
+            stopped.complete(true);
         }
     }
 }

@@ -1,5 +1,8 @@
 package io.dunlin.gossip;
 
+import static java.util.Objects.requireNonNull;
+
+import io.dunlin.gossip.callbacks.Callbacks;
 import io.dunlin.gossip.table.TableCodec;
 import io.dunlin.gossip.wire.Bytes;
 import java.util.SortedSet;
@@ -13,16 +16,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Reads return the local replica, which is eventually consistent with the other members. All methods are
  * thread-safe. A change made by {@link #put} or {@link #remove} is visible locally once its future completes.
+ *
+ * <p>Such a future completes on the watchers' thread, after they have received the change. If a listener or watcher
+ * blocks for 100 ms, or they are two seconds behind, it completes on another thread instead. Once the member is closed,
+ * it fails with {@link IllegalStateException}, and reads return the last rows.
  */
 public final class Table {
     private final String name;
     private final TableView view;
     private final TableLayer layer;
+    private final Callbacks callbacks;
 
-    Table(String name, TableView view, TableLayer layer) {
+    Table(String name, TableView view, TableLayer layer, Callbacks callbacks) {
         this.name = name;
         this.view = view;
         this.layer = layer;
+        this.callbacks = callbacks;
     }
 
     public String name() {
@@ -34,8 +43,7 @@ public final class Table {
      *
      * @param key the key, up to {@value TableCodec#MAX_KEY} bytes of UTF-8
      * @param value the value, up to {@value TableCodec#MAX_VALUE} bytes. Values of up to about a kilobyte are gossiped
-     *     in packets. Larger ones are fetched by each member from a peer, which takes slightly longer
-     * @return a future that completes on the protocol thread, or never if the member is closed first
+     *     in packets. Larger ones are fetched by each member from a peer, which takes slightly longer. It is copied
      * @throws IllegalArgumentException if the key or value is too long
      */
     public CompletableFuture<PutResult> put(String key, Bytes value) {
@@ -44,18 +52,18 @@ public final class Table {
             throw new IllegalArgumentException(
                     "value of " + value.length() + " bytes is too long: the maximum is " + TableCodec.MAX_VALUE);
         }
-        return layer.put(name, key, value);
+        Bytes copy = Bytes.copyOf(value.array());
+        return callbacks.request(answer -> answer.accept(layer.put(name, key, copy)));
     }
 
     /**
      * Removes this member's row with the given key.
      *
-     * @return a future that yields true if the row existed. It completes on the protocol thread, or never if the member
-     *     is closed first
+     * @return a future that yields true if the row existed
      */
     public CompletableFuture<Boolean> remove(String key) {
         checkKey(key);
-        return layer.remove(name, key);
+        return callbacks.request(answer -> answer.accept(layer.remove(name, key)));
     }
 
     /**
@@ -63,7 +71,7 @@ public final class Table {
      * key, the row of the longest-running member is returned, so the result is the same on every member.
      */
     public @Nullable Row get(String key) {
-        SortedSet<Row> rows = view.rows(key);
+        SortedSet<Row> rows = rows(key);
         return rows.isEmpty() ? null : rows.first();
     }
 
@@ -71,7 +79,7 @@ public final class Table {
      * Returns a snapshot of all rows with the given key, starting with the row written by the longest-running member.
      */
     public SortedSet<Row> rows(String key) {
-        return view.rows(key);
+        return view.rows(requireNonNull(key, "key"));
     }
 
     /**
@@ -85,13 +93,15 @@ public final class Table {
     /**
      * Registers a watcher. The watcher first receives each existing row as {@link RowChange.Added}, and then each
      * change exactly once, in order. {@link #rows} may already reflect changes that the watcher has yet to receive, but
-     * never lags behind the watcher.
+     * never lags behind the watcher. {@link GossipListener} describes what happens if it falls far behind.
      *
      * @return a handle that unregisters the watcher when closed. A notification already in progress on another thread
      *     still completes
+     * @throws IllegalStateException if the member is closed
      */
     public Watching watch(TableWatcher watcher) {
-        var watch = new TableView.Watch(watcher);
+        callbacks.requireOpen();
+        var watch = new WatcherDispatcher(requireNonNull(watcher, "watcher"), callbacks);
         layer.execute(() -> view.add(watch));
         return () -> {
             watch.close();

@@ -17,7 +17,6 @@ import io.dunlin.gossip.wire.ProtocolException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -84,38 +83,28 @@ final class TableLayer implements Layer {
         clock.execute(task);
     }
 
-    CompletableFuture<PutResult> put(String table, String key, Bytes value) {
-        var result = new CompletableFuture<PutResult>();
-        clock.execute(() -> {
-            long version = store.local().version();
-            PutResult put = store.put(table, key, value, clock.nanoTime());
-            spreadSince(version);
-            result.complete(put);
-        });
+    // ---- the application's requests, on the protocol thread
+
+    PutResult put(String table, String key, Bytes value) {
+        long version = store.local().version();
+        PutResult result = store.put(table, key, value, clock.nanoTime());
+        spreadSince(version);
         return result;
     }
 
-    CompletableFuture<Boolean> remove(String table, String key) {
-        var result = new CompletableFuture<Boolean>();
-        clock.execute(() -> {
-            long version = store.local().version();
-            boolean removed = store.remove(table, key, clock.nanoTime());
-            spreadSince(version);
-            result.complete(removed);
-        });
-        return result;
+    boolean remove(String table, String key) {
+        long version = store.local().version();
+        boolean removed = store.remove(table, key, clock.nanoTime());
+        spreadSince(version);
+        return removed;
     }
 
-    CompletableFuture<Boolean> synchronize(String member) {
-        var result = new CompletableFuture<Boolean>();
-        clock.execute(() -> {
-            if (running != null && running.peers.supportsTables(member)) {
-                var _ = running.sync.synchronize(member).thenAccept(result::complete);
-            } else {
-                result.complete(true);
-            }
-        });
-        return result;
+    void synchronize(String member, Consumer<Boolean> answer) {
+        if (running != null && running.peers.supportsTables(member)) {
+            var _ = running.sync.synchronize(member).thenAccept(answer);
+        } else {
+            answer.accept(true);
+        }
     }
 
     private void spreadSince(long version) {
@@ -290,7 +279,7 @@ final class TableLayer implements Layer {
     @Override
     public void compareWith(String member) {
         running().fetch.hurry();
-        var _ = synchronize(member);
+        clock.execute(() -> synchronize(member, _ -> {}));
     }
 
     @Override

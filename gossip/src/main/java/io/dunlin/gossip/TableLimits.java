@@ -1,5 +1,7 @@
 package io.dunlin.gossip;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 
 /**
@@ -32,6 +34,8 @@ public record TableLimits(
     private static final int HEAP_DIVISOR = 4;
 
     public TableLimits {
+        requireNonNull(removalsKept, "removalsKept");
+        requireNonNull(absentKept, "absentKept");
         if (rowsPerOwner < 1 || rows < rowsPerOwner || bytes < 1 || removals < 0) {
             throw new IllegalArgumentException("invalid table limits: rowsPerOwner " + rowsPerOwner + ", rows " + rows
                     + ", bytes " + bytes + ", removals " + removals

@@ -4,11 +4,9 @@ import io.dunlin.gossip.RowChange.Added;
 import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.gossip.RowChange.Removed;
 import io.dunlin.gossip.RowChange.Updated;
-import io.dunlin.gossip.log.PrintableLog;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePSet;
 
@@ -20,10 +18,8 @@ import org.pcollections.TreePSet;
  * row (17 nodes for 100,000 rows), and earlier snapshots are unaffected.
  */
 final class TableView {
-    private static final PrintableLog LOG = PrintableLog.of(TableView.class);
-
     private final String name;
-    private final List<Watch> watches = new CopyOnWriteArrayList<>();
+    private final List<TableWatcher> watchers = new CopyOnWriteArrayList<>();
     private volatile TreePSet<Row> rows = TreePSet.empty(Row.ORDER);
 
     TableView(String name) {
@@ -42,7 +38,7 @@ final class TableView {
     void change(@Nullable Row before, @Nullable Row after, Cause cause) {
         var changed = before == null ? rows : rows.minus(before);
         rows = after == null ? changed : changed.plus(after);
-        if (watches.isEmpty()) {
+        if (watchers.isEmpty()) {
             return;
         }
         if (after == null) {
@@ -55,55 +51,21 @@ final class TableView {
     }
 
     private void dispatch(RowChange change) {
-        for (Watch watch : watches) {
-            dispatch(watch, change);
-        }
-    }
-
-    private static void dispatch(Watch watch, RowChange change) {
-        watch.dispatch(change, watcher -> watcher.changed(change));
+        watchers.forEach(watcher -> watcher.changed(change));
     }
 
     /** Calls {@link TableWatcher#forgot} on every watcher. */
     void forgot(String owner) {
-        for (Watch watch : watches) {
-            watch.dispatch(owner, watcher -> watcher.forgot(owner));
-        }
+        watchers.forEach(watcher -> watcher.forgot(owner));
     }
 
-    /** Reports all existing rows to {@code watch}, and registers it for later changes. */
-    void add(Watch watch) {
-        rows.forEach(row -> dispatch(watch, new Added(row)));
-        watches.add(watch);
+    /** Reports all existing rows to {@code watcher}, and registers it for later changes. */
+    void add(TableWatcher watcher) {
+        rows.forEach(row -> watcher.changed(new Added(row)));
+        watchers.add(watcher);
     }
 
-    void remove(Watch watch) {
-        watches.remove(watch);
-    }
-
-    /** A registered watcher, which receives notifications until it is closed. */
-    static final class Watch {
-        private final TableWatcher watcher;
-        private volatile boolean closed;
-
-        Watch(TableWatcher watcher) {
-            this.watcher = watcher;
-        }
-
-        void close() {
-            closed = true;
-        }
-
-        @SuppressWarnings("CatchingUnchecked") // a failing watcher must not keep the others from being notified
-        private void dispatch(Object what, Consumer<TableWatcher> callback) {
-            if (closed) {
-                return;
-            }
-            try {
-                callback.accept(watcher);
-            } catch (RuntimeException e) {
-                LOG.warn("a table watcher failed while handling {}", what, e);
-            }
-        }
+    void remove(TableWatcher watcher) {
+        watchers.remove(watcher);
     }
 }

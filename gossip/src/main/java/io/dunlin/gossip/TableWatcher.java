@@ -1,13 +1,11 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.transport.Clock;
-
 /** Receives the changes to a table. */
 @FunctionalInterface
 public interface TableWatcher {
     /**
-     * Called for each change, on the protocol thread ({@link Clock}). Must not block; hand longer work to another
-     * thread.
+     * Called for each change, on the thread of the member's {@link GossipListener}, whose rules apply. It may block,
+     * which delays the listener and the other watchers.
      */
     void changed(RowChange change);
 

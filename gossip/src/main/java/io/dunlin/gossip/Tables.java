@@ -1,5 +1,8 @@
 package io.dunlin.gossip;
 
+import static java.util.Objects.requireNonNull;
+
+import io.dunlin.gossip.callbacks.Callbacks;
 import io.dunlin.gossip.table.TableCodec;
 import io.dunlin.gossip.transport.Clock;
 import java.util.concurrent.CompletableFuture;
@@ -16,8 +19,15 @@ import java.util.random.RandomGenerator;
  */
 public final class Tables {
     private final TableLayer layer;
+    private final Callbacks callbacks;
 
+    /** Creates tables that call their watchers on the protocol thread, as a simulation requires. */
     Tables(String localName, Clock clock, RandomGenerator random, TableLimits limits) {
+        this(localName, clock, random, limits, new Callbacks(localName, clock, null));
+    }
+
+    Tables(String localName, Clock clock, RandomGenerator random, TableLimits limits, Callbacks callbacks) {
+        this.callbacks = callbacks;
         this.layer = new TableLayer(localName, clock, random, limits);
     }
 
@@ -37,7 +47,7 @@ public final class Tables {
             throw new IllegalArgumentException(
                     "invalid table name of " + bytes + " bytes (expected 1 to " + TableCodec.MAX_TABLE + "): " + name);
         }
-        return new Table(name, layer.view(name), layer);
+        return new Table(name, layer.view(name), layer, callbacks);
     }
 
     /**
@@ -45,11 +55,12 @@ public final class Tables {
      * lacks are then transferred in the background, so a repeated call soon yields true.
      *
      * @return a future that yields true if the member has the same rows, or is not a live member with tables. It yields
-     *     false if the rows differ or the member does not respond within about 100 ms. It completes on the protocol
-     *     thread, or never if the local member is closed first
+     *     false if the rows differ or the member does not respond within about 100 ms. It completes like the
+     *     futures of a {@link Table}
      */
     public CompletableFuture<Boolean> synchronize(String member) {
-        return layer.synchronize(member);
+        requireNonNull(member, "member");
+        return callbacks.request(answer -> layer.synchronize(member, answer));
     }
 
     /**

@@ -47,7 +47,7 @@ final class BareMember implements AutoCloseable {
         this.name = name;
         this.events = new EventLog(name);
         this.threads = GossipThreads.of(name);
-        this.loop = threads.next();
+        this.loop = threads.next().loop();
         ProtocolConfig usual = ProtocolConfig.of(name, JavaMember.profile());
         var config = new ProtocolConfig(
                 name,

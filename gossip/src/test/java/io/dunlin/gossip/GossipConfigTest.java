@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -20,7 +21,7 @@ class GossipConfigTest {
 
     @Test
     void eachSetterChangesOnlyItsOwnField() {
-        var ring = KeyRing.of(new byte[16]);
+        var ring = KeyRing.of("k".repeat(16).getBytes(UTF_8));
         GossipConfig all = CONFIG.listen("10.0.0.1")
                 .advertise("[fd00::1]:80")
                 .join("a", "b:1")
@@ -70,7 +71,8 @@ class GossipConfigTest {
                 mistake(config -> config.label("é".repeat(128)), "256 bytes", "255"),
                 mistake(config -> config.meta(Bytes.wrap(new byte[513])), "513 bytes", "512"),
                 mistake(
-                        config -> config.meta(Bytes.wrap(new byte[476])).encrypted(KeyRing.of(new byte[16])),
+                        config -> config.meta(Bytes.wrap(new byte[476]))
+                                .encrypted(KeyRing.of("k".repeat(16).getBytes(UTF_8))),
                         "476 bytes",
                         "475"),
                 mistake(config -> config.protocol(0), "version 0", "1 to 5"),

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.gossip.routing.NonBlocking;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.transport.TransportCounter;
 import io.dunlin.gossip.wire.Bytes;
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -30,6 +33,8 @@ class GossipTest {
             GossipConfig.named("a").listen("127.0.0.1:0").profile(Profile.local());
 
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
+
+    private interface OnProtocolThread extends GossipListener, NonBlocking {}
 
     @AfterEach
     void end() throws Exception {
@@ -85,6 +90,8 @@ class GossipTest {
         b.close();
 
         a.await("left b");
+        assertThat(a.gossip().members()).hasSize(2);
+        assertThat(a.gossip().liveMembers()).extracting(Member::name).containsExactly("a");
         assertThat(a.events().all(event -> event.startsWith("failed"))).isEmpty();
     }
 
@@ -159,10 +166,22 @@ class GossipTest {
         gossip.close();
 
         assertThat(threads).singleElement().satisfies(thread -> {
-            assertThat(thread.getName()).isEqualTo("dunlin-gossip-a");
+            assertThat(thread.getName()).isEqualTo("dunlin-gossip-a-listener");
             assertThat(thread.isDaemon()).isTrue();
             thread.join();
         });
+    }
+
+    @Test
+    void aNodesWatchersRunOnTheProtocolThread() throws Exception {
+        try (var gossip = Gossip.start(CONFIG.tables(TableLimits.DEFAULT), new OnProtocolThread() {})) {
+            var thread = new CompletableFuture<Thread>();
+            Table table = gossip.tables().table("t");
+            table.watch(_ -> thread.complete(Thread.currentThread()));
+            table.put("k", Bytes.EMPTY).get();
+
+            assertThat(thread.resultNow().getName()).isEqualTo("dunlin-gossip-a");
+        }
     }
 
     @Test
@@ -250,7 +269,9 @@ class GossipTest {
     void closeIsIdempotentAndCompletesPendingFutures() throws Exception {
         var a = Gossip.start(CONFIG);
         Member local = a.local();
-        CompletableFuture<Gossip.Joined> pending = a.join(List.of(HostPort.parse("192.0.2.1:1", 0)));
+        var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        open.push(silent);
+        CompletableFuture<Gossip.Joined> pending = a.join(List.of(new HostPort("127.0.0.1", silent.getLocalPort())));
 
         a.close();
         a.close();
@@ -321,7 +342,7 @@ class GossipTest {
     @Test
     void broadcastsBeyondTheLimitAreRefusedAtOnce() throws Exception {
         var held = new CompletableFuture<Void>();
-        var a = Gossip.start(CONFIG, new GossipListener() {
+        var a = Gossip.start(CONFIG, new OnProtocolThread() {
             @Override
             public void updated(Member member) {
                 held.join(); // block the event loop, so that nothing is sent
@@ -344,7 +365,7 @@ class GossipTest {
     void messagesBeyondTheLimitAreDroppedAndCountedUntilTheQueueDrains() throws Exception {
         var blocked = new CompletableFuture<Void>();
         var held = new CompletableFuture<Void>();
-        var a = Gossip.start(CONFIG, new GossipListener() {
+        var a = Gossip.start(CONFIG, new OnProtocolThread() {
             @Override
             public void updated(Member member) {
                 blocked.complete(null);

@@ -1,5 +1,7 @@
 package io.dunlin.gossip;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.dunlin.gossip.SimulatedCluster.Event;
 import io.dunlin.gossip.SimulatedCluster.Node;
 import io.dunlin.gossip.SimulatedCluster.Options;
@@ -35,7 +37,7 @@ final class KeyRotationSimulation {
      */
     static final Duration GRACE = Duration.ofSeconds(30);
 
-    private static final byte[] JOIN_KEY = new byte[16];
+    private static final byte[] JOIN_KEY = "k".repeat(16).getBytes(UTF_8);
 
     final SimulatedCluster cluster;
     private final long seed;

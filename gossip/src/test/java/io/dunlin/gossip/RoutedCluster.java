@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.links.Link;
@@ -266,7 +267,7 @@ final class RoutedCluster {
         final Set<String> linkedPeers = new HashSet<>();
         final Set<String> punchedPeers = new HashSet<>();
         final Set<InetSocketAddress> destinations = new HashSet<>();
-        final KeyRing ring = KeyRing.of(new byte[16]);
+        final KeyRing ring = KeyRing.of("k".repeat(16).getBytes(UTF_8));
         Protocol.@Nullable JoinResult joined;
         int dials;
         boolean isSilent;

@@ -1,6 +1,7 @@
 package io.dunlin.gossip;
 
 import static io.dunlin.gossip.transport.TestAddresses.literal;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,7 +40,9 @@ class RoutingLoopbackTest {
     }
 
     private static GossipConfig shared(GossipConfig config) {
-        return config.profile(Profile.lan()).label("blue").encrypted(KeyRing.of(new byte[16]));
+        return config.profile(Profile.lan())
+                .label("blue")
+                .encrypted(KeyRing.of("k".repeat(16).getBytes(UTF_8)));
     }
 
     private JavaMember routed(String name, UnaryOperator<GossipConfig> change) throws IOException {

@@ -25,12 +25,12 @@ class TableStoreTest {
     private final List<RowChange> changes = new ArrayList<>();
 
     TableStoreTest() {
-        store.view("t").add(new TableView.Watch(changes::add));
+        store.view("t").add(changes::add);
     }
 
     private List<String> watchOwners() {
         var told = new ArrayList<String>();
-        store.view("t").add(new TableView.Watch(new TableWatcher() {
+        store.view("t").add(new TableWatcher() {
             @Override
             public void changed(RowChange change) {
                 told.add(change.getClass().getSimpleName());
@@ -40,7 +40,7 @@ class TableStoreTest {
             public void forgot(String owner) {
                 told.add("forgot " + owner);
             }
-        }));
+        });
         return told;
     }
 

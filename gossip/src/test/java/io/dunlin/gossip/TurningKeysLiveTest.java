@@ -34,7 +34,7 @@ class TurningKeysLiveTest {
 
     private static byte[] key(int number) {
         var key = new byte[16];
-        Arrays.fill(key, (byte) number);
+        Arrays.fill(key, (byte) ~number);
         return key;
     }
 

@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -379,8 +380,10 @@ class AddressConflictTest {
                 brief,
                 brief,
                 4);
-        GossipConfig gossip =
-                GossipConfig.named(name).listen(host).profile(profile).encrypted(KeyRing.of(new byte[32]));
+        GossipConfig gossip = GossipConfig.named(name)
+                .listen(host)
+                .profile(profile)
+                .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8)));
         NodeConfig config = NodeConfig.named(name)
                 .dataPath(host)
                 .workers(1)

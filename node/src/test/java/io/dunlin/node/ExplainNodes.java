@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
@@ -80,7 +81,7 @@ public final class ExplainNodes implements AutoCloseable {
 
     /** Starts a node that joins a. The cluster's gossip key is number 0. */
     public OverlayNode start(String name, int number, int key) throws IOException {
-        var secret = new byte[32];
+        var secret = "k".repeat(32).getBytes(UTF_8);
         secret[0] = (byte) key;
         GossipConfig gossip = GossipConfig.named(name)
                 .listen(address(number))

@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.wire.Bytes;
@@ -504,7 +505,8 @@ class ExplainTest {
         var started = new ArrayList<OverlayNode>();
         for (String name : List.of("public", "hidden")) {
             NodeConfig config = loopback.config(name, nodes.address(10 + started.size()))
-                    .gossip(loopback.gossip(name).encrypted(KeyRing.of(new byte[32])));
+                    .gossip(loopback.gossip(name)
+                            .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8))));
             // Nothing listens at the advertised address, so the second node cannot be dialed.
             OverlayNode node = nodes.own(
                     loopback.start(config, started.isEmpty() ? options : options.advertise(nodes.address(19))));

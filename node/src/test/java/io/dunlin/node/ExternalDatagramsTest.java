@@ -48,7 +48,7 @@ class ExternalDatagramsTest {
         GossipConfig gossip = loopback.gossip(name);
         return loopback.start(loopback.config(name, address)
                 .names(NamesConfig.DEFAULT.upstream(UpstreamConfig.of(List.of()))) // no upstream DNS servers
-                .gossip(isEncrypted ? gossip.encrypted(KeyRing.of(new byte[16])) : gossip));
+                .gossip(isEncrypted ? gossip.encrypted(KeyRing.of("k".repeat(16).getBytes(UTF_8))) : gossip));
     }
 
     private static NetworkSpec network(boolean isEncrypted) {

@@ -1,5 +1,7 @@
 package io.dunlin.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
@@ -25,7 +27,7 @@ final class FastKeys {
         var gossip = GossipConfig.named(name)
                 .listen(dataPath)
                 .profile(Profile.local())
-                .encrypted(KeyRing.of(new byte[32]));
+                .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8)));
         return NodeConfig.named(name)
                 .dataPath(dataPath)
                 .gossip(seed.isEmpty() ? gossip : gossip.join(seed))

@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.wire.KeyRing;
@@ -50,8 +51,9 @@ class FirstConnectionTest {
     }
 
     private OverlayNode start(String name, String address) throws IOException {
-        return loopback.start(
-                loopback.config(name, address).gossip(loopback.gossip(name).encrypted(KeyRing.of(new byte[16]))));
+        return loopback.start(loopback.config(name, address)
+                .gossip(loopback.gossip(name)
+                        .encrypted(KeyRing.of("k".repeat(16).getBytes(UTF_8)))));
     }
 
     private static boolean isReady(OverlayNode node) {

@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.Gossip;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class GossipCaptureNamespaceTest {
     private static final int ENOUGH = 150;
-    private static final byte[] JOIN_KEY = new byte[16];
+    private static final byte[] JOIN_KEY = "k".repeat(16).getBytes(UTF_8);
 
     @TempDir
     private Path directory;

@@ -2,6 +2,7 @@ package io.dunlin.node;
 
 import static io.dunlin.node.LoopbackNodes.carries;
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,7 +33,8 @@ class KeyRotationTest {
 
     private OverlayNode start(String name, String address, KeysConfig keys) throws IOException {
         return loopback.start(loopback.config(name, address)
-                .gossip(loopback.gossip(name).encrypted(KeyRing.of(new byte[16])))
+                .gossip(loopback.gossip(name)
+                        .encrypted(KeyRing.of("k".repeat(16).getBytes(UTF_8))))
                 .keys(keys));
     }
 

@@ -1,5 +1,7 @@
 package io.dunlin.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.testkit.Await;
@@ -142,7 +144,9 @@ final class NatLab implements AutoCloseable {
     }
 
     static NodeConfig config(String name, String address, String seed) {
-        var gossip = GossipConfig.named(name).listen(address).encrypted(KeyRing.of(new byte[32]));
+        var gossip = GossipConfig.named(name)
+                .listen(address)
+                .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8)));
         return NodeConfig.named(name)
                 .dataPath(address)
                 .underlayMtu(1500)

@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.GossipConfig;
@@ -71,7 +72,7 @@ class NatNamespaceTest {
                 .join("192.168.39.1");
         var network = NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24");
         if (isEncrypted) {
-            var key = new byte[32];
+            var key = "k".repeat(32).getBytes(UTF_8);
             gossip = gossip.encrypted(KeyRing.of(key));
             natted = natted.encrypted(KeyRing.of(key));
             network = network.encrypted();

@@ -2,6 +2,7 @@ package io.dunlin.node;
 
 import static io.dunlin.testkit.Await.await;
 import static io.dunlin.testkit.Frames.payload;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -152,7 +153,7 @@ class NodeLifecycleTest {
     void aStartThatFailsLeavesNothingBehind(String what, @TempDir Path directory) throws Exception {
         Path none = Files.writeString(directory.resolve("none"), "none");
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var ring = KeyRing.of(new byte[32])) {
+                var ring = KeyRing.of("k".repeat(32).getBytes(UTF_8))) {
             var gossip = GossipConfig.named("unlucky")
                     .listen("127.0.0.1:" + (what.equals("gossip") ? taken.getLocalPort() : 0))
                     .encrypted(ring);

@@ -2,6 +2,7 @@ package io.dunlin.node;
 
 import static io.dunlin.node.LoopbackNodes.carries;
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -122,7 +123,9 @@ class OutboundOnlyNodeTest {
         seed.close();
         nodes.add(OverlayNode.start(
                 loopback.config("a", "127.0.46.1")
-                        .gossip(GossipConfig.named("a").listen(port).encrypted(KeyRing.of(new byte[32]))),
+                        .gossip(GossipConfig.named("a")
+                                .listen(port)
+                                .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8)))),
                 REACHABLE));
         await(
                 this::describe,
@@ -132,7 +135,8 @@ class OutboundOnlyNodeTest {
     private OverlayNode start(String name, String address, NodeOptions options) throws IOException {
         NodeConfig config = loopback.config(name, address)
                 .keys(new KeysConfig(QUICK, null))
-                .gossip(loopback.gossip(name).encrypted(KeyRing.of(new byte[32])));
+                .gossip(loopback.gossip(name)
+                        .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8))));
         OverlayNode node = loopback.start(config, options);
         nodes.add(node);
         return node;

@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.GossipConfig;
@@ -69,7 +70,7 @@ class PathMtuNamespaceTest {
     private OverlayNode start(String host, String name, String address, boolean isEncrypted) throws IOException {
         var gossip = GossipConfig.named(name).listen(address);
         if (isEncrypted) {
-            gossip = gossip.encrypted(KeyRing.of(new byte[32]));
+            gossip = gossip.encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8)));
         }
         if (!name.equals("a")) {
             gossip = gossip.join(address.contains(":") ? "fd39::1" : "192.168.39.1");

@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -56,7 +57,7 @@ final class PolicyNodes implements AutoCloseable {
     }
 
     GossipConfig gossip(String name) {
-        return loopback.gossip(name).encrypted(KeyRing.of(new byte[32]));
+        return loopback.gossip(name).encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8)));
     }
 
     OverlayNode start(int number) throws IOException {

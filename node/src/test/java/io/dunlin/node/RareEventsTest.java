@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.wire.KeyRing;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the Flight Recorder events that a node emits during its lifetime. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class RareEventsTest {
-    private static final KeyRing RING = KeyRing.of(new byte[32]);
+    private static final KeyRing RING = KeyRing.of("k".repeat(32).getBytes(UTF_8));
 
     private final LoopbackNodes loopback = new LoopbackNodes();
 

@@ -3,6 +3,7 @@ package io.dunlin.node;
 import static io.dunlin.node.LoopbackNodes.carries;
 import static io.dunlin.node.RelayCapture.readable;
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.GossipConfig;
@@ -36,7 +37,7 @@ class RelayCaptureNamespaceTest {
     private static final String RELAY = "192.168.39.1";
     private static final String B = "192.168.39.2";
     private static final String C = "192.168.39.3";
-    private static final byte[] JOIN_KEY = new byte[32];
+    private static final byte[] JOIN_KEY = "k".repeat(32).getBytes(UTF_8);
     private static final int PACKETS = 20;
     private static final int STATIC_SPI = 0x8000_0001;
 

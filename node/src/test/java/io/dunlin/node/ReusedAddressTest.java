@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.GossipConfig;
@@ -76,7 +77,9 @@ class ReusedAddressTest {
     }
 
     private static OverlayNode start(String name, int host) throws IOException {
-        GossipConfig gossip = GossipConfig.named(name).listen(PREFIX + host).encrypted(KeyRing.of(new byte[32]));
+        GossipConfig gossip = GossipConfig.named(name)
+                .listen(PREFIX + host)
+                .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8)));
         return OverlayNode.start(NodeConfig.named(name)
                 .dataPath(PREFIX + host)
                 .underlayMtu(1500)

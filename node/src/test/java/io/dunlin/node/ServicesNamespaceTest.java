@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.GossipConfig;
@@ -90,7 +91,7 @@ class ServicesNamespaceTest {
             var gossip =
                     GossipConfig.named("n" + number).listen(address + ":7946").profile(Profile.local());
             gossip = seed.isEmpty() ? gossip : gossip.join(seed);
-            gossip = isEncrypted ? gossip.encrypted(KeyRing.of(new byte[16])) : gossip;
+            gossip = isEncrypted ? gossip.encrypted(KeyRing.of("k".repeat(16).getBytes(UTF_8))) : gossip;
             var node = hosts.start(
                     "h" + number,
                     NodeConfig.named("n" + number)

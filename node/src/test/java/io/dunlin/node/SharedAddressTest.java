@@ -2,6 +2,7 @@ package io.dunlin.node;
 
 import static io.dunlin.node.LoopbackNodes.carries;
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -51,7 +52,7 @@ class SharedAddressTest {
             RotationConfig.DEFAULT.waiting(Duration.ofSeconds(2), Duration.ofMillis(300), Duration.ofSeconds(1));
 
     private final List<OverlayNode> nodes = new CopyOnWriteArrayList<>();
-    private final KeyRing ring = KeyRing.of(new byte[32]);
+    private final KeyRing ring = KeyRing.of("k".repeat(32).getBytes(UTF_8));
     private SocketKind socket = SocketKind.PORTABLE;
     private boolean isEncrypted;
 

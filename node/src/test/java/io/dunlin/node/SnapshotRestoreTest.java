@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
@@ -21,7 +22,9 @@ class SnapshotRestoreTest {
     private final LoopbackNodes loopback = new LoopbackNodes();
 
     private NodeConfig config(String name, String address) {
-        return loopback.config(name, address).gossip(loopback.gossip(name).encrypted(KeyRing.of(new byte[32])));
+        return loopback.config(name, address)
+                .gossip(loopback.gossip(name)
+                        .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8))));
     }
 
     /** Returns the path key of node b, as the given node has learned it. */

@@ -1,5 +1,7 @@
 package io.dunlin.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
@@ -57,7 +59,7 @@ final class SocketsLab implements AutoCloseable {
                         .gossip(GossipConfig.named(host)
                                 .listen(address)
                                 .profile(Profile.local())
-                                .encrypted(KeyRing.of(new byte[32]))
+                                .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8)))
                                 .join("192.168.39.1")));
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.Gossip;
@@ -86,7 +87,7 @@ class UnauthenticatedPeersNamespaceTest {
                 .listen("192.168.39.2:7947")
                 .join("192.168.39.1")
                 .profile(Profile.local())
-                .encrypted(KeyRing.of(new byte[32]));
+                .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8)));
     }
 
     @AfterEach

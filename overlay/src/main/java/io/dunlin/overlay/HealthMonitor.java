@@ -75,7 +75,9 @@ final class HealthMonitor {
     private void deliver(Consumer<OverlayHealth> listener, OverlayHealth health) {
         try {
             listener.accept(health);
-        } catch (RuntimeException e) {
+        } catch (OutOfMemoryError e) {
+            throw e; // The loop restarts, and reports the health again.
+        } catch (Throwable e) {
             LOG.error("node {}: a health listener has failed", attached.node().name(), e);
         }
     }

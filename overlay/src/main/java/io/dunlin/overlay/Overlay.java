@@ -134,29 +134,7 @@ public final class Overlay implements Closeable {
      * @throws UnknownHostException if no running workload has the name
      */
     public List<InetAddress> resolve(String name) throws UnknownHostException {
-        List<IpAddress> found = network()
-                .services()
-                .zone()
-                .flatMap(zone -> zone.addressesOf(name))
-                .orElseGet(() -> literal(name));
-        if (found.isEmpty()) {
-            String problem = "no running endpoint or service in network "
-                    + network().spec().name() + " has this name";
-            throw endpoint().socketHost().unknownHost(name, problem);
-        }
-        var addresses = new ArrayList<InetAddress>();
-        for (IpAddress each : found) {
-            addresses.add(InetAddress.getByAddress(name, each.toInetAddress().getAddress()));
-        }
-        return List.copyOf(addresses);
-    }
-
-    private static List<IpAddress> literal(String text) {
-        try {
-            return List.of(IpAddress.parse(text));
-        } catch (IllegalArgumentException _) {
-            return List.of(); // It is a name.
-        }
+        return NameResolver.resolve(network(), endpoint(), Objects.requireNonNull(name, "name"));
     }
 
     /**
@@ -335,7 +313,8 @@ public final class Overlay implements Closeable {
                         "invalid key length of " + bytes.length + " bytes: expected 16, 24 or 32 random bytes");
             }
             byte[] copy = bytes.clone();
-            key = Optional.of(Secret.fixed(() -> KeyRing.of(copy.clone())));
+            KeyRing.of(copy).close(); // This refuses a wiped key now, and not in start().
+            key = Optional.of(Secret.fixed(() -> KeyRing.of(copy)));
             return this;
         }
 

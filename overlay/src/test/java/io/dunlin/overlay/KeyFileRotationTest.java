@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class KeyFileRotationTest {
-    private static final String OLD = "A".repeat(43) + "=";
+    private static final String OLD = "E".repeat(43) + "=";
     private static final String NEW = "Q".repeat(43) + "=";
 
     @TempDir

@@ -1,6 +1,7 @@
 package io.dunlin.overlay;
 
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -215,7 +216,7 @@ class OverlayTest {
         try (Overlay web = program("web", 1).start()) {
             assertThatIOException()
                     .isThrownBy(() -> keyless("app", 2)
-                            .key(new byte[32])
+                            .key("k".repeat(32).getBytes(UTF_8))
                             .join(web.joinAddress())
                             .timeout(FOREVER)
                             .start())

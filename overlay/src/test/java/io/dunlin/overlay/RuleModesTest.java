@@ -1,6 +1,7 @@
 package io.dunlin.overlay;
 
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,7 +31,7 @@ class RuleModesTest {
         return Overlay.named(service + host)
                 .service(service)
                 .address("127.0.186." + host)
-                .key(new byte[32])
+                .key("k".repeat(32).getBytes(UTF_8))
                 .nodeOptions(NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy()));
     }
 

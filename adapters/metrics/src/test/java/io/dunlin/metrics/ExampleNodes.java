@@ -1,6 +1,7 @@
 package io.dunlin.metrics;
 
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
@@ -44,7 +45,7 @@ record ExampleNodes(OverlayNode first, OverlayNode second) implements AutoClosea
         var gossip = GossipConfig.named("host" + number)
                 .listen(address(number))
                 .profile(Profile.local())
-                .encrypted(KeyRing.of(new byte[32]));
+                .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8)));
         return OverlayNode.start(NodeConfig.named("host" + number)
                 .dataPath(address(number))
                 .underlayMtu(1500)

@@ -131,9 +131,7 @@ public final class GossipAgent {
             events.event("members")
                     .with(
                             "list",
-                            gossip.members().stream()
-                                    .filter(member -> member.state() == Member.State.ALIVE
-                                            || member.state() == Member.State.SUSPECT)
+                            gossip.liveMembers().stream()
                                     .sorted(Comparator.comparing(Member::name))
                                     .map(member -> member.name() + "=" + HostPort.text(member.address()))
                                     .toList())

@@ -1,5 +1,6 @@
 package io.dunlin.cli.gossip;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -156,9 +157,9 @@ class GossipAgentTest {
 
     @Test
     void changesItsKeysAndShowsNoneOfThem() throws Exception {
-        String first = Base64.getEncoder().encodeToString(new byte[16]);
-        String second = Base64.getEncoder().encodeToString(new byte[32]);
-        KeyRing ring = KeyRing.of(new byte[16]);
+        String first = Base64.getEncoder().encodeToString("k".repeat(16).getBytes(UTF_8));
+        String second = Base64.getEncoder().encodeToString("k".repeat(32).getBytes(UTF_8));
+        KeyRing ring = KeyRing.of("k".repeat(16).getBytes(UTF_8));
         var lines = new Lines();
         var agent = start(CONFIG.encrypted(ring), lines);
 

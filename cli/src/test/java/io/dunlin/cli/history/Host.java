@@ -1,5 +1,7 @@
 package io.dunlin.cli.history;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.dunlin.cli.OwnProgram;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
@@ -90,7 +92,8 @@ final class Host {
         Path file = disk.resolveSibling("gossip.key");
         if (!Files.exists(file)) {
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            Files.writeString(file, Base64.getEncoder().encodeToString(new byte[32]));
+            Files.writeString(
+                    file, Base64.getEncoder().encodeToString("k".repeat(32).getBytes(UTF_8)));
         }
         return file;
     }

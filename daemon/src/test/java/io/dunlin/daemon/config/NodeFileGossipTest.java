@@ -98,7 +98,7 @@ class NodeFileGossipTest {
 
     @Test
     void readsKeyRotationSettings(@TempDir Path directory) throws IOException {
-        Path ring = keyFile(directory, "AAAAAAAAAAAAAAAAAAAAAA==\n");
+        Path ring = keyFile(directory, "AQIDBAUGBwgJCgsMDQ4PEA==\n");
         String gossip = GOOD + "gossip: {join: [192.168.39.2], keyFile: " + ring + "}\n";
         var keys = NodeFile.parse("node.yaml", gossip + "keys: {every: 1h30m, ringFile: /var/lib/dunlin/ring}\n")
                 .node()

@@ -63,7 +63,7 @@ class TemporaryNodeTest {
     private @Nullable OverlayNode cluster;
 
     private static KeyRing keys(int of) {
-        var key = new byte[32];
+        var key = "k".repeat(32).getBytes(UTF_8);
         key[0] = (byte) of;
         return KeyRing.of(key);
     }

@@ -1,5 +1,7 @@
 package io.dunlin.gossip.transport;
 
+import static java.util.Objects.requireNonNull;
+
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -22,7 +24,7 @@ public final class MemoryNetwork {
      *     streams
      */
     public MemoryNetwork(BiPredicate<InetAddress, InetAddress> passes) {
-        this.passes = passes;
+        this.passes = requireNonNull(passes, "passes");
     }
 
     /**

@@ -23,6 +23,11 @@ public final class Bytes {
         return array.length == 0 ? EMPTY : new Bytes(array);
     }
 
+    /** Copies {@code array}, which the caller may then reuse. */
+    public static Bytes copyOf(byte[] array) {
+        return wrap(array.clone());
+    }
+
     public static Bytes utf8(String text) {
         return wrap(text.getBytes(UTF_8));
     }

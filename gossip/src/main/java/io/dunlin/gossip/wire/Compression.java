@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The envelope for compressed data, {@code [9]{Algo, Buf}}. LZW is the only algorithm.
  *
- * <p>Not thread-safe. The code tables (96 KiB) are allocated lazily.
+ * <p>Thread-safe. The code tables (96 KiB) are allocated lazily.
  */
 final class Compression {
     private static final int LZW = 0;
@@ -37,7 +37,7 @@ final class Compression {
         return envelope;
     }
 
-    private byte @Nullable [] compress(byte[] body, byte[] buffer) {
+    private synchronized byte @Nullable [] compress(byte[] body, byte[] buffer) {
         LzwEncoder lzw = encoder;
         if (lzw == null) {
             lzw = new LzwEncoder();
@@ -63,7 +63,8 @@ final class Compression {
      *
      * @param budget the limit on decompressed bytes. Output counts against it even if decompression fails
      */
-    byte[] decompress(byte[] bytes, int from, int to, DecompressionBudget budget) throws ProtocolException {
+    synchronized byte[] decompress(byte[] bytes, int from, int to, DecompressionBudget budget)
+            throws ProtocolException {
         var in = new MsgPackReader(bytes, from + 1, to);
         long algorithm = LZW;
         int start = from;

@@ -1,5 +1,7 @@
 package io.dunlin.gossip.wire;
 
+import static java.util.Objects.requireNonNull;
+
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.Provider;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * or strips trailing plaintext that looks like padding. Apart from replaying packets, that is the only attack possible
  * without a key.
  *
- * <p>Not thread-safe, because the ciphers are reused.
+ * <p>Thread-safe. The ciphers are reused, and two threads in one of them could repeat a nonce.
  */
 final class Encryption {
     static final int PADDED = 0;
@@ -52,7 +54,7 @@ final class Encryption {
     Encryption(Keys keys, int version, RandomGenerator nonces) {
         this.keys = keys;
         this.version = version;
-        this.nonces = nonces;
+        this.nonces = requireNonNull(nonces, "nonces");
         this.encryptCipher = newCipher();
         this.decryptCipher = newCipher();
     }
@@ -84,7 +86,7 @@ final class Encryption {
      * @param by the encryption key. If it is null or has been wiped, the primary key is used instead
      * @param authenticated the additional authenticated data
      */
-    void encrypt(KeyRing.@Nullable Key by, byte[] text, byte[] out, int offset, byte[]... authenticated) {
+    synchronized void encrypt(KeyRing.@Nullable Key by, byte[] text, byte[] out, int offset, byte[]... authenticated) {
         out[offset] = (byte) version;
         nonces.nextBytes(nonce);
         System.arraycopy(nonce, 0, out, offset + NONCE_OFFSET, nonce.length);
@@ -124,7 +126,7 @@ final class Encryption {
     record Decrypted(Bytes text, KeyRing.Key by) {}
 
     /** Decrypts the range of {@code bytes} from {@code from} to {@code to}, trying each key in turn. */
-    Decrypted decrypt(byte[] bytes, int from, int to, byte[]... authenticated) throws ProtocolException {
+    synchronized Decrypted decrypt(byte[] bytes, int from, int to, byte[]... authenticated) throws ProtocolException {
         if (from == to) {
             throw new ProtocolException(Refused.TRUNCATED, "empty message");
         }
@@ -153,9 +155,10 @@ final class Encryption {
         throw new ProtocolException(Refused.NO_KEY_FITS, "no installed key can decrypt the message");
     }
 
+    /** Removes the padding from a text of at least one block. */
     private static byte[] withoutPadding(byte[] text) throws ProtocolException {
-        int padding = text.length == 0 ? 0 : text[text.length - 1];
-        boolean isPadded = padding >= 1 && padding <= BLOCK && padding <= text.length;
+        int padding = text[text.length - 1];
+        boolean isPadded = padding >= 1 && padding <= BLOCK;
         for (int i = text.length - padding; isPadded && i < text.length; i++) {
             isPadded = text[i] == padding;
         }

@@ -34,17 +34,17 @@ public final class KeyRing implements Keys, AutoCloseable {
      */
     private volatile List<Key> keys;
 
-    private KeyRing(List<Key> keys) {
+    KeyRing(List<Key> keys) {
         this.keys = keys;
     }
 
     /**
      * Creates a ring with copies of the given keys. Duplicates are ignored.
      *
-     * @throws IllegalArgumentException if a key is not 16, 24 or 32 bytes long, or there are too many keys
+     * @throws IllegalArgumentException if a key is not 16, 24 or 32 bytes long or is all zeros, or there are too many keys
      */
     public static KeyRing of(byte[] primary, byte[]... others) {
-        var ring = new KeyRing(List.of(new Key(primary)));
+        var ring = new KeyRing(List.of(Key.of(primary)));
         for (byte[] other : others) {
             if (ring.install(other) == Outcome.FULL) {
                 ring.close();
@@ -59,7 +59,6 @@ public final class KeyRing implements Keys, AutoCloseable {
      * Adds {@code key} for decryption. Returns {@link Outcome#FULL} if the ring already has {@value #MAX_KEYS} keys.
      */
     public synchronized Outcome install(byte[] key) {
-        checkLength(key);
         if (find(key) != null) {
             return Outcome.UNCHANGED;
         }
@@ -67,14 +66,13 @@ public final class KeyRing implements Keys, AutoCloseable {
             return Outcome.FULL;
         }
         var more = new ArrayList<>(keys);
-        more.add(new Key(key));
+        more.add(Key.of(key));
         keys = List.copyOf(more);
         return Outcome.DONE;
     }
 
     /** Makes {@code key} the primary key. Returns {@link Outcome#UNKNOWN_KEY} if it is not installed. */
     public synchronized Outcome use(byte[] key) {
-        checkLength(key);
         Key primary = find(key);
         if (primary == null) {
             return Outcome.UNKNOWN_KEY;
@@ -94,7 +92,6 @@ public final class KeyRing implements Keys, AutoCloseable {
      * {@link Outcome#UNKNOWN_KEY} if it is not installed.
      */
     public synchronized Outcome remove(byte[] key) {
-        checkLength(key);
         Key old = find(key);
         if (old == null) {
             return Outcome.UNKNOWN_KEY;
@@ -112,11 +109,15 @@ public final class KeyRing implements Keys, AutoCloseable {
     /** Returns the primary key, which is used for encryption. */
     @Override
     public Key primary() {
+        return openKeys().getFirst();
+    }
+
+    private List<Key> openKeys() {
         List<Key> now = keys;
         if (now.isEmpty()) {
             throw new IllegalStateException("the key ring is closed");
         }
-        return now.getFirst();
+        return now;
     }
 
     /**
@@ -128,7 +129,7 @@ public final class KeyRing implements Keys, AutoCloseable {
         return keys;
     }
 
-    /** Zeroes and removes all keys. Encryption and decryption fail afterwards. */
+    /** Zeroes and removes all keys. Encryption, decryption and changes fail afterwards. */
     @Override
     public synchronized void close() {
         List<Key> old = keys;
@@ -143,7 +144,8 @@ public final class KeyRing implements Keys, AutoCloseable {
     }
 
     private @Nullable Key find(byte[] bytes) {
-        for (Key key : keys) {
+        checkLength(bytes);
+        for (Key key : openKeys()) {
             if (key.matches(bytes)) {
                 return key;
             }
@@ -181,9 +183,20 @@ public final class KeyRing implements Keys, AutoCloseable {
         private final AtomicLong sealed = new AtomicLong();
         private transient byte @Nullable [] bytes;
 
+        /** Copies and validates a key. The copy is checked, because another thread may be wiping the original. */
+        static Key of(byte[] bytes) {
+            byte[] copy = bytes.clone();
+            checkLength(copy);
+            if (MessageDigest.isEqual(copy, new byte[copy.length])) {
+                throw new IllegalArgumentException(
+                        "the key is all zeros, as if it had been wiped or never filled: expected random bytes");
+            }
+            return new Key(copy);
+        }
+
+        /** Takes ownership of {@code bytes}. */
         Key(byte[] bytes) {
-            checkLength(bytes);
-            this.bytes = bytes.clone();
+            this.bytes = bytes;
             try {
                 byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
                 this.id = ByteBuffer.wrap(digest).getLong();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *   [7] count, 1 byte | count × length, 2 bytes | messages       if there is more than one message
  *   message
  * </pre>
- * Received packets may nest compound and compressed envelopes up to {@value #MAX_NESTING} deep. Not thread-safe.
+ * Received packets may nest compound and compressed envelopes up to {@value #MAX_NESTING} deep. Thread-safe.
  */
 public final class PacketCodec {
     /** The maximum size of a packet, before and after decompression. A UDP datagram has a 16-bit length. */

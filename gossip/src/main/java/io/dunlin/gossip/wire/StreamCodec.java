@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *   [0], [2]                          ping and ack, as in packets
  *   [13] {Error}                      error response
  * </pre>
- * Not thread-safe.
+ * Thread-safe.
  */
 public final class StreamCodec {
     /** The maximum size of an encrypted or compressed message that memberlist accepts, in bytes. */

@@ -1,5 +1,7 @@
 package io.dunlin.gossip.wire;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,13 +29,15 @@ public final class TurningKeys implements Keys, AutoCloseable {
     /** The rotating keys, newest first. Updates are copy-on-write, under this object's lock. */
     private volatile List<KeyRing.Key> rotating = List.of();
 
+    private boolean isClosed; // Guarded by this.
+
     /**
      * Creates a key set that initially has no rotating keys.
      *
      * @param ring the static key ring. The caller retains ownership, and may modify the ring while it is in use
      */
     public TurningKeys(KeyRing ring) {
-        this.ring = ring;
+        this.ring = requireNonNull(ring, "ring");
     }
 
     /**
@@ -41,9 +45,13 @@ public final class TurningKeys implements Keys, AutoCloseable {
      * Previous keys that are not in the new list are zeroed immediately. To avoid packet loss, omit a key only after a
      * newer key has been in use for longer than a packet can be in flight.
      *
-     * @param newestFirst up to {@value #MAX_KEYS} keys of 16, 24 or 32 bytes each; they are copied
+     * @param newestFirst up to {@value #MAX_KEYS} keys of 16, 24 or 32 bytes each, and not all zeros; they are copied
+     * @throws IllegalStateException if this object is closed
      */
     public synchronized void turn(List<byte[]> newestFirst) {
+        if (isClosed) {
+            throw new IllegalStateException("the rotating keys are closed");
+        }
         if (newestFirst.size() > MAX_KEYS) {
             throw new IllegalArgumentException(
                     "too many rotating keys (" + newestFirst.size() + "): the maximum is " + MAX_KEYS);
@@ -52,7 +60,7 @@ public final class TurningKeys implements Keys, AutoCloseable {
         var next = new ArrayList<KeyRing.Key>();
         for (byte[] bytes : newestFirst) {
             KeyRing.Key kept = find(before, bytes);
-            next.add(kept == null ? new KeyRing.Key(bytes) : kept);
+            next.add(kept == null ? KeyRing.Key.of(bytes) : kept);
         }
         rotating = List.copyOf(next);
         before.stream().filter(key -> !next.contains(key)).forEach(KeyRing.Key::wipe);
@@ -107,8 +115,11 @@ public final class TurningKeys implements Keys, AutoCloseable {
 
     /** Zeroes and removes the rotating keys. */
     @Override
-    public void close() {
-        turn(List.of());
+    public synchronized void close() {
+        if (!isClosed) {
+            turn(List.of());
+            isClosed = true;
+        }
     }
 
     /** Returns a string with the fingerprints of the keys. */

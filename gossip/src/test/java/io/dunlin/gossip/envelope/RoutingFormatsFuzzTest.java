@@ -1,5 +1,6 @@
 package io.dunlin.gossip.envelope;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
@@ -14,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** Any input is either rejected with a {@link ProtocolException}, or yields a value that survives a round trip. */
 class RoutingFormatsFuzzTest {
-    private final PortFrameCodec frames = new PortFrameCodec("", KeyRing.of(new byte[16]));
+    private final PortFrameCodec frames =
+            new PortFrameCodec("", KeyRing.of("k".repeat(16).getBytes(UTF_8)));
 
     @FuzzTest
     void decodesOrRejects(byte[] data) throws ProtocolException {

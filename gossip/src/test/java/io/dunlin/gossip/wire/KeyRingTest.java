@@ -1,5 +1,6 @@
 package io.dunlin.gossip.wire;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -117,6 +118,51 @@ class KeyRingTest {
     }
 
     @Test
+    void refusesAWipedKey() {
+        var wiped = new byte[32];
+        try (var ring = KeyRing.of(FIRST)) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> KeyRing.of(wiped))
+                    .withMessageContaining("all zeros");
+            assertThatIllegalArgumentException().isThrownBy(() -> KeyRing.of(FIRST, wiped));
+            assertThatIllegalArgumentException().isThrownBy(() -> ring.install(wiped));
+            wiped[31] = 1;
+            assertThat(ring.install(wiped)).isEqualTo(Outcome.DONE);
+        }
+    }
+
+    @Test
+    void aClosedRingStaysClosed() {
+        var ring = KeyRing.of(FIRST);
+        ring.close();
+        ring.close();
+
+        assertThatIllegalStateException().isThrownBy(() -> ring.install(SECOND));
+        assertThatIllegalStateException().isThrownBy(() -> ring.use(FIRST));
+        assertThatIllegalStateException().isThrownBy(() -> ring.remove(FIRST));
+    }
+
+    @Test
+    void wipingOverwritesTheKeyMaterial() {
+        byte[] material = FIRST.clone();
+        var key = new KeyRing.Key(material);
+
+        key.wipe();
+        key.wipe();
+
+        assertThat(material).containsOnly(0);
+        assertThat(key.matches(material)).isFalse();
+    }
+
+    @Test
+    void aKeyIsARawAesKey() {
+        try (var ring = KeyRing.of(FIRST)) {
+            assertThat(ring.primary().getAlgorithm()).isEqualTo("AES");
+            assertThat(ring.primary().getFormat()).isEqualTo("RAW");
+        }
+    }
+
+    @Test
     void keepsItsOwnCopyOfAKey() {
         byte[] given = FIRST.clone();
         try (var ring = KeyRing.of(given)) {
@@ -130,10 +176,11 @@ class KeyRingTest {
 
     @Test
     void showsFingerprintsAndNoKeys() {
-        try (var ring = KeyRing.of(new byte[16], new byte[32])) {
-            // the prefixes of the SHA-256 hashes of 16 and 32 zero bytes
-            assertThat(ring).hasToString("KeyRing[374708ff, 66687aad]");
-            assertThat(ring.primary().fingerprint()).isEqualTo("374708ff");
+        try (var ring =
+                KeyRing.of("k".repeat(16).getBytes(UTF_8), "k".repeat(32).getBytes(UTF_8))) {
+            // the prefixes of the SHA-256 hashes of the keys
+            assertThat(ring).hasToString("KeyRing[ee6321d7, 5e318f8c]");
+            assertThat(ring.primary().fingerprint()).isEqualTo("ee6321d7");
             assertThatExceptionOfType(NotSerializableException.class).isThrownBy(() -> serialize(ring.primary()));
         }
     }

@@ -1,6 +1,7 @@
 package io.dunlin.gossip.wire;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -41,7 +42,9 @@ class PacketCodecTest {
         for (String label : new String[] {"", "blue", "x".repeat(255)}) {
             for (int keyLength : new int[] {0, 16, 24, 32}) {
                 for (boolean compress : new boolean[] {false, true}) {
-                    KeyRing ring = keyLength == 0 ? null : KeyRing.of(new byte[keyLength]);
+                    KeyRing ring = keyLength == 0
+                            ? null
+                            : KeyRing.of("k".repeat(keyLength).getBytes(UTF_8));
                     var codec = new PacketCodec(label, ring, compress, new Random(1));
                     codecs.add(codec);
                     codecs.add(codec.withProtocol(1));
@@ -88,7 +91,12 @@ class PacketCodecTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void eachByteOfAnEncryptedPacketIsProtected(int protocol) {
-        var codec = new PacketCodec("blue", KeyRing.of(new byte[16], new byte[32]), true, new Random(1))
+        var codec = new PacketCodec(
+                        "blue",
+                        KeyRing.of(
+                                "k".repeat(16).getBytes(UTF_8), "k".repeat(32).getBytes(UTF_8)),
+                        true,
+                        new Random(1))
                 .withProtocol(protocol);
         int version = 2 + "blue".length();
         byte[] packet = codec.encode(encoded(THREE), true);
@@ -110,7 +118,7 @@ class PacketCodecTest {
      */
     @Test
     void theVersionOfTheEncryptionIsNotProtected() {
-        var ring = KeyRing.of(new byte[16]);
+        var ring = KeyRing.of("k".repeat(16).getBytes(UTF_8));
         var padding = new PacketCodec("", ring, false, new Random(1)).withProtocol(1);
         byte[] packet = padding.encode(List.of(MessageCodec.encode(new User(Bytes.utf8("123456789")))), false);
         packet[0] = Encryption.PLAIN;
@@ -215,7 +223,7 @@ class PacketCodecTest {
 
     @Test
     void theLabelIsAuthenticated() {
-        byte[] key = new byte[16];
+        byte[] key = "k".repeat(16).getBytes(UTF_8);
         byte[] red = new PacketCodec("red", KeyRing.of(key), false, new Random(1)).encode(encoded(THREE), false);
         red[2] = 'b';
         assertThat(new PacketCodec("bed", KeyRing.of(key), false, new Random(1))
@@ -232,7 +240,7 @@ class PacketCodecTest {
 
     @Test
     void plaintextIsRejectedWithAKeyRing() {
-        var keyed = new PacketCodec("", KeyRing.of(new byte[16]), false, new Random(1));
+        var keyed = new PacketCodec("", KeyRing.of("k".repeat(16).getBytes(UTF_8)), false, new Random(1));
         assertThat(keyed.decode(plain().encode(encoded(THREE), false), (each, _) -> out.add(each)))
                 .isEqualTo(Refused.NOT_ENCRYPTED);
         assertThat(keyed.decode(plain().encode(encoded(THREE), true), (each, _) -> out.add(each)))
@@ -242,24 +250,25 @@ class PacketCodecTest {
 
     @Test
     void ciphertextIsRejectedWithoutAKeyRing() {
-        byte[] packet =
-                new PacketCodec("", KeyRing.of(new byte[16]), false, new Random(1)).encode(encoded(THREE), false);
+        byte[] packet = new PacketCodec("", KeyRing.of("k".repeat(16).getBytes(UTF_8)), false, new Random(1))
+                .encode(encoded(THREE), false);
         assertThat(plain().decode(packet, (each, _) -> out.add(each))).isEqualTo(Refused.MALFORMED);
         assertThat(out).isEmpty();
     }
 
     @Test
     void decryptionFailsWithoutTheKey() {
-        byte[] packet =
-                new PacketCodec("", KeyRing.of(new byte[16]), false, new Random(1)).encode(encoded(THREE), false);
-        var other = new PacketCodec("", KeyRing.of(new byte[32], new byte[24]), false, new Random(1));
+        byte[] packet = new PacketCodec("", KeyRing.of("k".repeat(16).getBytes(UTF_8)), false, new Random(1))
+                .encode(encoded(THREE), false);
+        var other = new PacketCodec(
+                "", KeyRing.of("k".repeat(32).getBytes(UTF_8), "k".repeat(24).getBytes(UTF_8)), false, new Random(1));
         assertThat(other.decode(packet, (each, _) -> out.add(each))).isEqualTo(Refused.NO_KEY_FITS);
         assertThat(out).isEmpty();
     }
 
     @Test
     void closedRingNeitherEncryptsNorDecrypts() {
-        KeyRing ring = KeyRing.of(new byte[16]);
+        KeyRing ring = KeyRing.of("k".repeat(16).getBytes(UTF_8));
         var codec = new PacketCodec("", ring, false, new Random(1));
         byte[] packet = codec.encode(encoded(THREE), false);
         ring.close();
@@ -293,7 +302,7 @@ class PacketCodecTest {
 
     /** Encrypts without padding, and then decodes the packet as if it were padded. */
     private @Nullable Refused decodePadded(byte[] text) {
-        var codec = new PacketCodec("", KeyRing.of(new byte[16]), false, new Random(1));
+        var codec = new PacketCodec("", KeyRing.of("k".repeat(16).getBytes(UTF_8)), false, new Random(1));
         byte[] packet = codec.encode(List.of(text), false);
         packet[0] = Encryption.PADDED;
         return codec.decode(packet, (each, _) -> out.add(each));
@@ -352,7 +361,7 @@ class PacketCodecTest {
 
     @Test
     void reportsItsOverhead() {
-        KeyRing ring = KeyRing.of(new byte[16]);
+        KeyRing ring = KeyRing.of("k".repeat(16).getBytes(UTF_8));
         assertThat(plain().overhead()).isEqualTo(5);
         assertThat(labelled("blue").overhead()).isEqualTo(5 + 6);
         assertThat(new PacketCodec("", ring, true, new Random(1)).overhead()).isEqualTo(5 + 29);

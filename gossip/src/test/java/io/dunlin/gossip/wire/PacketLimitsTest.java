@@ -1,5 +1,6 @@
 package io.dunlin.gossip.wire;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -35,7 +36,7 @@ class PacketLimitsTest {
 
     @Test
     void aPacketIsNoLongerThanADatagram() {
-        var codec = new PacketCodec("", KeyRing.of(new byte[16]), false, new Random(1));
+        var codec = new PacketCodec("", KeyRing.of("k".repeat(16).getBytes(UTF_8)), false, new Random(1));
         byte[] longest = new byte[PacketCodec.MAX_PACKET - codec.overhead()];
         longest[0] = MessageType.USER;
         assertThat(codec.encode(List.of(longest), true)).hasSize(PacketCodec.MAX_PACKET);

@@ -1,6 +1,7 @@
 package io.dunlin.gossip.wire;
 
 import static io.dunlin.gossip.transport.TestAddresses.literal;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -47,7 +48,9 @@ class StreamCodecTest {
         for (String label : new String[] {"", "blue"}) {
             for (int keyLength : new int[] {0, 16, 24, 32}) {
                 for (boolean compress : new boolean[] {false, true}) {
-                    KeyRing ring = keyLength == 0 ? null : KeyRing.of(new byte[keyLength]);
+                    KeyRing ring = keyLength == 0
+                            ? null
+                            : KeyRing.of("k".repeat(keyLength).getBytes(UTF_8));
                     var codec = new StreamCodec(label, ring, compress, new Random(1));
                     codecs.add(codec);
                     codecs.add(codec.withProtocol(1));
@@ -116,7 +119,8 @@ class StreamCodecTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void eachByteOfAnEncryptedMessageIsProtected(int protocol) throws ProtocolException {
-        var codec = new StreamCodec("blue", KeyRing.of(new byte[16]), true, new Random(1)).withProtocol(protocol);
+        var codec = new StreamCodec("blue", KeyRing.of("k".repeat(16).getBytes(UTF_8)), true, new Random(1))
+                .withProtocol(protocol);
         Message message = new PushPull(true, List.of(NODE), Bytes.EMPTY);
         byte[] bytes = codec.encode(message);
         int version = 2 + "blue".length() + StreamCodec.ENCRYPTED_HEADER;
@@ -157,7 +161,7 @@ class StreamCodecTest {
     @Test
     void encryptedLayoutMatchesMemberlist() throws GeneralSecurityException {
         Message message = new User(Bytes.utf8("data"));
-        byte[] key = new byte[16];
+        byte[] key = "k".repeat(16).getBytes(UTF_8);
         var codec = new StreamCodec("blue", KeyRing.of(key), false, new Random(1));
         byte[] reply = codec.encodeReply(message);
         byte[] text = plain("").encode(message);
@@ -173,8 +177,8 @@ class StreamCodecTest {
 
     @Test
     void theLabelIsAuthenticatedInAReplyToo() {
-        var red = new StreamCodec("red", KeyRing.of(new byte[16]), false, new Random(1));
-        var bed = new StreamCodec("bed", KeyRing.of(new byte[16]), false, new Random(1));
+        var red = new StreamCodec("red", KeyRing.of("k".repeat(16).getBytes(UTF_8)), false, new Random(1));
+        var bed = new StreamCodec("bed", KeyRing.of("k".repeat(16).getBytes(UTF_8)), false, new Random(1));
         byte[] reply = red.encodeReply(new Ack(1, Bytes.EMPTY));
         assertThatExceptionOfType(ProtocolException.class)
                 .isThrownBy(() -> bed.decodeReply(reply))
@@ -184,8 +188,8 @@ class StreamCodecTest {
 
     @Test
     void encryptionMismatchIsRejectedWithItsReason() {
-        var keyed = new StreamCodec("", KeyRing.of(new byte[16]), false, new Random(1));
-        var other = new StreamCodec("", KeyRing.of(new byte[32]), false, new Random(1));
+        var keyed = new StreamCodec("", KeyRing.of("k".repeat(16).getBytes(UTF_8)), false, new Random(1));
+        var other = new StreamCodec("", KeyRing.of("k".repeat(32).getBytes(UTF_8)), false, new Random(1));
         Message message = new User(Bytes.utf8("data"));
         refuses(Refused.NOT_ENCRYPTED, keyed, plain("").encode(message));
         refuses(Refused.ENCRYPTED, plain(""), keyed.encode(message));
@@ -317,7 +321,7 @@ class StreamCodecTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> plain("").encode(new PushPull(false, Collections.nCopies(60_000, node), Bytes.EMPTY)))
                 .withMessage("push/pull message exceeds 41943040 bytes");
-        var keyed = new StreamCodec("", KeyRing.of(new byte[16]), false, new Random(1));
+        var keyed = new StreamCodec("", KeyRing.of("k".repeat(16).getBytes(UTF_8)), false, new Random(1));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> keyed.encode(new PushPull(false, Collections.nCopies(30_000, node), Bytes.EMPTY)))
                 .withMessageContaining("too long for a stream: the maximum is 20971520");

@@ -3,6 +3,7 @@ package io.dunlin.gossip.wire;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -155,6 +156,27 @@ class TurningKeysTest {
                 .withMessage("too many rotating keys (9): the maximum is 8");
         assertThatIllegalArgumentException().isThrownBy(() -> keys.turn(List.of(new byte[15])));
         assertThat(keys.keys()).hasSize(1);
+    }
+
+    @Test
+    void acceptsEightKeys() {
+        assertThat(holding(1, 2, 3, 4, 5, 6, 7, 8).keys()).hasSize(9);
+    }
+
+    @Test
+    void aWipedKeyIsRefusedAndThePreviousKeysStay() {
+        TurningKeys keys = holding(1);
+        assertThatIllegalArgumentException().isThrownBy(() -> keys.turn(List.of(key(2), key(0))));
+        assertThat(keys.keys().getFirst().getEncoded()).isEqualTo(key(1));
+    }
+
+    @Test
+    void acceptsNoKeysAfterClose() {
+        TurningKeys keys = holding(1);
+        keys.close();
+        keys.close();
+        assertThatIllegalStateException().isThrownBy(() -> keys.turn(List.of(key(2))));
+        assertThat(keys.sealedByNewest()).isZero();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.dunlin.overlay.input;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -23,8 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
 class KeyFileTest {
-    private static final String KEY_16 = Base64.getEncoder().encodeToString(new byte[16]);
-    private static final String KEY_32 = Base64.getEncoder().encodeToString(new byte[32]);
+    private static final String KEY_16 =
+            Base64.getEncoder().encodeToString("k".repeat(16).getBytes(UTF_8));
+    private static final String KEY_32 =
+            Base64.getEncoder().encodeToString("k".repeat(32).getBytes(UTF_8));
 
     @TempDir
     private Path directory;
@@ -39,7 +42,7 @@ class KeyFileTest {
         KeyRing ring = KeyFile.read(file("# ours\n\n" + KEY_32 + "\n  " + KEY_16 + "  \n", "rw-------"));
 
         assertThat(ring.keys()).hasSize(2);
-        assertThat(ring.primary().getEncoded()).isEqualTo(new byte[32]);
+        assertThat(ring.primary().getEncoded()).isEqualTo("k".repeat(32).getBytes(UTF_8));
     }
 
     @ParameterizedTest
@@ -76,7 +79,7 @@ class KeyFileTest {
 
             KeyRing ring = KeyFile.read(file);
             assertThat(ring.keys()).hasSize(2);
-            assertThat(ring.primary().getEncoded()).isEqualTo(new byte[32]);
+            assertThat(ring.primary().getEncoded()).isEqualTo("k".repeat(32).getBytes(UTF_8));
         }
     }
 

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FollowedFileTest {
-    private static final String OLD = "A".repeat(43) + "=";
+    private static final String OLD = "E".repeat(43) + "=";
     private static final String NEW = "Q".repeat(43) + "=";
 
-    private final KeyRing ring = KeyRing.of(new byte[32]);
+    private final KeyRing ring = KeyRing.of(Base64.getDecoder().decode(OLD));
     private final List<String> reports = new ArrayList<>();
     private final Path file;
     private final FollowedKeys keys;

@@ -100,7 +100,8 @@ class ArchitectureTest {
                 .that(resideInAPackage("io.dunlin.gossip.."))
                 .and(not(resideInAnyPackage(
                         "io.dunlin.gossip.links..", "io.dunlin.gossip.loop..", "io.dunlin.gossip.sockets..")))
-                .and(not(nameMatching(".*\\.(Gossip|GossipThreads|ProtocolThread)(\\$.*)?"))) // the assembly
+                .and(not(nameMatching(
+                        ".*\\.(Gossip|GossipAssembly|GossipThreads|ProtocolThread)(\\$.*)?"))) // the assembly
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("io.dunlin.gossip.loop..", "io.dunlin.gossip.sockets.."))
                 .check(CLASSES);

@@ -1,6 +1,7 @@
 package io.dunlin.compatibility;
 
 import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -97,12 +98,12 @@ class HealthyLogTest {
         try (var web = Overlay.named("web1")
                 .service("web")
                 .allowFrom("app")
-                .key(new byte[32])
+                .key("k".repeat(32).getBytes(UTF_8))
                 .address(address(1))
                 .start()) {
             Overlay.named("app1")
                     .service("app")
-                    .key(new byte[32])
+                    .key("k".repeat(32).getBytes(UTF_8))
                     .join(web.joinAddress())
                     .start()
                     .close();
@@ -224,7 +225,7 @@ class HealthyLogTest {
         var gossip = GossipConfig.named("n" + host)
                 .listen(address(host))
                 .join(address(1))
-                .encrypted(KeyRing.of(new byte[32]));
+                .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8)));
         return OverlayNode.start(nodeConfig(host).gossip(gossip));
     }
 

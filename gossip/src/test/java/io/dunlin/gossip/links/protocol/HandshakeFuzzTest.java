@@ -1,5 +1,6 @@
 package io.dunlin.gossip.links.protocol;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -16,7 +17,8 @@ import java.util.Arrays;
  * server's or a proxy's. No input may open a link, and every failure must be an {@link IOException}.
  */
 class HandshakeFuzzTest {
-    private final Handshake handshake = new Handshake("a", "", KeyRing.of(new byte[16]), new SecureRandom());
+    private final Handshake handshake =
+            new Handshake("a", "", KeyRing.of("k".repeat(16).getBytes(UTF_8)), new SecureRandom());
 
     @FuzzTest
     void neverOpensALink(byte[] data) {

@@ -1,6 +1,7 @@
 package io.dunlin.gossip.links.protocol;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class HandshakeTest {
     private static final int NONCE = 32;
 
-    private final KeyRing keys = KeyRing.of(new byte[16]);
+    private final KeyRing keys = KeyRing.of("k".repeat(16).getBytes(UTF_8));
     private final Handshake member = new Handshake("secret-name", "label", keys, new SecureRandom());
     private byte[] fromClient;
     private byte[] fromServer;

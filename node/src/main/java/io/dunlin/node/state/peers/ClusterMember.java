@@ -13,6 +13,7 @@ import io.dunlin.gossip.Table;
 import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.TableWatcher;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.routing.NonBlocking;
 import io.dunlin.gossip.routing.Routing;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
@@ -115,6 +116,14 @@ public final class ClusterMember implements AutoCloseable {
         Gossip start(GossipConfig config, GossipListener listener) throws IOException;
     }
 
+    /** Keeps the watchers on the gossip thread, which {@link #awaitCurrentMessage} and {@link #synchronize()} rely on. */
+    private record MessageListener(Consumer<Bytes> messages) implements GossipListener, NonBlocking {
+        @Override
+        public void message(Bytes data) {
+            messages.accept(data);
+        }
+    }
+
     private ClusterMember(Gossip gossip, NodeRecord self, NodeRecordSigner signer, Consumer<List<Update>> learn) {
         this.gossip = gossip;
         this.announced = self;
@@ -147,12 +156,7 @@ public final class ClusterMember implements AutoCloseable {
             Consumer<Bytes> messages)
             throws IOException {
         var withTables = config.tables() == null ? config.tables(TableLimits.DEFAULT) : config;
-        var listener = new GossipListener() {
-            @Override
-            public void message(Bytes data) {
-                messages.accept(data);
-            }
-        };
+        var listener = new MessageListener(messages);
         var member = new ClusterMember(starter.start(withTables, listener), self, signer, learn);
         member.announce(self);
         member.watch(member.nodes);
@@ -456,9 +460,7 @@ public final class ClusterMember implements AutoCloseable {
 
     /** Returns the number of alive or suspected members, including this one. */
     public int members() {
-        return (int) gossip.members().stream()
-                .filter(member -> member.state() == Member.State.ALIVE || member.state() == Member.State.SUSPECT)
-                .count();
+        return gossip.liveMembers().size();
     }
 
     /** Returns the state of each member by name, including this one. */

@@ -1,5 +1,6 @@
 package io.dunlin.node.state.peers;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.GossipConfig;
@@ -27,7 +28,8 @@ class OpenGossipTest {
 
     @Test
     void encryptedGossipIsNotOpen() {
-        assertThat(OpenGossip.risk(HOST1.listen("192.0.2.1").encrypted(KeyRing.of(new byte[16]))))
+        assertThat(OpenGossip.risk(HOST1.listen("192.0.2.1")
+                        .encrypted(KeyRing.of("k".repeat(16).getBytes(UTF_8)))))
                 .isEmpty();
     }
 }

@@ -18,7 +18,7 @@ class ManagedGossipKeysTest {
 
     private static List<byte[]> keys(int... values) {
         return Arrays.stream(values)
-                .mapToObj(value -> Arrays.copyOf(new byte[] {(byte) value}, 32))
+                .mapToObj(value -> Arrays.copyOf(new byte[] {(byte) value, 1}, 32))
                 .toList();
     }
 

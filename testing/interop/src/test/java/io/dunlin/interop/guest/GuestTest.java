@@ -1,5 +1,6 @@
 package io.dunlin.interop.guest;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
@@ -77,7 +78,8 @@ class GuestTest {
     void aClusterWithAKeyToleratesTheApplicationsSettingsAndStackOverflows() {
         Host host = lab.loopbackHost();
         String network = "network=backend,encrypted,key-file="
-                + host.write("key", Base64.getEncoder().encodeToString(new byte[32]));
+                + host.write(
+                        "key", Base64.getEncoder().encodeToString("k".repeat(32).getBytes(UTF_8)));
         Child server = application(host, "properties", "customize", "listen")
                 .agent("name=server," + network)
                 .start();

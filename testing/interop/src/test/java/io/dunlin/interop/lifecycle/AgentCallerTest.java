@@ -1,5 +1,6 @@
 package io.dunlin.interop.lifecycle;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.agent.AgentCaller;
@@ -25,7 +26,8 @@ class AgentCallerTest {
     @Tag("slow")
     void theExampleServerAdmitsOnlyTheBackendsOfOneService() {
         Host host = lab.loopbackHost();
-        Path key = host.write("cluster.key", Base64.getEncoder().encodeToString(new byte[32]));
+        Path key = host.write(
+                "cluster.key", Base64.getEncoder().encodeToString("k".repeat(32).getBytes(UTF_8)));
         String common = ",network=backend,encrypted,key-file=" + key;
         host.java(List.of(Jvm.AGENT_JAR), EXAMPLE.toString())
                 .agent("name=orders,service=shop,label=team=sales" + common)

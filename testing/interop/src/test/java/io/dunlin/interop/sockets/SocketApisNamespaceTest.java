@@ -1,5 +1,6 @@
 package io.dunlin.interop.sockets;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Host;
@@ -37,7 +38,8 @@ class SocketApisNamespaceTest {
     void allApisChooseTheSameNetwork(String mode, String sharedPort) {
         Host host = lab.namespaceHost("host");
         String network = "network=backend,encrypted,key-file="
-                + host.write("key", Base64.getEncoder().encodeToString(new byte[32]));
+                + host.write(
+                        "key", Base64.getEncoder().encodeToString("k".repeat(32).getBytes(UTF_8)));
 
         String output = host.java(ApiTable.class).agent(network + "," + mode).run();
 

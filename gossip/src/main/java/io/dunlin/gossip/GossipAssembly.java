@@ -1,0 +1,110 @@
+package io.dunlin.gossip;
+
+import io.dunlin.gossip.links.Links;
+import io.dunlin.gossip.routing.ProtocolHooks;
+import io.dunlin.gossip.routing.Router;
+import io.dunlin.gossip.routing.RoutingOptions;
+import io.dunlin.gossip.routing.SocketLinks;
+import io.dunlin.gossip.sockets.SocketTransport;
+import io.dunlin.gossip.sockets.TransportCounters;
+import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.transport.MemoryNetwork;
+import io.dunlin.gossip.transport.Transport;
+import io.dunlin.gossip.wire.PacketCodec;
+import io.dunlin.gossip.wire.StreamCodec;
+import io.dunlin.gossip.wire.TurningKeys;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The components of one member, connected to each other as its configuration demands. */
+record GossipAssembly(
+        Protocol protocol,
+        TransportCounters counters,
+        UserMessages messages,
+        @Nullable Tables tables,
+        @Nullable TurningKeys keys,
+        @Nullable Router router) {
+    /**
+     * The secure random source for encryption nonces. It also seeds a faster generator that supplies all other
+     * randomness.
+     */
+    private static final Supplier<SecureRandom> ENTROPY = SecureRandom::new;
+
+    /** Creates the components, and starts none of them. */
+    static GossipAssembly of(
+            GossipConfig config,
+            GossipListener listener,
+            ProtocolThread thread,
+            @Nullable MemoryNetwork network,
+            @Nullable RoutingOptions routing)
+            throws IOException {
+        InetSocketAddress listen = resolve("listen", config.listen());
+        HostPort advertised = config.advertise();
+        if (advertised == null && listen.getAddress().isAnyLocalAddress()) {
+            throw new IllegalArgumentException(
+                    "member \"" + config.name() + "\" listens on all addresses (" + config.listen()
+                            + "): set a specific listen address, or an advertise address that other members can reach");
+        }
+        InetSocketAddress advertise = advertised == null ? null : resolve("advertised", advertised);
+        Clock clock = thread.clock();
+        var counters = new TransportCounters();
+        long maxHeap = Runtime.getRuntime().maxMemory();
+        Transport transport = network == null
+                ? new SocketTransport(thread.loop(), listen, config.profile().streamTimeout(), counters, maxHeap)
+                : network.transport(clock, listen);
+        var dispatcher = new ListenerDispatcher(config.name(), listener, thread.callbacks());
+        var messages = new UserMessages(dispatcher::message);
+        SecureRandom entropy = ENTROPY.get();
+        // Before Java 23, the generators of RandomGeneratorFactory are services that some class loaders cannot see.
+        RandomGenerator random = new SplittableRandom(entropy.nextLong());
+        TableLimits limits = config.tables();
+        Tables tables = limits == null
+                ? null
+                : new Tables(config.name(), clock, random, limits.within(maxHeap), thread.callbacks());
+        TurningKeys keys = config.keyRing() == null ? null : new TurningKeys(config.keyRing());
+        Router router = null;
+        if (routing != null && transport instanceof SocketTransport sockets) {
+            var identity = new Links.Identity(config.name(), config.label(), config.keyRing());
+            var links =
+                    new SocketLinks(identity, routing.links(), clock::nanoTime, entropy, maxHeap, sockets::acceptLinks);
+            router = new Router(identity, routing, clock, random, sockets, links, maxHeap);
+        }
+        var protocol = new Protocol(
+                ProtocolConfig.of(config, advertise, maxHeap),
+                clock,
+                router == null ? transport : router,
+                random,
+                new PacketCodec(config.label(), keys, config.compression(), entropy).withProtocol(config.protocol()),
+                new StreamCodec(config.label(), keys, config.compression(), entropy)
+                        .withProtocol(config.protocol())
+                        .withHeap(maxHeap),
+                keys,
+                tables == null ? messages : new LayerPair(tables.layer(), messages),
+                dispatcher,
+                router == null ? ProtocolHooks.NONE : router);
+        return new GossipAssembly(protocol, counters, messages, tables, keys, router);
+    }
+
+    private static InetSocketAddress resolve(String what, HostPort where) throws IOException {
+        var address = new InetSocketAddress(where.host(), where.port());
+        if (address.isUnresolved()) {
+            throw new IOException("unknown host in the " + what + " address " + where
+                    + ": use an IP address or a host name that resolves");
+        }
+        return address;
+    }
+
+    /** Closes the sockets and wipes the rotating keys. Must be called on the protocol thread. */
+    void stop() {
+        protocol.stop();
+        if (keys != null) {
+            keys.close();
+        }
+    }
+}

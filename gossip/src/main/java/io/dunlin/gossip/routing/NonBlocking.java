@@ -1,0 +1,7 @@
+package io.dunlin.gossip.routing;
+
+/**
+ * Marks the listener of an overlay node. It promises that neither the listener, nor the member's table watchers, nor
+ * the dependent actions of its tables' futures ever block. They all run on the protocol thread, without a queue.
+ */
+public interface NonBlocking {}
