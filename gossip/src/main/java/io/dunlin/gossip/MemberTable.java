@@ -37,6 +37,7 @@ final class MemberTable {
     private static final int MEMBERS_PER_DEPARTURE = 32;
 
     private static final int INITIAL_CAPACITY = 16;
+    private static final long GOLDEN_RATIO = 0x9E37_79B9_7F4A_7C15L;
 
     private final RandomGenerator random;
     private final int maxMembers;
@@ -58,6 +59,7 @@ final class MemberTable {
 
     private int cursor;
     private int live;
+    private int digest;
     /** The time at which each departed member failed or left, in nanoseconds, oldest first. */
     private final Map<String, Long> departedSince = new LinkedHashMap<>();
 
@@ -146,8 +148,10 @@ final class MemberTable {
         } else {
             int index = slots[slot] - 1;
             wasLive = isLive(states[index]);
+            digest ^= hash(states[index]);
             states[index] = state;
         }
+        digest ^= hash(state);
         boolean isLive = isLive(state);
         live += (isLive ? 1 : 0) - (wasLive ? 1 : 0);
         if (isLive) {
@@ -156,6 +160,19 @@ final class MemberTable {
             departedSince.putIfAbsent(state.name(), nowNanos);
         }
         snapshot = null;
+    }
+
+    /**
+     * Returns the XOR of a hash of each alive member's name and incarnation, which is part of the wire format. Suspects
+     * are left out, because a push/pull does not make two members agree on whether one is already dead.
+     */
+    int digest() {
+        return digest;
+    }
+
+    private static int hash(NodeState state) {
+        long mixed = ((state.incarnation() << 32) ^ state.name().hashCode()) * GOLDEN_RATIO;
+        return state.state() == State.ALIVE ? (int) (((mixed ^ (mixed >>> 32)) * GOLDEN_RATIO) >>> 32) : 0;
     }
 
     boolean isFull() {

@@ -147,9 +147,7 @@ final class Protocol {
                 blockedTransports,
                 routing.scope(),
                 departures);
-        RepairExchanges repairs = pushPuller.repairs();
-        roster.onRefuted(repairs::catchUp);
-        this.gossiper = new Gossiper(profile, this.clock, random, table, roster, sender, repairs::checkForBurst);
+        this.gossiper = new Gossiper(profile, this.clock, random, table, roster, sender, pushPuller.repairs()::checkForBurst);
         broadcasts.onQueued(gossiper::wake);
         this.foreignNodes = new ForeignNodes(this.clock, observer);
         this.guard = new JoinGuard(
@@ -410,14 +408,18 @@ final class Protocol {
     private void handle(Message message, Sender from) {
         switch (message) {
             case Ping ping -> {
-                sender.reply(from.as(ping.source()), new Ack(ping.sequence(), Bytes.EMPTY));
                 String member = ping.source().node();
-                if (member != null) {
-                    pushPuller.repairs().pingedBy(member);
-                }
+                Bytes digest = member == null ? Bytes.EMPTY : pushPuller.repairs().pingedBy(member);
+                sender.reply(from.as(ping.source()), new Ack(ping.sequence(), digest));
             }
             case IndirectPing request -> relay.handle(request, from);
-            case Ack ack -> expected(acks.ack(ack.sequence()), from.address());
+            case Ack ack -> {
+                boolean wasExpected = acks.ack(ack.sequence());
+                expected(wasExpected, from.address());
+                if (wasExpected) {
+                    pushPuller.repairs().compare(ack.payload());
+                }
+            }
             case Nack nack -> expected(acks.nack(nack.sequence()), from.address());
             case Alive alive -> {
                 if (!routing.scope().excludes(alive.meta()) && departures.admits(Roster.stateOf(alive), from.address())) {

@@ -94,7 +94,6 @@ final class PushPuller {
 
     private void tick() {
         clock.schedule(interval(), this::tick);
-        repairs.renewCatchUps();
         withRandomMember(exchange -> {});
     }
 
@@ -313,9 +312,6 @@ final class PushPuller {
             layer.remoteState(state.userState().array(), join, peer);
         }
         int learned = (int) (roster.changes() - changesBefore) + doubted;
-        if (learned > 0 && peer != null) {
-            repairs.catchUp();
-        }
         return new Exchange(Math.max(0, sent) + learned, null);
     }
 }

@@ -3,6 +3,9 @@ package io.dunlin.gossip;
 import io.dunlin.gossip.Departures.Departure;
 import io.dunlin.gossip.PushPuller.Exchange;
 import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.gossip.wire.Message.NodeState;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
@@ -18,8 +21,9 @@ import java.util.random.RandomGenerator;
  * with random members. It stops once two consecutive exchanges transfer almost nothing. Each round doubles the number
  * of up-to-date members.
  *
- * <p><b>Catching up.</b> A member makes one more exchange after any sign that gossip has passed it by: an exchange
- * brought news, as every join does; it was suspected; or it was pinged by a member that it takes for failed.
+ * <p><b>Catching up.</b> Gossip misses a member now and then, even without packet loss. Each ack between Dunlin members
+ * therefore carries the {@link MemberTable#digest}. A member makes one exchange if consecutive acks differ from its own
+ * digest in the same way, which updates in flight do not cause, or if a member that it takes for failed has pinged it.
  */
 final class RepairExchanges {
     /** The number of updates that is a burst, unless the cluster's size divided by {@link #BURST_DIVISOR} is larger. */
@@ -27,7 +31,7 @@ final class RepairExchanges {
 
     private static final int BURST_DIVISOR = 32;
 
-    /** The gossip rounds in which an update reaches everyone: the sliding window for bursts, and a catch-up's delay. */
+    /** The length of the sliding window in which updates count as one burst, in gossip rounds. */
     private static final int WINDOW = 10;
 
     /** An exchange that transfers fewer updates is idle. This is not 1, because a few updates are always in flight. */
@@ -39,8 +43,8 @@ final class RepairExchanges {
     /** Ends epidemic mode even if peers keep rejecting some updates. A cluster of 10,000 members needs half as many. */
     private static final int MAX_EXCHANGES = 32;
 
-    /** The most catch-ups between two periodic exchanges, which bounds the traffic of a cluster that never settles. */
-    private static final int MAX_CATCH_UPS = 3;
+    /** The number of consecutive acks that must show the same difference. */
+    private static final int WITNESSES = 3;
 
     private final Profile profile;
     private final Clock clock;
@@ -56,8 +60,10 @@ final class RepairExchanges {
     private int round;
     private int idleLeft;
     private int exchangesLeft;
-    private int catchUpsLeft = MAX_CATCH_UPS;
-    private boolean isCatchUpScheduled;
+    private int difference;
+    private int witnesses;
+    private long caughtUpNanos;
+    private long backoffNanos;
 
     /**
      * Creates an idle instance.
@@ -78,6 +84,7 @@ final class RepairExchanges {
         this.table = table;
         this.changes = changes;
         this.exchange = exchange;
+        this.caughtUpNanos = clock.nanoTime();
     }
 
     /** Called after each gossip round. Every membership change is gossiped, so a burst cannot occur between rounds. */
@@ -105,41 +112,45 @@ final class RepairExchanges {
                 }));
     }
 
-    /** Schedules an exchange for when the updates that are now in flight have spread. A failed one is repeated. */
-    void catchUp() {
-        catchUpAfter(profile.gossipInterval().toNanos() * WINDOW);
-    }
-
-    private void catchUpAfter(long delayNanos) {
-        if (isCatchUpScheduled || catchUpsLeft == 0) {
-            return;
-        }
-        clock.schedule(delayNanos, () -> {
-            isCatchUpScheduled = false;
-            exchange.accept(result -> {
-                if (result.error() != null) {
-                    catchUp();
-                }
-            });
-        });
-        isCatchUpScheduled = true;
-        catchUpsLeft--;
-    }
-
-    /** Called with each periodic exchange. */
-    void renewCatchUps() {
-        catchUpsLeft = MAX_CATCH_UPS;
-    }
-
-    /** Catches up if a failed member has sent a ping, and gossip does not report its return within a probe interval. */
-    void pingedBy(String member) {
+    /** Notes a ping, and returns the payload of its ack. That is empty for others than Dunlin, since Serf has its own. */
+    Bytes pingedBy(String member) {
         if (hasFailed(member) && returning.add(member)) {
+            // Gossip usually reports the return meanwhile.
             clock.schedule(profile.probeInterval().toNanos(), () -> {
                 returning.remove(member);
                 if (hasFailed(member)) {
-                    catchUpAfter(0);
+                    catchUp();
                 }
             });
+        }
+        NodeState known = table.get(member);
+        return known != null && DelegateVersions.acceptsAny(known.versions())
+                ? Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(table.digest()).array())
+                : Bytes.EMPTY;
+    }
+
+    /** Compares the payload of an ack with the local digest. */
+    void compare(Bytes payload) {
+        if (payload.length() != Integer.BYTES) {
+            return;
+        }
+        int seen = ByteBuffer.wrap(payload.array()).getInt() ^ table.digest();
+        witnesses = seen == difference ? witnesses + 1 : 1;
+        difference = seen;
+        if (seen == 0) {
+            backoffNanos = 0;
+        } else if (witnesses >= WITNESSES) {
+            catchUp();
+        }
+    }
+
+    /** Backs off until an ack agrees, because no exchange repairs a difference such as a name conflict. */
+    private void catchUp() {
+        long now = clock.nanoTime();
+        if (now - caughtUpNanos >= backoffNanos) {
+            caughtUpNanos = now;
+            backoffNanos = Math.max(profile.probeInterval().toNanos(), 2 * backoffNanos);
+            exchange.accept(_ -> {});
         }
     }
 

@@ -38,7 +38,6 @@ final class Roster {
     private long incarnation;
     private boolean leaving;
     private long changes;
-    private Runnable refuted = () -> {};
 
     Roster(
             ProtocolConfig config,
@@ -74,11 +73,6 @@ final class Roster {
         routing.stored(self);
         announceAlive(self);
         observer.joined(MemberTable.member(self));
-    }
-
-    /** Sets the action that runs whenever this member refutes an update about itself. */
-    void onRefuted(Runnable action) {
-        refuted = action;
     }
 
     boolean isSelf(String name) {
@@ -353,7 +347,6 @@ final class Roster {
         NodeState state = with(self(), incarnation, State.ALIVE);
         store(state);
         announceAlive(state);
-        refuted.run();
     }
 
     private void announceAlive(NodeState self) {

@@ -7,7 +7,10 @@ import io.dunlin.gossip.PushPuller.Exchange;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Message.NodeState;
 import io.dunlin.gossip.wire.Message.State;
+import io.dunlin.gossip.wire.Message.Versions;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -68,26 +71,42 @@ class RepairExchangesTest {
     }
 
     @Test
-    void severalSignsCauseOneCatchUpAfterTwoSeconds() {
-        repairs.catchUp();
-        repairs.catchUp();
+    void onlyKnownDunlinMembersAreSentTheDigestOfTheAliveMembers() {
+        table.put(state("a", State.ALIVE), 0);
+        table.put(new NodeState("b", SimulatedNetwork.address(2), Bytes.EMPTY, 7, State.ALIVE, new Versions(1, 5, 2, 2, 5, 4)), 0);
+        table.put(state("c", State.ALIVE), 0);
+        table.put(state("c", State.SUSPECT), 0);
 
-        assertThat(exchangesWithin(1999)).isZero();
-        assertThat(exchangesWithin(1)).isOne();
-        assertThat(exchangesWithin(60_000)).isZero();
+        assertThat(repairs.pingedBy("a").array()).asHexString().isEqualTo("9A692C80");
+        assertThat(repairs.pingedBy("b")).isEqualTo(Bytes.EMPTY);
+        assertThat(repairs.pingedBy("unknown")).isEqualTo(Bytes.EMPTY);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0000, 0", "11, 0", "111, 1", "11011, 0", "1122, 0", "12222, 1"})
+    void threeConsecutiveAcksWithTheSameDifferenceCauseACatchUp(String differences, int expected) {
+        for (int i = 0; i < differences.length(); i++) {
+            table.put(state("m" + i, State.ALIVE), 0);
+            ack(differences.charAt(i) - '0');
+            repairs.compare(Bytes.EMPTY);
+            repairs.compare(Bytes.utf8("coordinates"));
+        }
+
+        assertThat(exchanges).isEqualTo(expected);
     }
 
     @Test
-    void aFailingCatchUpIsTriedThreeTimesInAPeriod() {
-        result = new Exchange(0, "timed out");
+    void catchUpsBackOffUntilAnAckAgrees() {
+        var seconds = new ArrayList<Integer>();
+        for (int second = 0; second < 25; second++) {
+            int difference = second == 20 ? 0 : 1;
+            time.after(0, () -> ack(difference));
+            if (exchangesWithin(1000) > 0) {
+                seconds.add(second);
+            }
+        }
 
-        repairs.catchUp();
-        assertThat(exchangesWithin(60_000)).isEqualTo(3);
-        repairs.catchUp();
-        assertThat(exchangesWithin(60_000)).isZero();
-        repairs.renewCatchUps();
-        repairs.catchUp();
-        assertThat(exchangesWithin(60_000)).isEqualTo(3);
+        assertThat(seconds).containsExactly(2, 3, 5, 9, 17, 23, 24);
     }
 
     @Test
@@ -96,8 +115,7 @@ class RepairExchangesTest {
         for (int i = 0; i < 2; i++) {
             repairs.pingedBy("failed");
             assertThat(exchangesWithin(999)).isZero();
-            repairs.pingedBy("failed");
-            assertThat(exchangesWithin(1500)).isOne();
+            assertThat(exchangesWithin(1)).isOne();
         }
 
         repairs.pingedBy("failed");
@@ -113,6 +131,10 @@ class RepairExchangesTest {
         repairs.pingedBy("unknown");
 
         assertThat(exchangesWithin(10_000)).isZero();
+    }
+
+    private void ack(int difference) {
+        repairs.compare(Bytes.wrap(ByteBuffer.allocate(4).putInt(table.digest() ^ difference).array()));
     }
 
     private void round(int updates) {

@@ -33,7 +33,7 @@ class SimulationTest {
         crashes(table, 8, Conditions.ASYMMETRIC, 20, 1);
         crashes(table, 128, Conditions.GOOD, 1, 12);
         crashes(table, 128, Conditions.LOSS_5, 1, 5);
-        crashes(table, 1_000, Conditions.GOOD, 1, 10);
+        crashes(table, 1_000, Conditions.GOOD, 1, 30);
         table.section("Paused members", PauseExperiment.HEADER);
         pauses(table, 64, 4, Illness.PACKETS, Duration.ofMinutes(4));
         table.section("Turmoil", TurmoilExperiment.HEADER);
@@ -62,7 +62,7 @@ class SimulationTest {
         for (Conditions conditions : Conditions.values()) {
             crashes(table, 128, conditions, 2, 20);
         }
-        crashes(table, 1_000, Conditions.GOOD, 1, 20);
+        crashes(table, 1_000, Conditions.GOOD, 1, 30);
         crashes(table, 1_000, Conditions.LOSS_5, 1, 5);
         crashes(table, 1_000, Conditions.LOSS_25, 1, 1);
         crashes(table, 10_000, Conditions.GOOD, 1, 11);

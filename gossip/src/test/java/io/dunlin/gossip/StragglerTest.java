@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.gossip.SimulatedCluster.Event;
 import io.dunlin.gossip.SimulatedCluster.Node;
 import io.dunlin.gossip.SimulatedCluster.Options;
-import io.dunlin.gossip.wire.Message.Suspect;
+import io.dunlin.gossip.wire.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,25 +62,24 @@ class StragglerTest {
         assertThat(cluster.agrees(cluster.nodes())).isTrue();
     }
 
-    @Test
-    void aNewcomerLearnsOfALeaveThatWasUnderWayWhenItJoined() {
-        Node newcomer = cluster.start(6);
-        join(newcomer, 0);
-        cluster.pass(Duration.ofMillis(10));
+    @ParameterizedTest
+    @CsvSource({"leave", "join", "update"})
+    void aMissedUpdateIsRepairedWithinSeconds(String update) {
+        cluster.network().setPacketLoss((_, to) -> to.number() == 0 ? 1 : 0);
+        switch (update) {
+            // The member keeps responding, so that no probe reveals its departure.
+            case "leave" -> cluster.node(4).protocol.leave(Duration.ofSeconds(1), () -> {});
+            case "join" -> join(cluster.start(6), 1);
+            default -> cluster.node(4).protocol.updateMeta(Bytes.utf8("new"));
+        }
+        pass(3);
+        List<Member> current = cluster.node(1).protocol.members();
+        assertThat(cluster.node(0).protocol.members().containsAll(current)).isFalse();
 
-        Node left = leaveUnheardBy(newcomer);
+        cluster.network().setPacketLoss((_, _) -> 0);
+        pass(5);
 
-        assertThat(newcomer.protocol.member(left.name)).map(Member::state).contains(Member.State.LEFT);
-    }
-
-    @Test
-    void aMemberThatWasSuspectedCatchesUp() {
-        Node suspected = cluster.node(0);
-        new Peer(cluster, 9).send(suspected, new Suspect(suspected.self().incarnation(), suspected.name, "peer"));
-
-        Node left = leaveUnheardBy(suspected);
-
-        assertThat(suspected.protocol.member(left.name)).map(Member::state).contains(Member.State.LEFT);
+        assertThat(cluster.node(0).protocol.members()).containsAll(current);
     }
 
     @Test
@@ -95,15 +94,6 @@ class StragglerTest {
         pass(10);
 
         assertThat(cluster.agrees(cluster.nodes())).isTrue();
-    }
-
-    /** The member that leaves keeps responding, so that no probe reveals its departure. */
-    private Node leaveUnheardBy(Node deaf) {
-        cluster.network().setPacketLoss((_, to) -> to.number() == deaf.number ? 1 : 0);
-        Node leaving = cluster.node(4);
-        leaving.protocol.leave(Duration.ofSeconds(1), () -> {});
-        pass(3);
-        return leaving;
     }
 
     private static void join(Node node, int seed) {
