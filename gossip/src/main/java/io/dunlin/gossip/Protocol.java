@@ -147,7 +147,8 @@ final class Protocol {
                 blockedTransports,
                 routing.scope(),
                 departures);
-        this.gossiper = new Gossiper(profile, this.clock, random, table, roster, sender, pushPuller.repairs()::checkForBurst);
+        this.gossiper =
+                new Gossiper(profile, this.clock, random, table, roster, sender, pushPuller.repairs()::checkForBurst);
         broadcasts.onQueued(gossiper::wake);
         this.foreignNodes = new ForeignNodes(this.clock, observer);
         this.guard = new JoinGuard(
@@ -409,7 +410,8 @@ final class Protocol {
         switch (message) {
             case Ping ping -> {
                 String member = ping.source().node();
-                Bytes digest = member == null ? Bytes.EMPTY : pushPuller.repairs().pingedBy(member);
+                Bytes digest =
+                        member == null ? Bytes.EMPTY : pushPuller.repairs().pingedBy(member);
                 sender.reply(from.as(ping.source()), new Ack(ping.sequence(), digest));
             }
             case IndirectPing request -> relay.handle(request, from);

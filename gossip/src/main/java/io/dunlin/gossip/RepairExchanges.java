@@ -125,7 +125,9 @@ final class RepairExchanges {
         }
         NodeState known = table.get(member);
         return known != null && DelegateVersions.acceptsAny(known.versions())
-                ? Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(table.digest()).array())
+                ? Bytes.wrap(ByteBuffer.allocate(Integer.BYTES)
+                        .putInt(table.digest())
+                        .array())
                 : Bytes.EMPTY;
     }
 

@@ -73,7 +73,10 @@ class RepairExchangesTest {
     @Test
     void onlyKnownDunlinMembersAreSentTheDigestOfTheAliveMembers() {
         table.put(state("a", State.ALIVE), 0);
-        table.put(new NodeState("b", SimulatedNetwork.address(2), Bytes.EMPTY, 7, State.ALIVE, new Versions(1, 5, 2, 2, 5, 4)), 0);
+        table.put(
+                new NodeState(
+                        "b", SimulatedNetwork.address(2), Bytes.EMPTY, 7, State.ALIVE, new Versions(1, 5, 2, 2, 5, 4)),
+                0);
         table.put(state("c", State.ALIVE), 0);
         table.put(state("c", State.SUSPECT), 0);
 
@@ -134,7 +137,8 @@ class RepairExchangesTest {
     }
 
     private void ack(int difference) {
-        repairs.compare(Bytes.wrap(ByteBuffer.allocate(4).putInt(table.digest() ^ difference).array()));
+        repairs.compare(Bytes.wrap(
+                ByteBuffer.allocate(4).putInt(table.digest() ^ difference).array()));
     }
 
     private void round(int updates) {
