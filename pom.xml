@@ -820,8 +820,8 @@
       </build>
     </profile>
     <profile>
-      <!-- Mutation testing of the modules that set pit.classes and pit.tests. PIT runs the tests in Maven's JDK, which
-           must therefore be 25. CONTRIBUTING.md has the commands. -->
+      <!-- Mutation testing of the modules that set pit.classes and pit.tests, which are regular expressions for simple
+           names without the suffix Test. PIT runs the tests in Maven's JDK, which must therefore be 25. -->
       <id>pit</id>
       <build>
         <plugins>
@@ -838,8 +838,8 @@
             <version>${pitest.version}</version>
             <configuration>
               <skip>${pit.skip}</skip>
-              <targetClasses>${pit.classes}</targetClasses>
-              <targetTests>${pit.tests}</targetTests>
+              <targetClasses>~(?x)io\.dunlin\..*\.(${pit.classes})([$].*)?</targetClasses>
+              <targetTests>~(?x)io\.dunlin\..*\.(${pit.tests})Test([$].*)?</targetTests>
               <excludedTestClasses>*FuzzTest,*LiveTest,*NamespaceTest,*ScaleTest,*MemoryTest,*CostTest</excludedTestClasses>
               <excludedGroups>slow</excludedGroups>
               <parseSurefireConfig>false</parseSurefireConfig>

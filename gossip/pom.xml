@@ -9,6 +9,17 @@
   <artifactId>gossip</artifactId>
   <name>Dunlin: gossip</name>
   <description>SWIM membership with memberlist's wire format, and eventually consistent tables</description>
+  <properties>
+    <pit.skip>false</pit.skip>
+    <pit.classes>
+      DepartureGuard | Departures | Encryption | Gossiper | Incarnations | KeyRing | LocalHealth | MergeRules | Prober |
+      RepairExchanges | ReturnChecks | Roster | Suspicion | Suspicions | TurningKeys
+    </pit.classes>
+    <pit.tests>
+      Departure.* | Encryption | Gossiper | GossipRounds | Incarnations | KeyRing | LocalHealth | MergeRules |
+      PacketCodec | Prober | RepairExchanges | Roster.* | Suspicion.* | TurningKeys
+    </pit.tests>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -9,6 +9,15 @@
   <artifactId>ipam</artifactId>
   <name>Dunlin: ipam</name>
   <description>Pools that allocate subnets, addresses, VNIs and ports</description>
+  <properties>
+    <pit.skip>false</pit.skip>
+    <pit.classes>
+      Ipam | IpamState | NumberPool | Quarantine | SubnetAddresses | SubnetPools | UsageWarning
+    </pit.classes>
+    <pit.tests>
+      AddedPool | CursorSkip | Ipam.* | ListedAllocations | NumberPool.* | StateFormat | Subnet.* | UsageWarning
+    </pit.tests>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -9,6 +9,19 @@
   <artifactId>ipsec-gcm</artifactId>
   <name>Dunlin: ipsec-gcm</name>
   <description>ESP with AES-GCM in UDP: security associations, replay window, engines</description>
+  <properties>
+    <pit.skip>false</pit.skip>
+    <pit.classes>
+      Associations | CallGuard | ControlCipher | EndpointProtocol | EspOpen | EspSeal | ExtendedSequence | GcmNonce |
+      InboundSa | KeyDerivation | KeyRing | OutboundSa | PacketCiphers | Peer | ReplayWindow | RingKey | Rotation |
+      RotationSchedule | SaKey | SecretBytes | SequenceNumbers | UnusedNumbers
+    </pit.classes>
+    <pit.tests>
+      Associations | EndpointProtocol | Esp.* | ExtendedSequence | KeyDerivation | KeyLifecycle | PacketCiphers |
+      PairKeyLifecycle | Peer | ReplayWindow | RingKeys | RotationMisuse | RotationSchedule | SecretBytes |
+      SteadyRotation
+    </pit.tests>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

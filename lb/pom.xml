@@ -9,6 +9,16 @@
   <artifactId>lb</artifactId>
   <name>Dunlin: lb</name>
   <description>Load balancing and DNS: virtual IPs, round robin and the flow table</description>
+  <properties>
+    <pit.skip>false</pit.skip>
+    <pit.classes>
+      BackendChoice | BackendHistory | BackendSelector | Balancer | Candidates | Readiness | Redispatcher
+    </pit.classes>
+    <pit.tests>
+      Backend.* | Balancer | FlowSweep | Fragments | Handshake | Misuse | QuotedPackets | Readiness | Redispatcher |
+      ServiceTable | Strategy | TcpFlow | UdpFlow
+    </pit.tests>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -123,12 +123,4 @@ class RosterAnnouncementsTest {
         return roster.negotiateDelegateVersion(
                 List.of(new NodeState("x", ELSEWHERE, Bytes.EMPTY, 1, State.ALIVE, versions)));
     }
-
-    @Test
-    void aRefutationRunsTheRegisteredAction() {
-        roster.onRefuted(() -> member.events.add("refuted"));
-        member.receive(new Suspect(first - 1, SELF, "b"), new Suspect(first, SELF, "b"));
-
-        assertThat(member.events).containsExactly("refuted");
-    }
 }

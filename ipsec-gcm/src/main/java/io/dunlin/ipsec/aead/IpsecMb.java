@@ -87,8 +87,11 @@ final class IpsecMb implements AeadEngine {
 
         KeyedCipher(MemorySegment key) {
             isAes256 = KeyLength.of(key) == KeyLength.AES_256;
-            Functions.prepare(isAes256, NativeAddresses.keyAddress(key), keyData.address());
-            Reference.reachabilityFence(key);
+            try {
+                Functions.prepare(isAes256, NativeAddresses.keyAddress(key), keyData.address());
+            } finally {
+                Reference.reachabilityFence(key);
+            }
         }
 
         @Override

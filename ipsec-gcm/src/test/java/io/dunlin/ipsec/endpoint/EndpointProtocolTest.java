@@ -117,7 +117,8 @@ class EndpointProtocolTest {
             byte[] heartbeat = cipher.encrypt("c", new byte[0]);
             assertThat(cipher.encrypt("c", new byte[0])).isNotEqualTo(heartbeat);
             assertThat(cipher.decrypt(heartbeat)).as("for another recipient").isNull();
-            for (byte[] datagram : List.of(heartbeat, requireNonNull(b.encrypt("c", new byte[9])))) {
+            byte[] packet = requireNonNull(b.encrypt("c", new byte[9]));
+            for (byte[] datagram : List.of(heartbeat, packet)) {
                 long before = c.rejected();
                 for (int i = 0; i < datagram.length; i++) {
                     byte[] changed = datagram.clone();

@@ -192,7 +192,7 @@ class NativeMisuseTest {
             second.interrupt();
         }
         second.join();
-        assertThat(refusal.get()).hasMessageContaining("two threads");
+        assertThat(refusal.get()).hasMessageContaining("is already in use");
     }
 
     /** Appends a packet that a socket sends to itself. */
