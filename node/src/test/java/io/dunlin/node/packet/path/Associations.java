@@ -17,6 +17,7 @@ import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
@@ -60,7 +61,7 @@ public final class Associations {
 
     public static SaKey key(int spi) {
         var bytes = new byte[20];
-        Arrays.fill(bytes, (byte) spi);
+        ByteBuffer.wrap(bytes).putInt(spi);
         return new SaKey(bytes);
     }
 
