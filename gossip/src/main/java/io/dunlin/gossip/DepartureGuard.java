@@ -3,6 +3,7 @@ package io.dunlin.gossip;
 import io.dunlin.gossip.Departures.Departure;
 import io.dunlin.gossip.envelope.NodeIds;
 import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.wire.Message;
 import io.dunlin.gossip.wire.Message.Dead;
 import io.dunlin.gossip.wire.Message.NodeState;
 import io.dunlin.gossip.wire.Message.State;
@@ -22,7 +23,7 @@ import java.util.function.Predicate;
  *
  * <ol>
  *   <li>A higher incarnation is accepted. This is the usual restart of a Dunlin member.
- *   <li>The incarnation that has left is refused, and the straggler is told of the leave.
+ *   <li>The incarnation that has left is refused, and the leave is announced to the straggler.
  *   <li>Anything else may also be a healed partition or a restarted memberlist agent, so {@link ReturnChecks} pings it.
  *   <li>If it is silent, the straggler is sent a suspicion. A member that only this one cannot reach refutes that, and
  *       returns by step 1.
@@ -32,10 +33,10 @@ final class DepartureGuard {
     /** How many of the latest departures a new member is sent when it joins. */
     static final int INHERITED = 128;
 
-    /** How many departures are told to stragglers in {@link #QUIET_INTERVALS}. */
+    /** How many departures are announced to stragglers in {@link #QUIET_INTERVALS}. */
     static final int MAX_TOLD = 64;
 
-    /** The probe intervals for which a departure is not told again, so that two members cannot echo a suspicion. */
+    /** The probe intervals for which a departure is not announced again, so that two members cannot echo a suspicion. */
     private static final int QUIET_INTERVALS = 5;
 
     private final Profile profile;
@@ -60,6 +61,9 @@ final class DepartureGuard {
 
     /** Returns whether a state that the member at {@code informant} has sent may be merged now. */
     boolean admits(NodeState claim, InetSocketAddress informant) {
+        if (claim.state() == State.ALIVE) {
+            challenge(claim.name());
+        }
         Departure departure = departures.get(claim.name());
         if (departure == null || claim.state() != State.ALIVE || claim.incarnation() > departure.incarnation()) {
             return true;
@@ -73,6 +77,27 @@ final class DepartureGuard {
             return true;
         }
         return false;
+    }
+
+    /**
+     * Responds to a sign of life from a memberlist agent that is listed as having left. It reuses its incarnation after a
+     * restart, so the old leave would override it. A suspicion makes it choose a higher one, unless it is really leaving.
+     */
+    void challenge(String name) {
+        NodeState known = table.get(name);
+        if (known != null && known.state() == State.LEFT && !Departure.of(known).isFinal() && mayAnnounce(name)) {
+            announce(name, known, roster.accusation(known));
+        }
+    }
+
+    private boolean mayAnnounce(String name) {
+        return told.size() < MAX_TOLD && !told.contains(name);
+    }
+
+    private void announce(String name, NodeState to, Message message) {
+        clock.schedule(profile.probeInterval().toNanos() * QUIET_INTERVALS, () -> told.remove(name));
+        told.add(name);
+        sender.sendWithoutGossip(to, message);
     }
 
     /** The packets of an outbound-only member are routed only between members that know each other. */
@@ -105,14 +130,13 @@ final class DepartureGuard {
 
     private void tell(Predicate<NodeState> straggler, Departure departure, boolean hasLeft) {
         String name = departure.name();
-        if (told.size() >= MAX_TOLD || told.contains(name)) {
+        if (!mayAnnounce(name)) {
             return;
         }
         for (NodeState member : table.states()) {
             if (straggler.test(member) && MemberTable.isLive(member) && !roster.isSelf(member.name())) {
-                clock.schedule(profile.probeInterval().toNanos() * QUIET_INTERVALS, () -> told.remove(name));
-                told.add(name);
-                sender.sendWithoutGossip(
+                announce(
+                        name,
                         member,
                         hasLeft
                                 ? new Dead(departure.incarnation(), name, name)

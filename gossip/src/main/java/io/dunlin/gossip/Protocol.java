@@ -413,6 +413,9 @@ final class Protocol {
                 Bytes digest =
                         member == null ? Bytes.EMPTY : pushPuller.repairs().pingedBy(member);
                 sender.reply(from.as(ping.source()), new Ack(ping.sequence(), digest));
+                if (member != null) {
+                    departures.challenge(member);
+                }
             }
             case IndirectPing request -> relay.handle(request, from);
             case Ack ack -> {

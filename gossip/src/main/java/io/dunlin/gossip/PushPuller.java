@@ -300,12 +300,12 @@ final class PushPuller {
             }
             if (local == null) {
                 departures.inherit(remote);
-                // A Dunlin member lists itself first.
-                if (!departures.admits(
-                        remote, peer != null ? peer : state.nodes().getFirst().address())) {
-                    doubted++;
-                    continue;
-                }
+            }
+            // A Dunlin member lists itself first.
+            if (!departures.admits(
+                    remote, peer != null ? peer : state.nodes().getFirst().address())) {
+                doubted++;
+                continue;
             }
             roster.merge(remote, peer);
         }

@@ -56,6 +56,19 @@ class DepartureGuardTest {
         assertThat(told()).containsExactly(LEAVE);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void aRestartedMemberlistAgentIsAskedToRefuteItsEarlierLeave(boolean isPing) {
+        var alive = new Alive(5, "gone", gone.address(), Bytes.EMPTY, MEMBERLIST);
+        say(alive, LEAVE);
+        assertThat(gone.received(Suspect.class)).doesNotContain(suspicion);
+
+        Message sign = isPing ? new Ping(1, node.name, new Message.Source(gone.address(), "gone")) : alive;
+        say(sign, sign);
+
+        assertThat(gone.received(Suspect.class)).containsOnlyOnce(suspicion);
+    }
+
     @Test
     void aHigherIncarnationJoinsWithoutAPingAndEndsTheDeparture() {
         remember("gone", State.LEFT);
