@@ -5,6 +5,7 @@ import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.ipsec.wire.EspHeader;
 import io.dunlin.ipsec.wire.EspTrailer;
 import io.dunlin.vxlan.wire.Memory;
+import java.util.Objects;
 
 /**
  * Encrypts payloads into ESP packets of one security association (RFC 4303 section 3.3), in place or into another
@@ -96,6 +97,7 @@ public final class EspSeal implements AutoCloseable {
     }
 
     private void encrypt(Memory memory, int from, int payload, int to, long sequence, int nextHeader) {
+        Objects.checkFromIndexSize(to, /* size= */ sealedLength(payload), /* length= */ memory.size());
         int trailer = EspTrailer.lengthAfter(payload);
         long iv = sa.iv(sequence);
         EspHeader.write(memory, to, sa.spi().value(), (int) sequence, iv);

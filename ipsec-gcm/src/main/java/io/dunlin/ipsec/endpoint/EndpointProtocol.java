@@ -34,6 +34,12 @@ final class EndpointProtocol implements AutoCloseable {
     private static final int HEARTBEATS_PER_GRACE = 6;
     private static final int TICKS_PER_RETRY = 4;
 
+    /** Further control messages to a peer are dropped while the transport blocks, and are retransmitted like lost ones. */
+    static final int MAX_QUEUED_PER_PEER = 32;
+
+    /** The single byte of a heartbeat to a silent peer, which responds at once, because the sender may have restarted. */
+    private static final byte HELLO = 0;
+
     private final String name;
     private final RotationConfig config;
     private final SecureRandom random;
@@ -41,7 +47,7 @@ final class EndpointProtocol implements AutoCloseable {
     private final PacketCiphers packets;
     private final Rotation rotation;
     private final GenerationWatch generation;
-    private final List<Message> outbox = new ArrayList<>();
+    private final Map<String, List<Message>> outbox = new TreeMap<>();
 
     /** The time of the next heartbeat to each peer. */
     private final Map<String, Long> heartbeats = new TreeMap<>();
@@ -98,7 +104,7 @@ final class EndpointProtocol implements AutoCloseable {
         for (var heartbeat : heartbeats.entrySet()) {
             String peer = heartbeat.getKey();
             if (nowNanos - heartbeat.getValue() >= 0) {
-                sendControl(peer, new byte[0]);
+                sendHeartbeat(peer);
                 heartbeat.setValue(nowNanos
                         + (isAlive(peer)
                                 ? grace / HEARTBEATS_PER_GRACE
@@ -113,6 +119,7 @@ final class EndpointProtocol implements AutoCloseable {
         heartbeats.keySet().stream().filter(peer -> !names.contains(peer)).forEach(rotation::forget);
         heartbeats.keySet().retainAll(names);
         heard.keySet().retainAll(names);
+        outbox.keySet().retainAll(names);
         names.forEach(peer -> heartbeats.putIfAbsent(peer, nowNanos));
         heartbeats.remove(name);
         updateMembers();
@@ -154,7 +161,9 @@ final class EndpointProtocol implements AutoCloseable {
             // Other peers may never start. If they have another first key, one more rotation reconciles the two.
             rotation.knowsAllMembers();
         }
-        if (message.length > 0) {
+        if (message.length == 1 && message[0] == HELLO) {
+            sendHeartbeat(peer);
+        } else if (message.length > 0) {
             rotation.receive(peer, message, nowNanos);
             rotation.settle(nowNanos);
             Arrays.fill(message, (byte) 0);
@@ -164,13 +173,27 @@ final class EndpointProtocol implements AutoCloseable {
         }
     }
 
+    private void sendHeartbeat(String peer) {
+        if (!outbox.containsKey(peer)) {
+            sendControl(peer, isAlive(peer) ? new byte[0] : new byte[] {HELLO});
+        }
+    }
+
     private void sendControl(String peer, byte[] message) {
-        outbox.add(new Message(peer, control.encrypt(peer, message)));
+        byte[] datagram = control.encrypt(peer, message);
+        List<Message> queue = outbox.computeIfAbsent(peer, _ -> new ArrayList<>());
+        if (queue.size() < MAX_QUEUED_PER_PEER) {
+            queue.add(new Message(peer, datagram));
+        }
+    }
+
+    boolean hasOutput() {
+        return !outbox.isEmpty();
     }
 
     /** Removes and returns the control datagrams to send, each with its recipient. */
     List<Message> drainOutbox() {
-        List<Message> datagrams = List.copyOf(outbox);
+        List<Message> datagrams = outbox.values().stream().flatMap(List::stream).toList();
         outbox.clear();
         return datagrams;
     }

@@ -37,8 +37,9 @@ public final class EspEndpoint implements AutoCloseable {
     @FunctionalInterface
     public interface Transport {
         /**
-         * Sends a datagram, which the peer passes to {@link EspEndpoint#receive}. The timer thread and the endpoint's
-         * callers invoke this concurrently, without holding a lock. It should not block, because that delays heartbeats.
+         * Sends a datagram, which the peer passes to {@link EspEndpoint#receive}. The timer thread and the callers of
+         * {@link EspEndpoint#send} invoke this concurrently, without holding a lock. Blocking delays the key agreement with
+         * all peers. On the timer thread, the first of consecutive failures is logged through {@link System.Logger}.
          */
         void send(String peer, byte[] datagram) throws IOException;
     }
@@ -71,6 +72,7 @@ public final class EspEndpoint implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition changed = lock.newCondition();
+    private final Condition hasWork = lock.newCondition();
     private final EndpointProtocol protocol;
 
     /** Why the latest control message to a peer could not be sent. */
@@ -164,12 +166,17 @@ public final class EspEndpoint implements AutoCloseable {
 
     /**
      * Processes a datagram from the transport, and returns its message. The result is empty if the datagram belongs to
-     * the key agreement, or is {@linkplain #rejected rejected}.
+     * the key agreement, is {@linkplain #rejected rejected}, or arrives after {@link #close}.
      *
      * @param datagram exactly the bytes that were received. The array is neither changed nor kept
      */
     public Optional<Message> receive(byte[] datagram) {
-        return call(() -> Optional.ofNullable(protocol.receive(datagram)));
+        lock.lock();
+        try {
+            return isClosed ? Optional.empty() : call(() -> Optional.ofNullable(protocol.receive(datagram)));
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Requests an early key rotation. It waits for the grace period after a start, and after the previous rotation. */
@@ -187,31 +194,57 @@ public final class EspEndpoint implements AutoCloseable {
         return call(protocol::rejected);
     }
 
-    /** Wipes the keys and stops the timers. All other methods then throw {@link IllegalStateException}. */
+    /** Wipes the keys and stops the timers. Methods other than {@link #receive} then throw {@link IllegalStateException}. */
     @Override
     public void close() {
         lock.lock();
         try {
             isClosed = true;
             changed.signalAll();
+            hasWork.signal();
             protocol.close();
         } finally {
             lock.unlock();
         }
-        LockSupport.unpark(timer);
     }
 
+    /** Only this thread sends control messages, so a transport that blocks for one peer delays no caller. */
     private void runTimers() {
         while (!isClosed) {
             try {
-                run(() -> {});
-            } catch (RuntimeException | Error e) {
+                awaitControl().forEach(this::sendControl);
+            } catch (InterruptedException | RuntimeException | Error e) {
                 if (!isClosed) {
                     timer.getUncaughtExceptionHandler().uncaughtException(timer, e);
+                    LockSupport.parkNanos(protocol.tickNanos());
                 }
             }
-            var _ = Thread.interrupted(); // A transport may have set the flag, which would end each wait at once.
-            LockSupport.parkNanos(protocol.tickNanos());
+        }
+    }
+
+    private List<Message> awaitControl() throws InterruptedException {
+        lock.lock();
+        try {
+            long remaining = protocol.tickNanos();
+            while (remaining > 0 && !isClosed && !protocol.hasOutput()) {
+                remaining = hasWork.awaitNanos(remaining);
+            }
+            return call(protocol::drainOutbox);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void sendControl(Message datagram) {
+        String peer = datagram.peer();
+        try {
+            transport.send(peer, datagram.payload());
+            transportFailures.remove(peer);
+        } catch (IOException | RuntimeException e) {
+            if (transportFailures.put(peer, e) == null && !isClosed) {
+                System.getLogger(EspEndpoint.class.getName())
+                        .log(System.Logger.Level.WARNING, "cannot send to peer \"" + peer + "\"; retrying", e);
+            }
         }
     }
 
@@ -222,29 +255,21 @@ public final class EspEndpoint implements AutoCloseable {
         });
     }
 
-    /** Runs an action under the lock, and sends control messages outside it, so that the transport may call any endpoint. */
+    /** Runs an action under the lock, after everything that is due. */
     private <T> T call(Supplier<T> action) {
-        T result;
-        List<Message> datagrams;
         lock.lock();
         try {
             checkOpen();
             protocol.advance(System.nanoTime(), System.currentTimeMillis());
-            result = action.get();
-            datagrams = protocol.drainOutbox();
+            T result = action.get();
             changed.signalAll();
+            if (protocol.hasOutput()) {
+                hasWork.signal();
+            }
+            return result;
         } finally {
             lock.unlock();
         }
-        for (Message datagram : datagrams) {
-            try {
-                transport.send(datagram.peer(), datagram.payload());
-                transportFailures.remove(datagram.peer());
-            } catch (IOException | RuntimeException e) {
-                transportFailures.put(datagram.peer(), e); // The message is retransmitted like a lost one.
-            }
-        }
-        return result;
     }
 
     private void checkOpen() {

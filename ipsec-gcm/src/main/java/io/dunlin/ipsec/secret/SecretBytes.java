@@ -35,8 +35,8 @@ public final class SecretBytes implements AutoCloseable {
     /** Throws an {@link IllegalArgumentException} if a key {@linkplain #isWiped is wiped}. */
     public static void checkNotWiped(byte[] key, int length) {
         if (isWiped(key, length)) {
-            throw new IllegalArgumentException("the key consists of zeros: expected random bytes"
-                    + " (SaKey and RingKey wipe the array that they are given)");
+            throw new IllegalArgumentException(
+                    "the key is all zeros, as if it had been wiped by an earlier use or never filled: expected random bytes");
         }
     }
 

@@ -81,6 +81,35 @@ class EndpointProtocolTest {
     }
 
     @Test
+    void aRestartedPeerAgreesWithoutWaitingForAHeartbeat() {
+        network.run(2);
+        network.start("c");
+        network.deliver();
+        assertThat(network.brokenPairs()).isEmpty();
+    }
+
+    @Test
+    void controlMessagesDoNotPileUpBehindABlockedTransport() {
+        assertThat(b.hasOutput()).isFalse();
+        for (int i = 0; i < 100; i++) {
+            network.captured.forEach(network::deliver);
+        }
+        assertThat(b.hasOutput()).isTrue();
+        assertThat(b.drainOutbox()).hasSize(EndpointProtocol.MAX_QUEUED_PER_PEER);
+    }
+
+    @Test
+    void anotherSecretIsRejected() {
+        byte[] other = SimulatedEndpoints.secret();
+        other[0]++;
+        try (var cipher = new ControlCipher("a", other, network.random)) {
+            assertThat(b.receive(cipher.encrypt("b", new byte[0]))).isNull();
+            assertThat(b.isAlive("a")).isFalse();
+            assertThat(b.rejected()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void aFollowerCanRequestARotation() {
         c.rotate();
         network.runWithoutLoss(35);

@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -58,14 +61,48 @@ class EspEndpointTest {
     }
 
     @Test
-    void saysWhyThereIsNoKey() {
-        EspEndpoint a = start("a");
-        assertThatThrownBy(() -> a.send("b", new byte[1])).hasRootCauseMessage("cannot send to b");
-        assertThatThrownBy(() -> a.send("B", new byte[1])).hasMessageContaining("unknown peer \"B\"");
-        secret[0]++;
-        EspEndpoint b = start("b");
-        assertThatThrownBy(() -> b.awaitKey("a", Duration.ZERO)).hasMessageContaining("has the same secret");
-        assertThat(a.rejected()).isPositive();
+    void saysWhyThereIsNoKey() throws Exception {
+        var sent = new CountDownLatch(1);
+        try (var a = EspEndpoint.start("a", secret, (peer, _) -> {
+            if (peer.equals("b")) {
+                throw new IOException("no route");
+            }
+            sent.countDown();
+        })) {
+            a.setPeers(List.of("b", "c"));
+            sent.await(); // Peers are served in the order of their names.
+            assertThatThrownBy(() -> a.send("b", new byte[1])).hasRootCauseMessage("no route");
+            assertThatThrownBy(() -> a.send("B", new byte[1])).hasMessageContaining("unknown peer \"B\"");
+            assertThatThrownBy(() -> a.awaitKey("c", Duration.ZERO)).hasMessageContaining("has the same secret");
+        }
+    }
+
+    @Test
+    void aTransportThatBlocksForOnePeerDelaysNoMessageToAnother() throws Exception {
+        var blocked = new CountDownLatch(1);
+        var released = new CompletableFuture<Boolean>();
+        var a = EspEndpoint.start("a", secret, (peer, datagram) -> {
+            if (peer.equals("b")) {
+                deliver(peer, datagram);
+            } else {
+                blocked.countDown();
+                var _ = released.join();
+            }
+        });
+        endpoints.put("a", a);
+        start("b");
+        a.setPeers(List.of("b"));
+        a.awaitKey("b", TIMEOUT);
+        try {
+            assertTimeoutPreemptively(TIMEOUT, () -> {
+                a.setPeers(List.of("b", "c"));
+                blocked.await();
+                a.send("b", new byte[1]);
+            });
+            assertThat(received).hasSize(1);
+        } finally {
+            released.complete(true);
+        }
     }
 
     @Test
@@ -80,7 +117,8 @@ class EspEndpointTest {
         endpoint.close();
         assertThat(wait.get()).hasMessage("this endpoint has been closed");
         assertThat(timer.join(TIMEOUT)).isTrue();
-        assertThatIllegalStateException().isThrownBy(() -> endpoint.receive(new byte[1]));
+        assertThatIllegalStateException().isThrownBy(() -> endpoint.send("b", new byte[1]));
+        assertThat(endpoint.receive(new byte[1])).isEmpty();
     }
 
     @Test
