@@ -313,7 +313,6 @@ public final class Overlay implements Closeable {
                         "invalid key length of " + bytes.length + " bytes: expected 16, 24 or 32 random bytes");
             }
             byte[] copy = bytes.clone();
-            KeyRing.of(copy).close(); // This refuses a wiped key now, and not in start().
             key = Optional.of(Secret.fixed(() -> KeyRing.of(copy)));
             return this;
         }

@@ -56,10 +56,7 @@ class OverlayMisuseTest {
     }
 
     @Test
-    void anEmptyOrWipedKeyIsRefusedAndNothingStartsWithoutOne() {
-        Arrays.fill(key, (byte) 0);
-
-        assertThatIllegalArgumentException().isThrownBy(() -> builder.key(key)).withMessageContaining("all zeros");
+    void anEmptyKeyIsRefusedAndNothingStartsWithoutOne() {
         assertThatIllegalArgumentException().isThrownBy(() -> builder.key(new byte[0]));
         assertThatIllegalArgumentException().isThrownBy(() -> builder.token(""));
         assertThatIllegalArgumentException().isThrownBy(builder::start).withMessageContaining("key");

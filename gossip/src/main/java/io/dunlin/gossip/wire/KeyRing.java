@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
@@ -34,19 +35,20 @@ public final class KeyRing implements Keys, AutoCloseable {
      */
     private volatile List<Key> keys;
 
-    KeyRing(List<Key> keys) {
+    private KeyRing(List<Key> keys) {
         this.keys = keys;
     }
 
     /**
-     * Creates a ring with copies of the given keys. Duplicates are ignored.
+     * Creates a ring with copies of the given keys. Duplicates are ignored. A key of zeros protects nothing, and a member
+     * that starts with one logs a warning.
      *
-     * @throws IllegalArgumentException if a key is not 16, 24 or 32 bytes long or is all zeros, or there are too many keys
+     * @throws IllegalArgumentException if a key is not 16, 24 or 32 bytes long, or there are too many keys
      */
     public static KeyRing of(byte[] primary, byte[]... others) {
-        var ring = new KeyRing(List.of(Key.of(primary)));
+        var ring = new KeyRing(List.of(Key.copyOf(primary)));
         for (byte[] other : others) {
-            if (ring.install(other) == Outcome.FULL) {
+            if (ring.add(other, Key::copyOf) == Outcome.FULL) {
                 ring.close();
                 throw new IllegalArgumentException(
                         "too many keys (" + (1 + others.length) + "): the maximum is " + MAX_KEYS);
@@ -57,8 +59,14 @@ public final class KeyRing implements Keys, AutoCloseable {
 
     /**
      * Adds {@code key} for decryption. Returns {@link Outcome#FULL} if the ring already has {@value #MAX_KEYS} keys.
+     *
+     * @throws IllegalArgumentException if the key is new and all zeros
      */
-    public synchronized Outcome install(byte[] key) {
+    public Outcome install(byte[] key) {
+        return add(key, Key::nonZero);
+    }
+
+    private synchronized Outcome add(byte[] key, Function<byte[], Key> copy) {
         if (find(key) != null) {
             return Outcome.UNCHANGED;
         }
@@ -66,7 +74,7 @@ public final class KeyRing implements Keys, AutoCloseable {
             return Outcome.FULL;
         }
         var more = new ArrayList<>(keys);
-        more.add(Key.of(key));
+        more.add(copy.apply(key));
         keys = List.copyOf(more);
         return Outcome.DONE;
     }
@@ -184,18 +192,22 @@ public final class KeyRing implements Keys, AutoCloseable {
         private transient byte @Nullable [] bytes;
 
         /** Copies and validates a key. The copy is checked, because another thread may be wiping the original. */
-        static Key of(byte[] bytes) {
-            byte[] copy = bytes.clone();
-            checkLength(copy);
-            if (MessageDigest.isEqual(copy, new byte[copy.length])) {
+        static Key nonZero(byte[] bytes) {
+            Key key = copyOf(bytes);
+            if (key.matches(new byte[bytes.length])) {
                 throw new IllegalArgumentException(
                         "the key is all zeros, as if it had been wiped or never filled: expected random bytes");
             }
-            return new Key(copy);
+            return key;
+        }
+
+        static Key copyOf(byte[] bytes) {
+            return new Key(bytes.clone());
         }
 
         /** Takes ownership of {@code bytes}. */
         Key(byte[] bytes) {
+            checkLength(bytes);
             this.bytes = bytes;
             try {
                 byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);

@@ -60,7 +60,7 @@ public final class TurningKeys implements Keys, AutoCloseable {
         var next = new ArrayList<KeyRing.Key>();
         for (byte[] bytes : newestFirst) {
             KeyRing.Key kept = find(before, bytes);
-            next.add(kept == null ? KeyRing.Key.of(bytes) : kept);
+            next.add(kept == null ? KeyRing.Key.nonZero(bytes) : kept);
         }
         rotating = List.copyOf(next);
         before.stream().filter(key -> !next.contains(key)).forEach(KeyRing.Key::wipe);

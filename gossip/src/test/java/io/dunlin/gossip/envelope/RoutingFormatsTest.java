@@ -2,7 +2,6 @@ package io.dunlin.gossip.envelope;
 
 import static io.dunlin.gossip.envelope.Samples.ANNOUNCEMENT;
 import static io.dunlin.gossip.envelope.Samples.ENVELOPE;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +12,6 @@ import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.Message;
 import io.dunlin.gossip.wire.ProtocolException;
 import io.dunlin.gossip.wire.TurningKeys;
-import io.dunlin.gossip.wire.ZeroKeys;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -26,7 +24,7 @@ class RoutingFormatsTest {
             .parseHex("e700000035000000000000000901b30000000000000001fffffffffffffffe000000036869"
                     + "400812dcd7cf726cc1bdf692f8f7e0a5");
 
-    private final KeyRing ring = ZeroKeys.ring(16);
+    private final KeyRing ring = KeyRing.of(new byte[16]);
     private final PortFrameCodec codec = new PortFrameCodec("blue", ring);
 
     @Test
@@ -85,7 +83,7 @@ class RoutingFormatsTest {
     @Test
     void anAnnouncementLiesBetweenTheApplicationsMetadataAndTheKeyIds() {
         var keys = new TurningKeys(ring);
-        keys.turn(List.of("k".repeat(32).getBytes(UTF_8)));
+        keys.turn(List.of(new byte[32]));
 
         Bytes meta = keys.announce(ANNOUNCEMENT.appendTo(Bytes.utf8("A")));
 

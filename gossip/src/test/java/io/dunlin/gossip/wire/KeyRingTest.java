@@ -122,10 +122,11 @@ class KeyRingTest {
         var wiped = new byte[32];
         try (var ring = KeyRing.of(FIRST)) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> KeyRing.of(wiped))
+                    .isThrownBy(() -> ring.install(wiped))
                     .withMessageContaining("all zeros");
-            assertThatIllegalArgumentException().isThrownBy(() -> KeyRing.of(FIRST, wiped));
-            assertThatIllegalArgumentException().isThrownBy(() -> ring.install(wiped));
+            assertThat(KeyRing.of(FIRST, wiped).keys())
+                    .as("while a cluster rotates away from it")
+                    .hasSize(2);
             wiped[31] = 1;
             assertThat(ring.install(wiped)).isEqualTo(Outcome.DONE);
         }

@@ -2,7 +2,7 @@ package io.dunlin.gossip.links.protocol;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
-import io.dunlin.gossip.wire.ZeroKeys;
+import io.dunlin.gossip.wire.KeyRing;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -20,7 +20,7 @@ final class FrameLog implements FrameReader.Receiver {
     static Handshake.Session session(boolean isAuthenticated) {
         byte[] key = new byte[32];
         try {
-            var proofs = new KeyProofs(isAuthenticated ? ZeroKeys.ring(key.length) : null, key, key, key);
+            var proofs = new KeyProofs(isAuthenticated ? KeyRing.of(key) : null, key, key, key);
             return new Handshake.Session("peer", 0, new SessionCipher(key), new SessionCipher(key), proofs);
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);

@@ -2,7 +2,6 @@ package io.dunlin.compatibility.typed;
 
 import static io.dunlin.testkit.Await.await;
 import static io.dunlin.testkit.Frames.payload;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -67,7 +66,7 @@ final class ExampleNode implements AutoCloseable {
         var gossip = GossipConfig.named("host1")
                 .listen(address)
                 .profile(Profile.local())
-                .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8)));
+                .encrypted(KeyRing.of(new byte[32]));
         OverlayNode node = OverlayNode.start(NodeConfig.named("host1")
                 .dataPath(address)
                 .underlayMtu(1500)

@@ -1,7 +1,5 @@
 package io.dunlin.compatibility.typed;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.compatibility.ChildJvm;
@@ -46,7 +44,7 @@ final class GossipLines {
     }
 
     static Set<String> current(Path directory) throws IOException, InterruptedException {
-        var key = "k".repeat(32).getBytes(UTF_8);
+        var key = new byte[32];
         Path keyFile = Files.createFile(
                 directory.resolve("key"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));

@@ -29,7 +29,7 @@ class TypedTest {
     private static final String KEYS = "/etc/dunlin/";
 
     private static final String SA_KEY = "00112233445566778899aabbccddeeff01020304";
-    private static final String GOSSIP_KEY = "AQIDBAUGBwgJCgsMDQ4PEAAAAAAAAAAAAAAAAAAAAAA=";
+    private static final String GOSSIP_KEY = "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=";
 
     @TempDir
     Path directory;
