@@ -123,7 +123,7 @@ class HealthyLogTest {
     @Test
     void aKeyOfZerosStillStartsButWarns() throws IOException {
         Overlay.named("web1").key(new byte[32]).address(address(1)).start().close();
-        assertThat(lines.removeIf(line -> line.matches("WARN .*the key is all zeros.*")))
+        assertThat(lines.removeIf(line -> line.matches("WARNING .*the key is all zeros.*")))
                 .isTrue();
     }
 
