@@ -83,7 +83,7 @@ class RoutingFormatsTest {
     @Test
     void anAnnouncementLiesBetweenTheApplicationsMetadataAndTheKeyIds() {
         var keys = new TurningKeys(ring);
-        keys.turn(List.of(new byte[32]));
+        keys.turn(List.of(HexFormat.of().parseHex("01".repeat(32))));
 
         Bytes meta = keys.announce(ANNOUNCEMENT.appendTo(Bytes.utf8("A")));
 
