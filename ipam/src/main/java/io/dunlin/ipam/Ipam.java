@@ -116,6 +116,7 @@ public final class Ipam {
         return apply(now -> new Command.ClaimAddress(requester, subnet, address, now));
     }
 
+    /** Releases an address that the requester holds. It is quarantined before another requester gets it. */
     public Result<Address> releaseAddress(Requester requester, Subnet subnet, Address address) {
         return apply(now -> new Command.ReleaseAddress(requester, subnet, address, now));
     }
@@ -130,6 +131,7 @@ public final class Ipam {
         return apply(now -> new Command.ClaimNumber(requester, space, number, now));
     }
 
+    /** Releases a VNI or port that the requester holds. It is quarantined before another requester gets it. */
     public Result<Integer> releaseNumber(Requester requester, NumberSpace space, int number) {
         return apply(now -> new Command.ReleaseNumber(requester, space, number, now));
     }

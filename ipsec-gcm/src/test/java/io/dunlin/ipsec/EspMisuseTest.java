@@ -59,6 +59,20 @@ class EspMisuseTest {
     }
 
     @Test
+    void aWrongLayoutThrowsAndKeepsItsSequenceNumber() {
+        long sequence = sender.take(1);
+        for (int length : new int[] {-1, -20, 11, Integer.MAX_VALUE}) {
+            assertThatThrownBy(() -> sender.seal(packet, EspHeader.LENGTH, length, 0, sequence, UDP))
+                    .isInstanceOf(IndexOutOfBoundsException.class)
+                    .hasMessageContaining("do not fit into " + packet.size() + " bytes");
+        }
+        assertThatThrownBy(() -> sender.seal(packet, 0, 5, 0, sequence, UDP))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("overlaps its payload");
+        assertThat(isAccepted(sender, sequence)).isTrue();
+    }
+
+    @Test
     void aWipedArrayIsNotAKey() {
         var boot = new byte[KeyDerivation.BOOT_ID_LENGTH];
         assertThatThrownBy(() -> new SaKey(keyBytes)).hasMessageContaining("zeros");

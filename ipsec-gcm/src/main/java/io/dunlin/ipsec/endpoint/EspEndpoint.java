@@ -1,5 +1,6 @@
 package io.dunlin.ipsec.endpoint;
 
+import org.jspecify.annotations.Nullable;
 import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.ipsec.rotation.RotationConfig;
 import java.io.IOException;
@@ -78,6 +79,9 @@ public final class EspEndpoint implements AutoCloseable {
     /** Why the latest control message to a peer could not be sent. */
     private final Map<String, Exception> transportFailures = new ConcurrentHashMap<>();
 
+    /** The peer whose control message the transport has, or null. */
+    private volatile @Nullable String sendingTo;
+
     private volatile boolean isClosed;
 
     private EspEndpoint(String name, byte[] secret, Transport transport, RotationConfig config) {
@@ -97,6 +101,7 @@ public final class EspEndpoint implements AutoCloseable {
      *
      * @param name a name that no other running endpoint has, of at most 255 bytes in UTF-8
      * @param secret at least 16 random bytes, the same on all peers. The array is copied, and is not changed
+     * @throws IllegalArgumentException if the name is empty or too long, or the secret is too short or all zeros
      */
     public static EspEndpoint start(String name, byte[] secret, Transport transport) {
         return start(name, secret, transport, RotationConfig.DEFAULT);
@@ -120,7 +125,8 @@ public final class EspEndpoint implements AutoCloseable {
     }
 
     /**
-     * Waits until a peer is alive and has agreed on a key. Meanwhile, another thread must call {@link #receive}.
+     * Waits until a peer is alive and has agreed on a key. Meanwhile, another thread must call {@link #receive}. A peer that has
+     * stopped, or has restarted with another secret, counts as alive for up to 30 seconds.
      *
      * @throws IOException if the timeout expires; the message says what is missing
      * @throws IllegalArgumentException if there is no such peer
@@ -237,6 +243,7 @@ public final class EspEndpoint implements AutoCloseable {
 
     private void sendControl(Message datagram) {
         String peer = datagram.peer();
+        sendingTo = peer;
         try {
             transport.send(peer, datagram.payload());
             transportFailures.remove(peer);
@@ -245,6 +252,8 @@ public final class EspEndpoint implements AutoCloseable {
                 System.getLogger(EspEndpoint.class.getName())
                         .log(System.Logger.Level.WARNING, "cannot send to peer \"" + peer + "\"; retrying", e);
             }
+        } finally {
+            sendingTo = null;
         }
     }
 
@@ -287,14 +296,18 @@ public final class EspEndpoint implements AutoCloseable {
 
     private IOException noKey(String peer) {
         Exception failure = transportFailures.get(peer);
+        String blockedFor = sendingTo;
         String reason;
         if (failure != null) {
             reason = "the transport failed: " + failure;
         } else if (protocol.isAlive(peer)) {
-            reason = "the key agreement has not finished; awaitKey waits for it";
+            reason = "the key agreement has not finished";
         } else {
             reason = "nothing valid has arrived from it recently (" + protocol.rejected() + " datagrams rejected);"
                     + " check that it runs, has the same secret, and names this endpoint as a peer";
+        }
+        if (blockedFor != null) {
+            reason += "; the transport has not returned from sending to \"" + blockedFor + "\"";
         }
         return new IOException("no key for peer \"" + peer + "\": " + reason, failure);
     }

@@ -99,6 +99,8 @@ class EspEndpointTest {
                 blocked.await();
                 a.send("b", new byte[1]);
             });
+            assertThat(catchThrowable(() -> a.awaitKey("c", Duration.ZERO)))
+                    .hasMessageEndingWith("the transport has not returned from sending to \"c\"");
             assertThat(received).hasSize(1);
         } finally {
             released.complete(true);
