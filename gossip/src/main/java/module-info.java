@@ -14,6 +14,10 @@ module io.dunlin.gossip {
             io.dunlin.node,
             io.dunlin.overlay,
             io.dunlin.swarm;
+    exports io.dunlin.gossip.links.protocol to
+            io.dunlin.overlay;
+    exports io.dunlin.gossip.links.streams to
+            io.dunlin.overlay;
     exports io.dunlin.gossip.log to
             io.dunlin.daemon,
             io.dunlin.docker,

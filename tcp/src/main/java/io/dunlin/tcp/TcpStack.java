@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,8 @@ public final class TcpStack {
 
     /** The interceptor for transparent proxying, or null if the stack accepts connections only to its own addresses. */
     private @Nullable ConnectionInterceptor standIn;
+
+    private BiPredicate<IpAddress, Integer> admits = (_, _) -> true;
 
     private long now;
 
@@ -237,6 +241,15 @@ public final class TcpStack {
     }
 
     /**
+     * Refuses each further connection to a listener, as if its port were closed, unless a test admits it.
+     *
+     * @param test receives the client's address and the listener's port, and must not block
+     */
+    public void admitOnly(BiPredicate<IpAddress, Integer> test) {
+        admits = Objects.requireNonNull(test, "test");
+    }
+
+    /**
      * Intercepts connection attempts to all addresses, as a transparent proxy does. The callback decides whether each
      * is accepted, refused or ignored.
      *
@@ -358,7 +371,11 @@ public final class TcpStack {
         boolean isInitialSyn = segment.has(TcpHeader.FLAG_SYN) && !segment.has(TcpHeader.FLAG_ACK);
         if (isInitialSyn && standIn != null) {
             standIn.onSyn(tuple, segment);
-        } else if (listener == null || listener.isRefusing() || !isInitialSyn || !budget.admitsConnection()) {
+        } else if (listener == null
+                || listener.isRefusing()
+                || !isInitialSyn
+                || !admits.test(tuple.remote(), tuple.localPort())
+                || !budget.admitsConnection()) {
             refuse(tuple, segment);
         } else if (listener.hasCapacity()) {
             var _ = acceptSyn(tuple, listener, segment);

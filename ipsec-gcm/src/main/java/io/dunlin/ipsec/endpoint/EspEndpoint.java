@@ -1,6 +1,5 @@
 package io.dunlin.ipsec.endpoint;
 
-import org.jspecify.annotations.Nullable;
 import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.ipsec.rotation.RotationConfig;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges encrypted datagrams with named peers, and rotates the keys without losing any. The program supplies a

@@ -27,7 +27,7 @@ public final class SessionCipher {
         Arrays.fill(key, (byte) 0);
     }
 
-    byte[] encrypt(byte[] plaintext) {
+    public byte[] encrypt(byte[] plaintext) {
         try {
             cipher.init(Cipher.ENCRYPT_MODE, key, nextNonce());
             return cipher.doFinal(plaintext);
@@ -36,7 +36,7 @@ public final class SessionCipher {
         }
     }
 
-    byte[] decrypt(byte[] ciphertext) throws ProtocolException {
+    public byte[] decrypt(byte[] ciphertext) throws ProtocolException {
         try {
             cipher.init(Cipher.DECRYPT_MODE, key, nextNonce());
             return cipher.doFinal(ciphertext);

@@ -1,0 +1,39 @@
+package io.dunlin.overlay.pairs;
+
+/** Whether the overlay reaches an address and port. */
+public sealed interface Answer {
+    /**
+     * An authenticated peer listens there.
+     *
+     * @param workload the {@link Workload#id} of that peer
+     * @param isDraining whether it is exiting, and wants only the connections that no other peer can take
+     */
+    record Served(String workload, boolean isDraining) implements Answer {}
+
+    /**
+     * No authenticated peer is known to listen there.
+     *
+     * @param detail what was observed
+     * @param isTransient whether a peer has just stopped there, or the address has just begun to time out, so that others
+     *     should be preferred for now
+     */
+    record Unserved(Obstacle obstacle, String detail, boolean isTransient) implements Answer {}
+
+    /** What keeps a connection off the overlay. */
+    enum Obstacle {
+        /** The address refuses connections to the pairing port. */
+        NO_AGENT,
+        /** Connections to the pairing port time out. */
+        TCP_BLOCKED,
+        /** The peer is authenticated, but datagrams of the full size do not pass in both directions. */
+        UDP_BLOCKED,
+        /** The peer has none of this workload's keys. */
+        WRONG_KEY,
+        /** The peer has accepted the connection, but does not answer in time. */
+        SILENT,
+        /** The peer is authenticated, but does not listen on the port. */
+        OTHER_PORT,
+        /** Anything else, such as a translated address or a limit. */
+        FAILED
+    }
+}

@@ -1,0 +1,186 @@
+package io.dunlin.overlay.pairs;
+
+import io.dunlin.gossip.links.protocol.RefusedException;
+import io.dunlin.gossip.links.protocol.Status;
+import io.dunlin.gossip.links.streams.SocketStream;
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.overlay.pairs.Answer.Obstacle;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
+import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+
+/** The addresses that this workload calls. It makes the attempts that each {@link Destination} decides on. Thread-safe. */
+final class Destinations {
+    private static final PrintableLog LOG = PrintableLog.of(Destinations.class);
+
+    /** A kernel accepts at once, however busy its program is. Behind a blocked port, a connection waits this long. */
+    private static final Duration URGENT_CONNECT_TIMEOUT = Duration.ofMillis(300);
+
+    /** Covers two lost packets, where there is a session to lose. */
+    private static final Duration RENEWAL_CONNECT_TIMEOUT = Duration.ofSeconds(4);
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+    private static final int MAX_BACKGROUND_ATTEMPTS = 32;
+
+    private final InetSocketAddress own;
+    private final SessionHandshake handshake;
+    private final SessionTable table;
+    private final SessionLoop loop;
+    private final DataPath dataPath;
+    private final LongSupplier nanoClock;
+    private final Map<IpAddress, Destination> destinations = new ConcurrentHashMap<>();
+    private final AtomicInteger attempts = new AtomicInteger();
+
+    /** When each handshake began. */
+    private final Map<SocketChannel, Long> dialing = new ConcurrentHashMap<>();
+
+    /** Ends an attempt. */
+    private static final class Obstructed extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private final Obstacle obstacle;
+
+        Obstructed(Obstacle obstacle, String detail) {
+            super(detail);
+            this.obstacle = obstacle;
+        }
+    }
+
+    Destinations(
+            InetSocketAddress own,
+            SessionHandshake handshake,
+            SessionTable table,
+            SessionLoop loop,
+            DataPath dataPath,
+            LongSupplier nanoClock) {
+        this.own = own;
+        this.handshake = handshake;
+        this.table = table;
+        this.loop = loop;
+        this.dataPath = dataPath;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Returns the destination for an address, or empty if there are too many. */
+    Optional<Destination> of(IpAddress address, String workload) {
+        if (destinations.size() >= SessionTable.MAX_PEERS) {
+            return Optional.ofNullable(destinations.get(address));
+        }
+        return Optional.of(destinations.computeIfAbsent(
+                address, _ -> new Destination(workload, nanoClock.getAsLong(), isUrgent -> start(address, isUrgent))));
+    }
+
+    void tick() {
+        long now = nanoClock.getAsLong();
+        dialing.forEach((channel, since) -> {
+            if (now - since > SessionLoop.HANDSHAKE_TIMEOUT.toNanos()) {
+                SocketStream.close(channel);
+            }
+        });
+        destinations.forEach((address, destination) -> {
+            if (!destination.tick(now, () -> dataPath.isCalling(address))) {
+                destinations.remove(address);
+                destination.session().ifPresent(table::remove);
+            }
+        });
+    }
+
+    private boolean start(IpAddress address, boolean isUrgent) {
+        Destination destination = destinations.get(address);
+        if (destination == null || (!isUrgent && attempts.get() >= MAX_BACKGROUND_ATTEMPTS)) {
+            return false;
+        }
+        attempts.incrementAndGet();
+        loop.spawn(
+                () -> attempt(address, destination),
+                failure -> fail(address, destination, Obstacle.FAILED, failure.toString()));
+        return true;
+    }
+
+    private void attempt(IpAddress address, Destination destination) {
+        try {
+            Session session = open(address, destination.session().isPresent());
+            destination.onSuccess(session, nanoClock.getAsLong()).ifPresent(table::remove);
+            attempts.decrementAndGet();
+        } catch (Obstructed e) {
+            fail(address, destination, e.obstacle, String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            fail(address, destination, Obstacle.FAILED, "its handshake has failed: " + e.getMessage());
+        }
+    }
+
+    private void fail(IpAddress address, Destination destination, Obstacle obstacle, String detail) {
+        LOG.debug("cannot pair with {}: {}", address, detail);
+        attempts.decrementAndGet();
+        destination.onFailure(obstacle, detail, nanoClock.getAsLong());
+    }
+
+    private Session open(IpAddress address, boolean isRenewal) throws Obstructed, IOException {
+        SocketChannel channel =
+                SocketChannel.open(address.isIpv4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
+        boolean isOpened = false;
+        try {
+            dialing.put(channel, nanoClock.getAsLong());
+            connect(channel, address, isRenewal);
+            Session session = handshake.dial(channel, table::add);
+            loop.adopt(session);
+            Pending offer = session.ask(SessionLoop.HANDSHAKE_TIMEOUT);
+            int bytes = Math.min(dataPath.mtu(), session.peer().mtu());
+            // A peer that has paused just now must not be taken for a blocked port, so the second probe follows its
+            // offer.
+            if (!dataPath.probe(address, bytes, PROBE_TIMEOUT)
+                    && session.ask(PROBE_TIMEOUT).await()
+                    && session.isOpen()
+                    && !dataPath.probe(address, bytes, PROBE_TIMEOUT.dividedBy(3))) {
+                throw new Obstructed(
+                        Obstacle.UDP_BLOCKED, "datagrams of the full size do not pass on UDP port " + own.getPort());
+            }
+            if (!offer.await() || !session.isOpen()) {
+                throw new ClosedChannelException();
+            }
+            isOpened = true;
+            return session;
+        } catch (RefusedException e) {
+            throw e.status() == Status.WRONG_KEY
+                    ? new Obstructed(Obstacle.WRONG_KEY, "it has another key")
+                    : new Obstructed(Obstacle.FAILED, "it has too many peers, or an incompatible version");
+        } catch (ClosedChannelException _) {
+            throw new Obstructed(Obstacle.SILENT, "it did not complete the handshake");
+        } finally {
+            dialing.remove(channel);
+            if (!isOpened) {
+                channel.close(); // The table's next tick removes its session.
+            }
+        }
+    }
+
+    private void connect(SocketChannel channel, IpAddress address, boolean isRenewal) throws Obstructed, IOException {
+        channel.setOption(StandardSocketOptions.TCP_NODELAY, true).bind(new InetSocketAddress(own.getAddress(), 0));
+        Duration timeout = isRenewal ? RENEWAL_CONNECT_TIMEOUT : URGENT_CONNECT_TIMEOUT;
+        try {
+            channel.socket()
+                    .connect(new InetSocketAddress(address.toInetAddress(), own.getPort()), (int) timeout.toMillis());
+        } catch (ConnectException _) {
+            throw new Obstructed(Obstacle.NO_AGENT, "it refuses connections to port " + own.getPort());
+        } catch (SocketTimeoutException | NoRouteToHostException _) {
+            // A firewall lets the datagrams of an existing pair pass, but a partition does not.
+            throw isRenewal && !dataPath.probe(address, 0, PROBE_TIMEOUT)
+                    ? new Obstructed(Obstacle.SILENT, "it is unreachable")
+                    : new Obstructed(
+                            Obstacle.TCP_BLOCKED, "connections to its TCP port " + own.getPort() + " get no response");
+        }
+    }
+}

@@ -1,0 +1,212 @@
+package io.dunlin.overlay.pairs;
+
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.RemoteEndpoint;
+import io.dunlin.node.RemoteSpec;
+import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.tcp.TcpConnection;
+import io.dunlin.tcp.TcpStack;
+import io.dunlin.tcp.sockets.OverlayDatagramSocket;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A node without gossip, whose one endpoint has the node's own address. Each peer is a static remote endpoint at its own
+ * address too. Thread-safe.
+ */
+public final class PairNode implements DataPath, Closeable {
+    private static final PrintableLog LOG = PrintableLog.of(PairNode.class);
+
+    /** The UDP port of the probes, on the overlay, where the program has no UDP sockets. */
+    private static final int PROBE_PORT = 7;
+
+    private static final byte REQUEST = 0;
+    private static final byte REPLY = 1;
+    private static final int IPV6_AND_UDP_HEADERS = 48;
+    private static final int IPV4_AND_UDP_HEADERS = 28;
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(100);
+
+    private final OverlayNode node;
+    private final OverlayNetwork network;
+    private final Endpoint endpoint;
+    private final OverlayDatagramSocket probes;
+    private final Map<IpAddress, RemoteEndpoint> remotes = new ConcurrentHashMap<>();
+    private final Map<IpAddress, Semaphore> probed = new ConcurrentHashMap<>();
+    private volatile boolean isClosed;
+
+    private PairNode(OverlayNode node) throws IOException {
+        IpAddress own = node.dataPath();
+        this.node = node;
+        this.network = node.network(NetworkSpec.named("pairs")
+                .vni(NetworkSpec.FIRST_VNI)
+                .subnet(subnetOf(own).toString())
+                .encrypted());
+        this.endpoint = network.attach(
+                EndpointSpec.named("self").address(own.toString()).sockets());
+        this.probes = endpoint.socketHost().datagramSocket(PROBE_PORT);
+    }
+
+    /** Starts a node at an address of this host, with the given UDP port. */
+    public static PairNode start(String name, InetSocketAddress own) throws IOException {
+        NodeConfig config = NodeConfig.named(name)
+                .dataPath(IpAddress.of(own.getAddress()).toString())
+                .port(own.getPort())
+                .workers(1); // One worker is enough for one endpoint.
+        OverlayNode node = OverlayNode.start(config, NodeOptions.DEFAULT.selfAssigning());
+        try {
+            var started = new PairNode(node);
+            Thread.ofPlatform().daemon().name("dunlin-probes").start(RestartingLoop.of(started::answerProbes));
+            return started;
+        } catch (IOException | RuntimeException e) {
+            node.close();
+            throw e;
+        }
+    }
+
+    /** Returns a subnet that any peer is likely to be in. It hides nothing, because only peers have routes. */
+    private static Cidr subnetOf(IpAddress own) {
+        return own.isIpv4()
+                ? new Cidr(IpAddress.ofIpv4(own.lowInt() & Integer.MIN_VALUE), 1)
+                : new Cidr(new IpAddress(own.high() & 0xffff_0000_0000_0000L, 0), 16);
+    }
+
+    public OverlayNode node() {
+        return node;
+    }
+
+    public OverlayNetwork network() {
+        return network;
+    }
+
+    public Endpoint endpoint() {
+        return endpoint;
+    }
+
+    @Override
+    public int mtu() {
+        return network.mtu();
+    }
+
+    @Override
+    public void associate(SecurityAssociations associations) throws IOException {
+        try {
+            node.associate(associations);
+        } catch (IllegalStateException e) {
+            if (!isClosed) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public void addPeer(IpAddress peer) throws IOException {
+        String address = peer.toString();
+        try {
+            String name = "peer-" + address.replace('.', '-').replace(':', '-') + "-0";
+            remotes.put(
+                    peer, network.remote(RemoteSpec.named(name).address(address).vtep(address)));
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new IOException("the overlay cannot carry the address " + address + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void removePeer(IpAddress peer) {
+        RemoteEndpoint remote = remotes.remove(peer);
+        if (remote != null && !isClosed) {
+            var _ = endpoint.socketHost().withTcp(tcp -> {
+                connectionsWith(tcp, peer).forEach(TcpConnection::onPeerGone);
+                return tcp;
+            });
+            remote.close();
+        }
+    }
+
+    @Override
+    public boolean isCalling(IpAddress peer) {
+        return endpoint.socketHost().withTcp(tcp -> connectionsWith(tcp, peer).anyMatch(TcpConnection::isOutgoing));
+    }
+
+    private static Stream<TcpConnection> connectionsWith(TcpStack tcp, IpAddress peer) {
+        return tcp.connections().stream()
+                .filter(connection -> connection.remoteAddress().equals(peer));
+    }
+
+    @Override
+    public Set<Integer> listeningPorts() {
+        return endpoint.socketHost().withTcp(TcpStack::listeners).stream()
+                .map(InetSocketAddress::getPort)
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public boolean probe(IpAddress peer, int bytes, Duration timeout) throws IOException {
+        var request = new byte[Math.max(1, bytes - (peer.isIpv4() ? IPV4_AND_UDP_HEADERS : IPV6_AND_UDP_HEADERS))];
+        var replies = new Semaphore(0);
+        probed.put(peer, replies);
+        try {
+            // Counting the probes, instead of the time, keeps a pause of this JVM from ending the wait.
+            for (long left = timeout.dividedBy(PROBE_INTERVAL); left > 0 && remotes.containsKey(peer); left--) {
+                probes.send(request, new InetSocketAddress(peer.toInetAddress(), PROBE_PORT));
+                if (replies.tryAcquire(PROBE_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the probe was interrupted");
+        } finally {
+            probed.remove(peer, replies);
+        }
+    }
+
+    private void answerProbes() {
+        while (!endpoint.socketHost().isClosed() && !isClosed) {
+            try {
+                OverlayDatagramSocket.Datagram probe = probes.receive(Duration.ofHours(1));
+                byte[] bytes = probe.toBytes();
+                Semaphore replies = probed.get(IpAddress.of(probe.sender().getAddress()));
+                if (bytes.length > 0 && bytes[0] == REQUEST) {
+                    bytes[0] = REPLY;
+                    probes.send(bytes, probe.sender());
+                } else if (replies != null) {
+                    replies.release();
+                }
+            } catch (SocketTimeoutException _) {
+                // No peer has called for an hour.
+            } catch (IOException e) {
+                LOG.debug("cannot answer a probe", e);
+                LockSupport.parkNanos(PROBE_INTERVAL.toNanos()); // An exiting stack fails every call at once.
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        isClosed = true;
+        node.close();
+    }
+}

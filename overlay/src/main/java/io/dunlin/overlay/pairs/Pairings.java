@@ -1,0 +1,162 @@
+package io.dunlin.overlay.pairs;
+
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.wire.Keys;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.ServerSocketChannel;
+import java.security.InvalidKeyException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * A workload's sessions with the peers that it calls, and with those that call it (docs/adr/0094). Thread-safe.
+ *
+ * <ol>
+ *   <li>Before a connection, the caller {@linkplain #ask asks} whether the overlay reaches its destination.
+ *   <li>If there is no session, {@link Destinations} dials the peer's TCP port. Only a workload that the network admits there
+ *       gets one, and nothing is relayed.
+ *   <li>The {@link SessionHandshake} authenticates both ends and agrees on keys, which the {@link SessionTable} installs.
+ *   <li>A probe shows that packets pass, and the peer offers the ports on which it listens.
+ *   <li>The {@link SessionLoop} reports changes of that offer, and the end of the peer.
+ * </ol>
+ */
+public final class Pairings implements Closeable {
+    private static final PrintableLog LOG = PrintableLog.of(Pairings.class);
+    private static final int BACKLOG = 1024;
+
+    private final LongSupplier nanoClock;
+    private final Predicate<InetAddress> isUnlisted;
+    private final SessionHandshake handshake;
+    private final SessionTable table;
+    private final SessionLoop loop;
+    private final Destinations destinations;
+
+    Pairings(
+            ServerSocketChannel listener,
+            DataPath dataPath,
+            Workload workload,
+            Keys keys,
+            Predicate<InetAddress> isUnlisted,
+            LongSupplier nanoClock)
+            throws IOException {
+        var own = (InetSocketAddress) Objects.requireNonNull(listener.getLocalAddress());
+        this.nanoClock = nanoClock;
+        this.isUnlisted = isUnlisted;
+        this.handshake =
+                new SessionHandshake(workload, IpAddress.of(own.getAddress()), dataPath.mtu(), keys, nanoClock);
+        this.table = new SessionTable(dataPath, own.getPort(), nanoClock);
+        this.loop = new SessionLoop(listener, handshake, table, dataPath, nanoClock);
+        this.destinations = new Destinations(own, handshake, table, loop, dataPath, nanoClock);
+    }
+
+    /**
+     * Takes the pairing port. Peers that dial it wait until {@link #start}.
+     *
+     * @throws java.net.BindException if another program has the port
+     */
+    public static ServerSocketChannel listen(InetSocketAddress own) throws IOException {
+        var listener = ServerSocketChannel.open(
+                own.getAddress() instanceof Inet4Address ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
+        try {
+            return listener.bind(own, BACKLOG);
+        } catch (IOException e) {
+            listener.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Starts to serve peers, on a node whose data path has the same port as the listener.
+     *
+     * @param isUnlisted tests whether the platform is known not to list a workload at an address
+     */
+    public static Pairings start(
+            ServerSocketChannel listener,
+            PairNode node,
+            Workload workload,
+            Keys keys,
+            Predicate<InetAddress> isUnlisted)
+            throws IOException {
+        var pairings = new Pairings(listener, node, workload, keys, isUnlisted, System::nanoTime);
+        pairings.start(pairings::tick);
+        pairings.loop.spawn(pairings::warmUp, _ -> {});
+        return pairings;
+    }
+
+    void start(Runnable periodic) {
+        loop.start(periodic);
+    }
+
+    private void warmUp() {
+        try {
+            handshake.warmUp();
+        } catch (InvalidKeyException e) {
+            LOG.warn("the key exchange does not work in this JVM", e);
+        }
+    }
+
+    void tick() {
+        table.tick(address -> isUnlisted.test(address.toInetAddress()));
+        destinations.tick();
+    }
+
+    /**
+     * Returns whether the overlay reaches a TCP port. It waits up to five seconds if the answer is not known.
+     *
+     * @param workload the {@link Workload#id} that the platform lists at the address. What is known of another is discarded
+     */
+    public Answer ask(InetSocketAddress target, String workload) {
+        Optional<Destination> found = destinations.of(IpAddress.of(target.getAddress()), workload);
+        if (found.isEmpty()) {
+            return new Answer.Unserved(
+                    Answer.Obstacle.FAILED, "this JVM already calls " + SessionTable.MAX_PEERS + " peers", false);
+        }
+        found.get().prepare(workload, target.getPort(), nanoClock.getAsLong()).ifPresent(Pending::await);
+        return found.get().answer(target.getPort(), nanoClock.getAsLong());
+    }
+
+    /** Pairs with an address in the background, so that a later {@link #ask} need not wait. */
+    public void prepare(InetAddress address, String workload) {
+        destinations
+                .of(IpAddress.of(address), workload)
+                .ifPresent(found -> found.want(workload, nanoClock.getAsLong()));
+    }
+
+    /** Returns the workload that has dialed this one from an address, and may therefore connect. Does not block. */
+    public Optional<Workload> callerAt(IpAddress address) {
+        return table.callerAt(address);
+    }
+
+    /** Returns the peers that have a session, by address. */
+    public Map<IpAddress, Workload> peers() {
+        var peers = new TreeMap<IpAddress, Workload>();
+        table.newest()
+                .forEach(session ->
+                        peers.put(session.peer().address(), session.peer().workload()));
+        return peers;
+    }
+
+    /** Tells the callers to prefer other peers, and waits until they have confirmed it. Returns whether there were any. */
+    public boolean drain(Duration patience) {
+        return loop.drain(patience);
+    }
+
+    /** Ends the sessions. Close the node first, because peers reset the connections that remain. */
+    @Override
+    public void close() throws IOException {
+        try (loop) {
+            table.close();
+        }
+    }
+}

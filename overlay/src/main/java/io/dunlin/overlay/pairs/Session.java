@@ -1,0 +1,134 @@
+package io.dunlin.overlay.pairs;
+
+import io.dunlin.gossip.links.streams.SocketStream;
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.ipsec.InboundSa;
+import io.dunlin.ipsec.OutboundSa;
+import io.dunlin.ipsec.SecurityAssociations;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An authenticated TCP connection to a peer, with the two security associations that its handshake has agreed on. It lets
+ * the end that has dialed open connections on the overlay. Thread-safe.
+ */
+final class Session {
+    private static final PrintableLog LOG = PrintableLog.of(Session.class);
+
+    private final MessageChannel messages;
+    private final Message.Hello peer;
+    private final boolean isDialed;
+    private final long openedAt;
+    private final OutboundSa outbound;
+    private final InboundSa inbound;
+
+    private volatile Message.Offer offer = Message.Offer.NONE;
+
+    /** The unanswered {@link Message.Ask}, if any. Guarded by this. */
+    private @Nullable Pending asked;
+
+    Session(
+            MessageChannel messages,
+            Message.Hello peer,
+            boolean isDialed,
+            long openedAt,
+            OutboundSa outbound,
+            InboundSa inbound) {
+        this.messages = messages;
+        this.peer = peer;
+        this.isDialed = isDialed;
+        this.openedAt = openedAt;
+        this.outbound = outbound;
+        this.inbound = inbound;
+    }
+
+    MessageChannel messages() {
+        return messages;
+    }
+
+    Message.Hello peer() {
+        return peer;
+    }
+
+    /** Returns whether this end has dialed. */
+    boolean isDialed() {
+        return isDialed;
+    }
+
+    boolean isOlderThan(Duration age, long now) {
+        return now - openedAt > age.toNanos();
+    }
+
+    boolean isOpen() {
+        return messages.channel().isOpen();
+    }
+
+    /** Returns the association to send with. Its explicit port keeps the source port fixed, as stateful firewalls need. */
+    SecurityAssociations.Outbound outbound(int port) {
+        return new SecurityAssociations.Outbound(peer.address(), port, outbound);
+    }
+
+    SecurityAssociations.Inbound inbound() {
+        return new SecurityAssociations.Inbound(peer.address(), inbound);
+    }
+
+    void wipeKeys() {
+        new SecurityAssociations(List.of(outbound(0)), List.of(inbound())).wipe();
+    }
+
+    /** Returns the peer's latest offer. */
+    Message.Offer offer() {
+        return offer;
+    }
+
+    /** Requests a new offer, unless one is on its way. The reply also shows that the peer has processed all earlier messages. */
+    synchronized Pending ask(Duration patience) {
+        Pending pending = asked;
+        if (pending == null) {
+            pending = new Pending(patience);
+            asked = pending;
+            send(new Message.Ask());
+        }
+        return pending;
+    }
+
+    synchronized void onOffer(Message.Offer received) {
+        offer = received;
+        if (received.isReply()) {
+            endWait();
+        }
+    }
+
+    /** Sends a message. After a failure, the {@link SessionLoop} sees the end of the stream, and closes the session. */
+    void send(Message message) {
+        try {
+            messages.send(message);
+        } catch (IOException e) {
+            LOG.debug("cannot send to {}", peer.address(), e);
+            endWait();
+            shutdownInput();
+        }
+    }
+
+    private void shutdownInput() {
+        try {
+            messages.channel().shutdownInput();
+        } catch (IOException e) {
+            LOG.debug("the session with {} has already ended", peer.address(), e);
+        }
+    }
+
+    private synchronized void endWait() {
+        if (asked != null) {
+            asked.complete();
+            asked = null;
+        }
+    }
+
+    void close() {
+        SocketStream.close(messages.channel());
+        endWait();
+    }
+}

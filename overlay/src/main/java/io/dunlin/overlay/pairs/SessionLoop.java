@@ -1,0 +1,235 @@
+package io.dunlin.overlay.pairs;
+
+import io.dunlin.gossip.links.streams.SocketStream;
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.net.StandardSocketOptions;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.ClosedSelectorException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * The thread that accepts connections on the pairing port, reads the messages of all sessions, and runs a periodic task. It
+ * also starts the threads of handshakes, so that they inherit nothing from the program's. Thread-safe.
+ */
+final class SessionLoop implements Closeable {
+    private static final PrintableLog LOG = PrintableLog.of(SessionLoop.class);
+    private static final Duration TICK = Duration.ofSeconds(1);
+
+    /** Anybody can start a handshake. A further one replaces the oldest, so that idle clients cannot keep peers out. */
+    private static final int MAX_HANDSHAKES = 64;
+
+    /** Long enough for a JVM that is starting under a CPU limit. */
+    static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(20);
+
+    private final ServerSocketChannel listener;
+    private final SessionHandshake handshake;
+    private final SessionTable table;
+    private final DataPath dataPath;
+    private final LongSupplier nanoClock;
+    private final Selector selector = Selector.open();
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+
+    // Confined to the loop's thread.
+    private final Map<SocketChannel, Long> handshakes = new LinkedHashMap<>();
+    private Message.Offer offered = Message.Offer.NONE;
+    private boolean isDraining;
+
+    SessionLoop(
+            ServerSocketChannel listener,
+            SessionHandshake handshake,
+            SessionTable table,
+            DataPath dataPath,
+            LongSupplier nanoClock)
+            throws IOException {
+        this.listener = listener;
+        this.handshake = handshake;
+        this.table = table;
+        this.dataPath = dataPath;
+        this.nanoClock = nanoClock;
+        listener.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
+    }
+
+    void start(Runnable periodic) {
+        Thread.ofPlatform().daemon().name("dunlin-sessions").start(RestartingLoop.of(() -> run(periodic)));
+    }
+
+    private void run(Runnable periodic) {
+        long tickedAt = System.nanoTime();
+        try {
+            while (true) {
+                var _ = selector.select(this::onReady, TICK.toMillis());
+                for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+                    task.run();
+                }
+                if (System.nanoTime() - tickedAt >= TICK.toNanos()) {
+                    tickedAt = System.nanoTime();
+                    expireHandshakes();
+                    announce();
+                    periodic.run();
+                }
+            }
+        } catch (ClosedSelectorException _) {
+            handshakes.keySet().forEach(channel -> SocketStream.close(channel));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void post(Runnable task) {
+        tasks.add(task);
+        selector.wakeup();
+    }
+
+    /** Runs a blocking task on a new thread. The other argument is called if that cannot start, or the task throws. */
+    void spawn(Runnable task, Consumer<Throwable> onFailure) {
+        post(() -> guarded(
+                onFailure,
+                () -> BlockingThreads.builder().name("dunlin-handshake").start(() -> guarded(onFailure, task))));
+    }
+
+    private static void guarded(Consumer<Throwable> onFailure, Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            onFailure.accept(e);
+            LOG.warn("a handshake has failed unexpectedly", e);
+        }
+    }
+
+    /** Takes over a session whose handshake is complete. */
+    void adopt(Session session) throws IOException {
+        SocketChannel channel = session.messages().channel();
+        channel.configureBlocking(false);
+        post(() -> {
+            handshakes.remove(channel);
+            try {
+                channel.register(selector, SelectionKey.OP_READ, session);
+            } catch (ClosedChannelException _) {
+                table.remove(session);
+            }
+        });
+    }
+
+    private void onReady(SelectionKey key) {
+        if (key.attachment() instanceof Session session) {
+            read(session);
+            return;
+        }
+        try {
+            SocketChannel accepted = listener.accept();
+            if (accepted != null) {
+                handshakes.put(accepted, nanoClock.getAsLong());
+                expireHandshakes();
+                spawn(() -> accept(accepted), _ -> SocketStream.close(accepted));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot accept a peer", e); // The loop pauses before it restarts.
+        }
+    }
+
+    private void expireHandshakes() {
+        long now = nanoClock.getAsLong();
+        for (var oldest = handshakes.entrySet().iterator(); oldest.hasNext(); ) {
+            Map.Entry<SocketChannel, Long> entry = oldest.next();
+            if (handshakes.size() <= MAX_HANDSHAKES && now - entry.getValue() < HANDSHAKE_TIMEOUT.toNanos()) {
+                return;
+            }
+            SocketStream.close(entry.getKey());
+            oldest.remove();
+        }
+    }
+
+    private void accept(SocketChannel channel) {
+        try {
+            var client = (InetSocketAddress) Objects.requireNonNull(channel.getRemoteAddress());
+            channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+            adopt(handshake.accept(channel, () -> table.hasRoomFor(IpAddress.of(client.getAddress())), table::add));
+        } catch (IOException e) {
+            LOG.debug("a client's handshake has failed", e); // A peer reports this as the reason for its clear text.
+            SocketStream.close(channel);
+            post(() -> handshakes.remove(channel));
+        }
+    }
+
+    private void read(Session session) {
+        try {
+            switch (session.messages().receive().orElse(null)) {
+                case Message.Ask _ -> session.send(offer(true));
+                case Message.Offer offer -> session.onOffer(offer);
+                case Message.Hello _ -> throw new ProtocolException("the peer sent a second hello");
+                case null -> {}
+            }
+        } catch (IOException e) {
+            LOG.debug("a session with {} has ended: {}", session.peer().address(), e.toString());
+            table.remove(session);
+        }
+    }
+
+    private Message.Offer offer(boolean isReply) {
+        Message.Offer current = new Message.Offer(dataPath.listeningPorts(), isDraining, isReply);
+        if (isReply && !current.ports().equals(offered.ports())) {
+            announce(); // Otherwise, a port that closes again before the next tick would never be withdrawn.
+        }
+        return current;
+    }
+
+    /** Tells the callers if the program's listeners have changed. */
+    private void announce() {
+        Message.Offer current = offer(false);
+        if (!current.equals(offered)) {
+            offered = current;
+            callers().forEach(session -> session.send(current));
+        }
+    }
+
+    private List<Session> callers() {
+        return selector.keys().stream()
+                .map(SelectionKey::attachment)
+                .flatMap(attached ->
+                        attached instanceof Session session && !session.isDialed() ? Stream.of(session) : null)
+                .toList();
+    }
+
+    /** Tells the callers to prefer other peers, and waits until they have confirmed it. Returns whether there were any. */
+    boolean drain(Duration patience) {
+        var sent = new Pending(patience);
+        var confirmations = new ConcurrentLinkedQueue<Pending>();
+        post(() -> {
+            isDraining = true;
+            announce();
+            callers().forEach(session -> confirmations.add(session.ask(patience)));
+            sent.complete();
+        });
+        var _ = sent.await();
+        confirmations.forEach(Pending::await);
+        return !confirmations.isEmpty();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (listener) {
+            selector.close();
+        }
+    }
+}

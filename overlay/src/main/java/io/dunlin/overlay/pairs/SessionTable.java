@@ -1,0 +1,172 @@
+package io.dunlin.overlay.pairs;
+
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The open sessions of each peer, and the routes and keys that the data path has for them. Thread-safe.
+ *
+ * <p>Packets are sent under a peer's oldest session, whose keys both ends are sure to have, and accepted under all. A closed
+ * session still accepts the packets that were on their way, so replacing one loses nothing. When a peer's last session
+ * ends, as the kernel makes it if the process dies, its connections are reset.
+ */
+final class SessionTable {
+    private static final PrintableLog LOG = PrintableLog.of(SessionTable.class);
+
+    static final int MAX_PEERS = 2048;
+
+    /** A pair needs four while both ends replace theirs. */
+    private static final int MAX_SESSIONS_PER_PEER = 8;
+
+    private static final Duration LINGER = Duration.ofSeconds(5);
+
+    /** How long a session admits new connections. A caller that has lost its key or its access cannot renew it. */
+    static final Duration ADMISSION = Duration.ofMinutes(5);
+
+    /** How long a peer that the platform no longer lists may go without renewing a session. */
+    static final Duration SILENCE = Duration.ofMinutes(1);
+
+    private final DataPath dataPath;
+    private final int port;
+    private final LongSupplier nanoClock;
+
+    /** Each list is immutable, and ordered by age. Written under this object's monitor, and read without. */
+    private final Map<IpAddress, List<Session>> peers = new ConcurrentHashMap<>();
+
+    /** When each lingering session was closed. Guarded by this. */
+    private final Map<Session, Long> closed = new HashMap<>();
+
+    SessionTable(DataPath dataPath, int port, LongSupplier nanoClock) {
+        this.dataPath = dataPath;
+        this.port = port;
+        this.nanoClock = nanoClock;
+    }
+
+    boolean hasRoomFor(IpAddress peer) {
+        return peers.containsKey(peer) || peers.size() < MAX_PEERS;
+    }
+
+    /** Returns the workload that may open connections from an address. Does not block. */
+    Optional<Workload> callerAt(IpAddress address) {
+        long now = nanoClock.getAsLong();
+        return of(address).stream()
+                .filter(session -> !session.isDialed() && !session.isOlderThan(ADMISSION, now))
+                .map(session -> session.peer().workload())
+                .findFirst();
+    }
+
+    /** Returns the newest session of each peer. */
+    List<Session> newest() {
+        return peers.values().stream().map(List::getLast).toList();
+    }
+
+    private List<Session> of(IpAddress address) {
+        return peers.getOrDefault(address, List.of());
+    }
+
+    synchronized void add(Session session) throws IOException {
+        IpAddress address = session.peer().address();
+        // The predecessor at this address has ended without a word, as when its host failed.
+        of(address).stream()
+                .filter(other -> other.peer().boot() != session.peer().boot())
+                .forEach(this::remove);
+        try {
+            if (of(address).size() >= MAX_SESSIONS_PER_PEER) {
+                remove(of(address).getFirst());
+            } else if (of(address).isEmpty()) {
+                dataPath.addPeer(address);
+            }
+        } catch (IOException e) {
+            session.wipeKeys();
+            throw e;
+        }
+        peers.put(
+                address, Stream.concat(of(address).stream(), Stream.of(session)).toList());
+        install();
+    }
+
+    /** Closes a session. Idempotent. */
+    synchronized void remove(Session session) {
+        session.close();
+        IpAddress address = session.peer().address();
+        if (!of(address).contains(session)) {
+            return;
+        }
+        List<Session> others =
+                of(address).stream().filter(other -> !other.equals(session)).toList();
+        if (others.isEmpty()) {
+            peers.remove(address);
+            dataPath.removePeer(address);
+        } else {
+            peers.put(address, others);
+        }
+        closed.put(session, nanoClock.getAsLong());
+        if (closed.size() > MAX_PEERS) {
+            wipe(List.copyOf(closed.keySet()));
+        } else {
+            installOrReport();
+        }
+    }
+
+    /** Removes the sessions of failed handshakes and of peers that are proven gone, and wipes the keys that have lingered. */
+    synchronized void tick(Predicate<IpAddress> isUnlisted) {
+        long now = nanoClock.getAsLong();
+        for (List<Session> sessions : List.copyOf(peers.values())) {
+            Session newest = sessions.getLast();
+            boolean isGone = newest.isOlderThan(SILENCE, now)
+                    && isUnlisted.test(newest.peer().address());
+            sessions.stream().filter(session -> isGone || !session.isOpen()).forEach(this::remove);
+        }
+        List<Session> expired = closed.entrySet().stream()
+                .filter(entry -> now - entry.getValue() > LINGER.toNanos())
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!expired.isEmpty()) {
+            wipe(expired);
+        }
+    }
+
+    /** Closes all sessions and wipes their keys. The data path must have stopped. */
+    synchronized void close() {
+        peers.values().stream().flatMap(List::stream).forEach(session -> closed.put(session, 0L));
+        peers.clear();
+        closed.keySet().forEach(Session::close);
+        closed.keySet().forEach(Session::wipeKeys);
+        closed.clear();
+    }
+
+    private void wipe(List<Session> sessions) {
+        sessions.forEach(closed::remove);
+        installOrReport();
+        sessions.forEach(Session::wipeKeys);
+    }
+
+    private void installOrReport() {
+        try {
+            install();
+        } catch (IOException e) {
+            LOG.warn("cannot remove the keys of a closed session", e);
+        }
+    }
+
+    private void install() throws IOException {
+        dataPath.associate(new SecurityAssociations(
+                peers.values().stream()
+                        .map(sessions -> sessions.getFirst().outbound(port))
+                        .toList(),
+                Stream.concat(peers.values().stream().flatMap(List::stream), closed.keySet().stream())
+                        .map(Session::inbound)
+                        .toList()));
+    }
+}

@@ -1,0 +1,23 @@
+package io.dunlin.overlay.pairs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import java.net.ProtocolException;
+import java.util.Optional;
+
+class MessageFuzzTest {
+    @FuzzTest
+    void anOfferSurvivesARoundTripAndOtherBytesThrowNothingElse(byte[] bytes) throws ProtocolException {
+        Optional<Message> message;
+        try {
+            message = Message.decode(bytes);
+        } catch (ProtocolException e) {
+            assertThat(e).hasMessageContaining("truncated");
+            return;
+        }
+        if (message.orElse(null) instanceof Message.Offer offer && offer.ports().size() <= Message.MAX_PORTS) {
+            assertThat(Message.decode(Message.encode(offer))).contains(offer);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.dunlin.overlay.pairs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.vxlan.wire.IpAddress;
+import java.net.ProtocolException;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class MessageTest {
+    private static final String HELLO = "01" + "0000000000000007" + "00000000000000000000ffff0a000001" + "00000578"
+            + "80000001" + "0002abcd" + "000175" + "000170" + "000173" + "0001" + "00016b" + "000176";
+
+    private static Message.Hello hello(Map<String, String> labels) {
+        var share = new byte[] {(byte) 0xab, (byte) 0xcd};
+        return new Message.Hello(
+                new Workload("u", "p", "s", labels), 7, IpAddress.parse("10.0.0.1"), 1400, 0x80000001, share);
+    }
+
+    @Test
+    void theFormatIsFixedAndIgnoresWhatLaterVersionsAdd() throws ProtocolException {
+        HexFormat hex = HexFormat.of();
+        var offer = new Message.Offer(Set.of(80, 65_535), true, false);
+
+        assertThat(hex.formatHex(Message.encode(hello(Map.of("k", "v"))))).isEqualTo(HELLO);
+        assertThat(hex.formatHex(Message.encode(offer))).isEqualTo("030100020050ffff");
+        assertThat(Message.decode(hex.parseHex(HELLO + "ee")).orElseThrow())
+                .usingRecursiveComparison()
+                .isEqualTo(hello(Map.of("k", "v")));
+        assertThat(Message.decode(hex.parseHex("030100020050ffffee"))).contains(offer);
+        assertThat(Message.decode(hex.parseHex("63ee"))).isEmpty();
+    }
+
+    @Test
+    void everyTruncationIsRefused() {
+        byte[] whole = HexFormat.of().parseHex(HELLO);
+        for (int length = 0; length < whole.length; length++) {
+            byte[] part = Arrays.copyOf(whole, length);
+            assertThatThrownBy(() -> Message.decode(part)).isInstanceOf(ProtocolException.class);
+        }
+    }
+
+    @Test
+    void tooManyLabelsAreAnError() {
+        assertThatThrownBy(() -> Message.encode(hello(Map.of("k", "v".repeat(Message.MAX_LENGTH)))))
+                .hasMessageContaining("labels exceed");
+    }
+}
