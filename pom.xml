@@ -35,6 +35,7 @@
     <module>adapters/docker</module>
     <module>orchestration/runners</module>
     <module>adapters/engine-api</module>
+    <module>adapters/kubernetes</module>
     <module>daemon</module>
     <module>agent</module>
     <module>cli</module>

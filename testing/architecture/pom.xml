@@ -38,6 +38,12 @@
     </dependency>
     <dependency>
       <groupId>io.dunlin</groupId>
+      <artifactId>kubernetes</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
       <artifactId>testkit</artifactId>
       <scope>test</scope>
     </dependency>

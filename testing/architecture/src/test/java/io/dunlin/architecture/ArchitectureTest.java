@@ -61,6 +61,7 @@ class ArchitectureTest {
                         "io.dunlin.ipsec",
                         "io.dunlin.ipsec.aead",
                         "io.dunlin.ipsec.wire",
+                        "io.dunlin.kubernetes",
                         "io.dunlin.lb",
                         "io.dunlin.metrics",
                         "io.dunlin.netty",
@@ -245,6 +246,25 @@ class ArchitectureTest {
     }
 
     @Test
+    void kubernetesKnowsOfPairingsButNotOfTheNodeAndOnlyTheAgentUsesIt() {
+        classes()
+                .that(resideInAPackage("io.dunlin.kubernetes.."))
+                .should()
+                .onlyDependOnClassesThat(resideInAnyPackage(
+                                "io.dunlin.kubernetes..",
+                                "io.dunlin.overlay.pairs",
+                                "io.dunlin.vxlan.wire",
+                                "com.fasterxml.jackson.core..")
+                        .or(JDK_AND_ANNOTATIONS))
+                .check(CLASSES);
+        noClasses()
+                .that(not(resideInAnyPackage("io.dunlin.kubernetes..", "io.dunlin.agent..")))
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.dunlin.kubernetes.."))
+                .check(CLASSES);
+    }
+
+    @Test
     void onlySwarmUsesCluster() {
         noClasses()
                 .that(not(resideInAnyPackage("io.dunlin.cluster..", "io.dunlin.swarm..")))
@@ -391,7 +411,7 @@ class ArchitectureTest {
                         "io.dunlin.examples..",
                         "io.dunlin.overlay..",
                         "io.dunlin.testkit..")))
-                .and(not(nameMatching(".*\\.EspEndpoint"))) // Like Overlay, it supplies them to a core.
+                .and(not(nameMatching(".*\\.(EspEndpoint|ClusterWatch)"))) // Like Overlay, they supply them to a core.
                 .and(not(resideInAPackage("io.dunlin.vxlan.threads"))) // A lock's condition waits in real time.
                 .and(not(
                         nameMatching("io\\.dunlin\\.nio\\.select\\.Timeout"))) // The JDK's selectors wait in real time.
@@ -458,6 +478,7 @@ class ArchitectureTest {
                         "io.dunlin.gossip..",
                         "io.dunlin.ipam..",
                         "io.dunlin.ipsec..",
+                        "io.dunlin.kubernetes..",
                         "io.dunlin.lb..",
                         "io.dunlin.metrics..",
                         "io.dunlin.netty..",

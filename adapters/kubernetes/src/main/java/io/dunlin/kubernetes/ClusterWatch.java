@@ -1,0 +1,142 @@
+package io.dunlin.kubernetes;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.dunlin.kubernetes.client.ApiClient;
+import io.dunlin.kubernetes.client.Reflector;
+import io.dunlin.kubernetes.client.TlsSockets;
+import io.dunlin.kubernetes.objects.Resource;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+
+/**
+ * Keeps a {@link ClusterView} up to date. Thread-safe.
+ *
+ * <ol>
+ *   <li>For each namespace, two threads each run a {@link Reflector}, which copies the Services or the EndpointSlices
+ *       into the {@link ClusterState}.
+ *   <li>A change wakes one further thread, which runs the {@link ViewPublisher}. Changes that arrive while it is busy
+ *       share the next view.
+ *   <li>If a first list has failed, the publisher substitutes the objects that an earlier container saved.
+ *   <li>{@link ViewBuilder} computes the view, and the listener receives it if it differs from the previous one.
+ *   <li>The publisher saves the objects.
+ * </ol>
+ *
+ * <p>While the API server is unreachable, the last view stays. If it refuses this pod for 30 seconds, or a limit is
+ * exceeded, the Services of that namespace leave the view, and its members stay.
+ */
+public final class ClusterWatch implements AutoCloseable {
+    /** The minimum pause between two views, which limits the CPU time that a burst of changes takes. */
+    static final Duration VIEW_INTERVAL = Duration.ofMillis(50);
+
+    private final Semaphore changes = new Semaphore(0);
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final List<ApiClient> clients = new ArrayList<>();
+    private final ClusterState state;
+    private final ViewPublisher publisher;
+
+    private ClusterWatch(List<String> namespaces, String ownUid, Path savedView, Consumer<ClusterView> onChange) {
+        state = new ClusterState(namespaces, System::nanoTime, changes::release);
+        publisher = new ViewPublisher(state, ownUid, savedView, onChange, System.nanoTime());
+    }
+
+    /**
+     * Starts the threads, which do all I/O. A missing or damaged file becomes one of the {@link #problems}.
+     *
+     * @param ownUid the UID of this pod, whose entry among the members names its node and zone
+     * @param savedView a file that survives a restart of the container, and that no other running watch writes
+     * @param onChange receives each new view, always on the same thread, and delays later views while it runs
+     */
+    public static ClusterWatch start(
+            ApiAccess access, List<String> namespaces, String ownUid, Path savedView, Consumer<ClusterView> onChange) {
+        var watch = new ClusterWatch(namespaces, ownUid, savedView, onChange);
+        var tls = new TlsSockets(access.caFile(), access.tls());
+        for (Resource resource : watch.state.resources()) {
+            var client =
+                    new ApiClient(access.host(), access.port(), access.tokenFile(), tls, ApiClient.Timeouts.DEFAULT);
+            watch.clients.add(client);
+            var reflector =
+                    new Reflector(client, resource, watch.state.store(resource), System::nanoTime, new Random());
+            startThread(resource.namespace() + "-" + resource.kind().plural(), () -> watch.reflect(reflector));
+        }
+        startThread("view", watch::publish);
+        return watch;
+    }
+
+    /** Returns the latest view, which is empty at first. */
+    public ClusterView view() {
+        return publisher.view();
+    }
+
+    /**
+     * Waits until each list has succeeded or failed for the first time, and the listener has received the result. Returns
+     * false if the timeout passes first.
+     */
+    public boolean awaitFirstView(Duration timeout) throws InterruptedException {
+        return publisher.awaitFirstView(timeout);
+    }
+
+    /** Returns the current problems, each with its cause and its remedy. */
+    public List<String> problems() {
+        if (isClosed()) {
+            return List.of();
+        }
+        var problems = new LinkedHashSet<>(state.problems());
+        problems.addAll(publisher.problems());
+        return List.copyOf(problems);
+    }
+
+    /** Closes the connections, without waiting for the threads. A view that is being built may still be delivered. */
+    @Override
+    public void close() {
+        closed.countDown();
+        changes.release();
+        clients.forEach(ApiClient::close);
+    }
+
+    private void reflect(Reflector reflector) {
+        while (!isClosed()) {
+            pause(reflector.step());
+        }
+    }
+
+    private void publish() {
+        while (!isClosed()) {
+            long idleNanos = publisher.update(System.nanoTime());
+            pause(VIEW_INTERVAL);
+            try {
+                if (!isClosed() && changes.tryAcquire(idleNanos, NANOSECONDS)) {
+                    changes.drainPermits();
+                }
+            } catch (InterruptedException e) {
+                // Only close() ends these threads, even if the application interrupts all of its JVM's.
+            }
+        }
+    }
+
+    private void pause(Duration duration) {
+        try {
+            var _ = closed.await(duration.toNanos(), NANOSECONDS);
+        } catch (InterruptedException e) {
+            // Only close() ends these threads, even if the application interrupts all of its JVM's.
+        }
+    }
+
+    private boolean isClosed() {
+        return closed.getCount() == 0;
+    }
+
+    private static void startThread(String name, Runnable task) {
+        var thread = new Thread(null, task, "dunlin-kubernetes-" + name, 0, false);
+        thread.setDaemon(true);
+        thread.setContextClassLoader(ClusterWatch.class.getClassLoader());
+        thread.start();
+    }
+}
