@@ -27,6 +27,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>kubernetes</artifactId>
+      <version>${project.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
       <optional>true</optional>

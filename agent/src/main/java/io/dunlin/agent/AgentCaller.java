@@ -29,7 +29,8 @@ public final class AgentCaller {
      * It uses only JDK types, because the node's class loader and the application's share no others. It is static because
      * a JVM has one agent, to which the application has no reference.
      */
-    private static volatile @Nullable BiFunction<InetAddress, InetAddress, Optional<Map<String, Object>>> lookup;
+    private static volatile @Nullable BiFunction<InetSocketAddress, InetSocketAddress, Optional<Map<String, Object>>>
+            lookup;
 
     private final Map<String, Object> properties;
 
@@ -37,7 +38,7 @@ public final class AgentCaller {
         this.properties = properties;
     }
 
-    static void install(BiFunction<InetAddress, InetAddress, Optional<Map<String, Object>>> agentLookup) {
+    static void install(BiFunction<InetSocketAddress, InetSocketAddress, Optional<Map<String, Object>>> agentLookup) {
         lookup = agentLookup;
     }
 
@@ -61,7 +62,7 @@ public final class AgentCaller {
                         && remote instanceof InetSocketAddress there
                         && !here.isUnresolved()
                         && !there.isUnresolved()
-                ? of(here.getAddress(), there.getAddress())
+                ? find(here, there)
                 : Optional.empty();
     }
 
@@ -73,9 +74,14 @@ public final class AgentCaller {
      *     listener also accepts from the host's networks, where a client may have the same address as an endpoint
      * @param remote the connection's remote address
      * @return the endpoint, or empty if the connection arrived through the host or a published port, no endpoint has the
-     *     remote address, or the JVM runs without the agent
+     *     remote address, or the JVM runs without the agent. In the mode {@code kubernetes}, it is always empty, because
+     *     both networks have the same addresses, and only the other methods know the ports
      */
     public static Optional<AgentCaller> of(InetAddress local, InetAddress remote) {
+        return find(new InetSocketAddress(local, 0), new InetSocketAddress(remote, 0));
+    }
+
+    private static Optional<AgentCaller> find(InetSocketAddress local, InetSocketAddress remote) {
         var current = lookup;
         return current == null ? Optional.empty() : current.apply(local, remote).map(AgentCaller::new);
     }

@@ -11,12 +11,13 @@ import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReader;
 import java.lang.module.ModuleReference;
 import java.lang.reflect.InvocationTargetException;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
@@ -78,9 +79,10 @@ public final class AgentClassLoader extends ClassLoader {
         AgentClassLoader loader = create();
         try {
             Object callers = loader.loadClass("io.dunlin.agent.launch.Launcher")
-                    .getMethod("launch", String.class, Instrumentation.class)
-                    .invoke(null, options, instrumentation);
-            AgentCaller.install((BiFunction<InetAddress, InetAddress, Optional<Map<String, Object>>>) callers);
+                    .getMethod("launch", String.class, Instrumentation.class, Path.class)
+                    .invoke(null, options, instrumentation, loader.directory());
+            AgentCaller.install(
+                    (BiFunction<InetSocketAddress, InetSocketAddress, Optional<Map<String, Object>>>) callers);
         } catch (InvocationTargetException e) {
             throw e.getCause() == null ? e : e.getCause();
         }
@@ -92,11 +94,15 @@ public final class AgentClassLoader extends ClassLoader {
         Thread.currentThread().setContextClassLoader(loader);
         try {
             return (int) loader.loadClass("io.dunlin.agent.launch.DiagnosticCommand")
-                    .getMethod("run", List.class)
-                    .invoke(null, arguments);
+                    .getMethod("run", List.class, Path.class)
+                    .invoke(null, arguments, loader.directory());
         } catch (InvocationTargetException e) {
             throw e.getCause() == null ? e : e.getCause();
         }
+    }
+
+    private Path directory() {
+        return Path.of(jar.getName()).toAbsolutePath().resolveSibling("");
     }
 
     private static AgentClassLoader create() throws IOException, URISyntaxException {

@@ -34,7 +34,20 @@ public final class Premain {
     /** Returns when the JVM is on the overlay, or exits. An exception from this method would abort the JVM. */
     public static void premain(String flag, Instrumentation instrumentation) {
         String options = flag == null ? "" : flag;
+        boolean isPermissive = options.startsWith("kubernetes=permissive");
+        if (isPermissive && hasSecurityManager()) {
+            stepAside("the JVM has a security manager");
+            return;
+        }
         if (isInherited() && (isTool() || isOwnCommand())) {
+            return;
+        }
+        if (isPermissive && System.getProperty("java.vm.name", "").contains("OpenJ9")) {
+            stepAside("the agent is not tested on OpenJ9");
+            return;
+        }
+        if (isPermissive && !whyUnsupported().isEmpty()) {
+            stepAside(whyUnsupported());
             return;
         }
         requireSupportedJava();
@@ -65,13 +78,29 @@ public final class Premain {
         }
     }
 
-    private static void requireSupportedJava() {
+    /** A label adds the agent to JVMs that nobody has checked, which must go on working. */
+    private static void stepAside(String reason) {
+        System.err.println("dunlin: warning: the agent steps aside, so this JVM's traffic is not encrypted: " + reason);
+    }
+
+    /** A security manager is installed before the agents start, and would refuse almost every call of this class. */
+    @SuppressWarnings("removal")
+    private static boolean hasSecurityManager() {
+        return System.getSecurityManager() != null;
+    }
+
+    private static String whyUnsupported() {
         String version = System.getProperty("java.specification.version", "unknown");
-        if (!isSupported(version)) {
-            exit(
-                    BAD_INPUT,
-                    "the agent needs Java 17, or 21 or newer, but this is Java " + version + " ("
-                            + System.getProperty("java.home") + "); in a checkout, tools/fetch-jdk downloads one");
+        return isSupported(version)
+                ? ""
+                : "the agent needs Java 17, or 21 or newer, but this is Java " + version + " ("
+                        + System.getProperty("java.home") + ")";
+    }
+
+    private static void requireSupportedJava() {
+        String reason = whyUnsupported();
+        if (!reason.isEmpty()) {
+            exit(BAD_INPUT, reason + "; in a checkout, tools/fetch-jdk downloads one");
         }
     }
 

@@ -4,6 +4,7 @@ import io.dunlin.agent.firewall.EndpointFirewall;
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.patch.Overlay;
+import io.dunlin.ipam.Address;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.nio.routing.HostFirewall;
 import io.dunlin.node.Endpoint;
@@ -29,15 +30,22 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
     private final Cidr[] subnets;
     private final OverlayNames names;
     private final IntConsumer managementPorts;
+    private final Runnable periodic;
     private final Thread watcher;
 
-    /** Starts to watch the network's names. */
+    /**
+     * Starts to watch the network's names.
+     *
+     * @param periodic runs on the watching thread, twice a second
+     */
     public EndpointOverlay(
             OverlayNetwork network,
             Endpoint endpoint,
             EndpointFirewall firewall,
             NamePolicy policy,
-            IntConsumer managementPorts) {
+            IntConsumer managementPorts,
+            Runnable periodic) {
+        this.periodic = periodic;
         this.managementPorts = managementPorts;
         this.network = network;
         this.endpoint = endpoint;
@@ -67,6 +75,7 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
                                     names.rememberService(service.spec().name()));
                 }
                 firewall.review();
+                periodic.run();
                 endpoint.refusal()
                         .ifPresent(reason -> Console.log(
                                 Console.Level.ERROR,

@@ -4,7 +4,7 @@ import io.dunlin.agent.patch.Overlay;
 import io.dunlin.node.Caller;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.vxlan.wire.IpAddress;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -16,12 +16,12 @@ import java.util.function.BiFunction;
  * @param overlay the JVM's endpoint
  */
 record CallerLookup(OverlayNetwork network, Overlay overlay)
-        implements BiFunction<InetAddress, InetAddress, Optional<Map<String, Object>>> {
+        implements BiFunction<InetSocketAddress, InetSocketAddress, Optional<Map<String, Object>>> {
     @Override
-    public Optional<Map<String, Object>> apply(InetAddress local, InetAddress remote) {
+    public Optional<Map<String, Object>> apply(InetSocketAddress local, InetSocketAddress remote) {
         boolean isOnOverlay =
-                overlay.addresses().stream().anyMatch(own -> own.address().equals(local));
-        return isOnOverlay ? network.caller(remote).map(CallerLookup::properties) : Optional.empty();
+                overlay.addresses().stream().anyMatch(own -> own.address().equals(local.getAddress()));
+        return isOnOverlay ? network.caller(remote.getAddress()).map(CallerLookup::properties) : Optional.empty();
     }
 
     private static Map<String, Object> properties(Caller caller) {

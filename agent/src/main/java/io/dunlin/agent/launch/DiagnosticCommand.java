@@ -1,6 +1,7 @@
 package io.dunlin.agent.launch;
 
 import io.dunlin.agent.log.Console;
+import io.dunlin.agent.pod.StatusSocket;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.client.NodeSelection;
 import io.dunlin.daemon.api.reply.ExplainReply;
@@ -16,6 +17,7 @@ import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +28,7 @@ public final class DiagnosticCommand {
     private static final String USAGE = """
             Usage: java -jar dunlin-agent.jar status [--check] [OPTIONS]
                    java -jar dunlin-agent.jar explain NAME:PORT[/udp] [OPTIONS]
-            Queries a JVM of this user that runs with -javaagent:dunlin-agent.jar.
+            Queries a JVM of this user that runs with -javaagent:dunlin-agent.jar. The mode kubernetes has only status.
               --check          Print only the problems, and exit with 1 if there are any.
               --json           Print the result as JSON.
               --node NAME      Select the JVM by name, if several are running.
@@ -45,14 +47,17 @@ public final class DiagnosticCommand {
         control = removeOption(words, "--control").map(Path::of);
     }
 
-    /** Runs a command, and returns its exit status. */
-    public static int run(List<String> arguments) {
+    /** Runs a command, given the directory of the agent's jar, and returns its exit status. */
+    public static int run(List<String> arguments, Path directory) {
         if (arguments.isEmpty() || arguments.contains("--help") || arguments.contains("-h")) {
             System.out.print(USAGE);
             return arguments.isEmpty() ? ExitCode.BAD_INPUT : ExitCode.OK;
         }
         try {
-            return new DiagnosticCommand(arguments).succeeds() ? ExitCode.OK : ExitCode.FAILED;
+            var command = new DiagnosticCommand(arguments);
+            return (command.isForPod(directory) ? command.succeedsInPod(directory) : command.succeeds())
+                    ? ExitCode.OK
+                    : ExitCode.FAILED;
         } catch (BadInput | IOException e) {
             Console.fatal(OneLine.of(e));
             return e instanceof BadInput ? ExitCode.BAD_INPUT : ExitCode.FAILED;
@@ -69,6 +74,26 @@ public final class DiagnosticCommand {
         }
         words.remove(index);
         return Optional.of(words.remove(index));
+    }
+
+    private boolean isForPod(Path directory) {
+        return node.isEmpty()
+                && control.isEmpty()
+                && (Files.exists(StatusSocket.in(directory))
+                        || System.getenv().values().stream().anyMatch(value -> value.contains(".jar=kubernetes=")));
+    }
+
+    private boolean succeedsInPod(Path directory) throws IOException {
+        boolean isCheck = words.equals(List.of("status", "--check"));
+        if (!isCheck && !words.equals(List.of("status"))) {
+            throw new BadInput("invalid command \"" + String.join(" ", words)
+                    + "\": the mode kubernetes has only \"status\", which explains each unencrypted peer");
+        }
+        StatusSocket.Form form =
+                isJson ? StatusSocket.Form.JSON : isCheck ? StatusSocket.Form.PROBLEMS : StatusSocket.Form.TEXT;
+        StatusSocket.Reply reply = StatusSocket.ask(StatusSocket.in(directory), form);
+        reply.lines().forEach(System.out::println);
+        return !isCheck || reply.isHealthy();
     }
 
     private boolean succeeds() throws IOException {

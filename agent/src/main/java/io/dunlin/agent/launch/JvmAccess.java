@@ -69,6 +69,11 @@ final class JvmAccess {
         }
     }
 
+    /** Returns the limit of direct buffers, in bytes. */
+    long maxDirectMemory() {
+        return (long) call(javaBase.method(javaBase.type("jdk.internal.misc.VM"), "maxDirectMemory"), null);
+    }
+
     /** Runs the action when the JVM exits, before the application's shutdown hooks start. No earlier slot is free. */
     void runBeforeShutdownHooks(Runnable action) {
         Runtime.getRuntime().removeShutdownHook(Thread.currentThread()); // The JDK fills the slot on first use.

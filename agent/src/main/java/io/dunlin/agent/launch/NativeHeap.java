@@ -2,9 +2,11 @@ package io.dunlin.agent.launch;
 
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.dunlin.vxlan.host.NativeCalls;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -12,6 +14,9 @@ import java.util.Optional;
  * tens of megabytes, which glibc would otherwise keep. Other C libraries have no such function, and need none.
  */
 final class NativeHeap {
+    /** The JIT compilers keep their scratch memory in a pool, which the JVM empties every five seconds. */
+    private static final Duration COMPILER_MEMORY_LIFETIME = Duration.ofSeconds(6);
+
     private final Optional<MethodHandle> trim;
 
     @SuppressWarnings("restricted") // The launcher has enabled native access.
@@ -30,5 +35,20 @@ final class NativeHeap {
         } catch (Throwable e) {
             throw new IllegalStateException("malloc_trim failed", e);
         }
+    }
+
+    /** Returns the heap, if this JVM can make native calls. */
+    static Optional<NativeHeap> link() {
+        return NativeCalls.unavailableReason().isEmpty() ? Optional.of(new NativeHeap()) : Optional.empty();
+    }
+
+    /** Trims the heap now, and again when the compilers have released their memory. */
+    void trimAfterStart(AgentThreads threads) {
+        trim();
+        var _ = threads.submit("dunlin-heap-trim", () -> {
+            Thread.sleep(COMPILER_MEMORY_LIFETIME);
+            trim();
+            return this;
+        });
     }
 }

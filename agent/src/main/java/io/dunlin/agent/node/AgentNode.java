@@ -104,8 +104,10 @@ public final class AgentNode {
         member = started;
         started.readiness().startBeforeMain();
         options.ready().ifPresent(started.readiness()::use);
+        var warnings = new ComponentWarnings(options, Console::warn);
         if (options.statusPort().isPresent()) {
-            new AgentStatus(started, modules).open(options.statusPort().get());
+            new AgentStatus(started, modules, warnings)
+                    .open(options.statusPort().get());
         }
 
         Member.Attached parts = started.attach((node, setup, own, loop) -> {
@@ -119,7 +121,12 @@ public final class AgentNode {
                 new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::warn);
         started.own(firewall::close);
         var overlay = new EndpointOverlay(
-                parts.network(), parts.endpoint(), firewall, options.names(), started.readiness()::ignorePort);
+                parts.network(),
+                parts.endpoint(),
+                firewall,
+                options.names(),
+                started.readiness()::ignorePort,
+                () -> warnings.review(parts.node().paths()::all));
         started.own(overlay::close);
         openControl(started, parts, wanted, overlay);
         started.awaitPeers(parts);

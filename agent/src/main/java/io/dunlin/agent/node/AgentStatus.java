@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  *
  * @param modules loads a JDK module on demand, and returns whether the runtime has it
  */
-record AgentStatus(Member member, Predicate<String> modules) implements StatusSite.Program {
+record AgentStatus(Member member, Predicate<String> modules, ComponentWarnings warnings) implements StatusSite.Program {
     static final String METRICS_MODULE = "jdk.management";
     static final String NO_METRICS = "metrics need the module " + METRICS_MODULE + ", which this Java runtime lacks";
 
@@ -40,6 +40,7 @@ record AgentStatus(Member member, Predicate<String> modules) implements StatusSi
 
     @Override
     public Optional<String> whyNotReady() {
+        warnings.onReadinessProbe();
         return member.readiness().whyNotReady();
     }
 

@@ -46,7 +46,7 @@ public record AccessOptions(AccessPolicy policy, RuleMode ruleMode, Map<String, 
         throw new IllegalArgumentException("invalid mode \"" + text + "\": expected own, shared or clear");
     }
 
-    private static AccessPolicy policy(OptionValues values) {
+    static AccessPolicy policy(OptionValues values) {
         List<AccessRule> rules = values.all(Option.ALLOW_FROM, AccessRule::parse);
         Optional<AccessMode> mode = values.one(Option.ALLOW_MODE, AccessMode::parse);
         if (rules.isEmpty() && mode.isPresent()) {

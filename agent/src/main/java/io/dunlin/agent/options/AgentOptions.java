@@ -210,7 +210,7 @@ public record AgentOptions(
         return text.matches("\\d+") ? new PortCheck(HostOptions.port(text)) : UrlCheck.parse(text);
     }
 
-    private static HostPort listenAddress(String text) {
+    static HostPort listenAddress(String text) {
         if (!text.contains(":")) {
             return new HostPort("0.0.0.0", HostOptions.port(text));
         }
@@ -255,7 +255,7 @@ public record AgentOptions(
         }
     }
 
-    private static Console.Level level(String text) {
+    static Console.Level level(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "error" -> Console.Level.ERROR;
             case "warn", "warning" -> Console.Level.WARN;

@@ -43,6 +43,11 @@ final class ChannelPatches implements PatchGroup {
     }
 
     @Override
+    public List<Patch> openers() {
+        return List.of(SELECTABLE, ASYNCHRONOUS);
+    }
+
+    @Override
     public Map<Patch, Hook> hooks(Overlay overlay) {
         HostAccess access = overlay.hostAccess();
         FileTransfer files = new FileTransfer();

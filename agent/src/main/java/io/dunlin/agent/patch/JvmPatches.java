@@ -11,6 +11,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Moves this JVM's networking to an overlay, in two steps.
@@ -25,10 +28,12 @@ import java.util.Map;
  */
 public final class JvmPatches {
     private final List<PatchGroup> groups;
+    private final PropertyPatches properties;
     private final Patcher patcher;
     private final NettyPatches netty;
 
-    private JvmPatches(List<PatchGroup> groups, Patcher patcher, NettyPatches netty) {
+    private JvmPatches(List<PatchGroup> groups, PropertyPatches properties, Patcher patcher, NettyPatches netty) {
+        this.properties = properties;
         this.groups = groups;
         this.patcher = patcher;
         this.netty = netty;
@@ -40,15 +45,26 @@ public final class JvmPatches {
      * @throws UnsupportedJdkException if this JDK lacks anything that a patch needs
      */
     public static JvmPatches prepare(Instrumentation instrumentation, PatchGroup... additional) {
+        return prepare(
+                instrumentation,
+                properties -> List.of(new NamePatches(properties), new InterfacePatches()),
+                additional);
+    }
+
+    /** Like {@link #prepare}, but leaves the names and interfaces as the host has them. */
+    public static JvmPatches prepareSockets(Instrumentation instrumentation, PatchGroup... additional) {
+        return prepare(instrumentation, properties -> List.of(NamePatches.observer(properties)), additional);
+    }
+
+    private static JvmPatches prepare(
+            Instrumentation instrumentation,
+            Function<PropertyPatches, List<PatchGroup>> names,
+            PatchGroup... additional) {
         JavaBase javaBase = new JavaBase(instrumentation);
         var properties = new PropertyPatches(javaBase);
-        List<PatchGroup> groups = new ArrayList<>(List.of(
-                new HostLookupPatches(),
-                new NamePatches(properties),
-                new InterfacePatches(),
-                new ChannelPatches(),
-                properties,
-                new ProviderPatches()));
+        List<PatchGroup> groups = new ArrayList<>(List.of(new HostLookupPatches()));
+        groups.addAll(names.apply(properties));
+        groups.addAll(List.of(new ChannelPatches(), properties, new ProviderPatches()));
         groups.addAll(List.of(additional));
 
         List<Patch> patches = new ArrayList<>();
@@ -59,11 +75,32 @@ public final class JvmPatches {
         for (PatchGroup group : groups) {
             patcher.connect(group.earlyHooks());
         }
-        return new JvmPatches(groups, patcher, NettyPatches.install(instrumentation, javaBase));
+        return new JvmPatches(groups, properties, patcher, NettyPatches.install(instrumentation, javaBase));
     }
 
     /** Puts the application on the overlay. The node's own code stays on the host. */
     public void activate(Overlay overlay) {
+        var _ = connect(overlay);
+    }
+
+    /**
+     * Activates the patches when the application first needs them.
+     *
+     * @param start is called once, on the application's thread. If it returns no overlay, the JDK's sockets stay in use
+     */
+    public void activateOnFirstSocket(Supplier<Optional<Overlay>> start) {
+        List<Patch> openers =
+                groups.stream().flatMap(group -> group.openers().stream()).toList();
+        var trigger = new FirstSocket(() -> start.get().map(this::connect).orElseGet(() -> {
+            openers.forEach(patch -> patcher.connect(Map.of(patch, _ -> null)));
+            return Map.of();
+        }));
+        Map<Patch, Hook> hooks = new HashMap<>(properties.setterHooks());
+        openers.forEach(patch -> hooks.put(patch, trigger.hookFor(patch)));
+        patcher.connect(hooks);
+    }
+
+    private Map<Patch, Hook> connect(Overlay overlay) {
         Map<Patch, Hook> hooks = new HashMap<>();
         for (PatchGroup group : groups) {
             hooks.putAll(group.hooks(overlay));
@@ -73,5 +110,6 @@ public final class JvmPatches {
         netty.activate(
                 new OverlayNames(overlay)::lookup,
                 (name, problem) -> overlay.sockets().unknownHost(name, problem));
+        return hooks;
     }
 }

@@ -50,6 +50,30 @@ final class NamePatches implements PatchGroup {
         this.properties = properties;
     }
 
+    /** Returns patches that change no name, and only tell the properties of the application's first lookup. */
+    static PatchGroup observer(PropertyPatches properties) {
+        return new PatchGroup() {
+            @Override
+            public List<Patch> prepare(JavaBase javaBase) {
+                return List.of(FORWARD, LOCAL_HOST);
+            }
+
+            @Override
+            public Map<Patch, Hook> earlyHooks() {
+                Hook observe = _ -> {
+                    properties.onLookup();
+                    return null;
+                };
+                return Map.of(FORWARD, observe, LOCAL_HOST, observe);
+            }
+
+            @Override
+            public Map<Patch, Hook> hooks(Overlay overlay) {
+                return Map.of();
+            }
+        };
+    }
+
     @Override
     public List<Patch> prepare(JavaBase javaBase) {
         return List.of(FORWARD, REVERSE, LOCAL_HOST, REACHABLE);

@@ -19,6 +19,11 @@ public interface PatchGroup {
         return Map.of();
     }
 
+    /** Returns the patches through which the application gets a new socket or a provider of channels. */
+    default List<Patch> openers() {
+        return List.of();
+    }
+
     /** Returns a hook for each of the other patches. This is called once, when the endpoint is usable. */
     Map<Patch, Hook> hooks(Overlay overlay);
 }

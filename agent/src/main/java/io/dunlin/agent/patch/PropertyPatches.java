@@ -87,6 +87,11 @@ final class PropertyPatches implements PatchGroup {
 
     @Override
     public Map<Patch, Hook> hooks(Overlay overlay) {
+        return setterHooks();
+    }
+
+    /** Returns the hooks that must be connected before {@code main} runs. */
+    Map<Patch, Hook> setterHooks() {
         return Map.of(
                 SET, values -> onSet(values, (String) values[2], "pass it to java with -D"),
                 SET_SECURITY,

@@ -88,6 +88,11 @@ class RoutedSocket extends ForwardingSocket {
         }
         chosen.connect(route.destination(), timeoutMillis);
         use(chosen);
+        InetSocketAddress reported = route.reported();
+        if (reported != null) {
+            address = reported.getAddress();
+            port = reported.getPort();
+        }
     }
 
     private ConnectRoute route(InetSocketAddress requested) throws IOException {

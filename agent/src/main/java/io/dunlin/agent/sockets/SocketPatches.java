@@ -95,6 +95,11 @@ public final class SocketPatches implements PatchGroup {
     }
 
     @Override
+    public List<Patch> openers() {
+        return List.of(CREATE_SOCKET, CREATE_DATAGRAM_SOCKET);
+    }
+
+    @Override
     public Map<Patch, Hook> hooks(Overlay overlay) {
         PlatformSockets sockets = Objects.requireNonNull(platform, "prepare must be called first");
         HostAccess access = overlay.hostAccess();

@@ -2,6 +2,7 @@ package io.dunlin.agent.sockets;
 
 import io.dunlin.agent.patch.Overlay;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.nio.routing.RefusedClient;
 import io.dunlin.nio.routing.Routing;
 import java.io.Closeable;
 import java.io.IOException;
@@ -131,7 +132,7 @@ final class SocketRouter {
         return connection;
     }
 
-    /** Returns whether the program gets an accepted connection, and closes the connection if it does not. */
+    /** Returns whether the program gets an accepted connection, and dismisses the connection if it does not. */
     boolean admit(SocketDelegate connection) throws IOException {
         if (connection.isOverlay()) {
             return true;
@@ -139,12 +140,14 @@ final class SocketRouter {
         var local = new InetSocketAddress(
                 (InetAddress) connection.impl().getOption(SocketOptions.SO_BINDADDR), connection.localPort());
         InetAddress client = Objects.requireNonNull(connection.address());
-        boolean isAdmitted = routing.admitConnection(local, client, connection, each -> {
-            each.shutdownInput();
-            each.shutdownOutput();
-        });
+        boolean isAdmitted =
+                routing.admitConnection(local, new InetSocketAddress(client, connection.port()), connection, each -> {
+                    each.shutdownInput();
+                    each.shutdownOutput();
+                });
         if (!isAdmitted) {
-            connection.close();
+            routing.firewall()
+                    .dismiss(new RefusedClient(local, client, connection.input(), connection.output(), connection));
         }
         return isAdmitted;
     }

@@ -3,6 +3,7 @@ package io.dunlin.nio.async;
 import io.dunlin.nio.routing.ListenerBinder;
 import io.dunlin.nio.routing.ListenerPorts;
 import io.dunlin.nio.routing.RecordedOptions;
+import io.dunlin.nio.routing.RefusedClient;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.stream.Addresses;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.channels.AcceptPendingException;
 import java.nio.channels.AlreadyBoundException;
 import java.nio.channels.AsynchronousServerSocketChannel;
 import java.nio.channels.AsynchronousSocketChannel;
+import java.nio.channels.Channels;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.CompletionHandler;
 import java.nio.channels.SelectionKey;
@@ -194,13 +196,16 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
             var here = (InetSocketAddress) Objects.requireNonNull(accepted.getLocalAddress());
             var client = (InetSocketAddress) Objects.requireNonNull(accepted.getRemoteAddress());
             if (routing.admitConnection(
-                    here,
-                    client.getAddress(),
-                    accepted,
-                    each -> each.shutdownInput().shutdownOutput())) {
+                    here, client, accepted, each -> each.shutdownInput().shutdownOutput())) {
                 return accepted;
             }
-            accepted.close();
+            routing.firewall()
+                    .dismiss(new RefusedClient(
+                            here,
+                            client.getAddress(),
+                            Channels.newInputStream(accepted),
+                            Channels.newOutputStream(accepted),
+                            accepted));
         }
         return null;
     }

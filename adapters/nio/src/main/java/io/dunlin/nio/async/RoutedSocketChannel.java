@@ -33,6 +33,7 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
     private final Object lock = new Object();
     private final RecordedOptions options = new RecordedOptions();
     private boolean hasChosen;
+    private @Nullable InetSocketAddress reported;
 
     private ConnectRoute.@Nullable Binding bound;
 
@@ -134,6 +135,7 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
             try {
                 ConnectRoute route = routing.connect(requested, bound);
                 follow(route);
+                reported = route.reported();
                 return route.destination();
             } catch (IOException e) {
                 closeBoth();
@@ -229,7 +231,8 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
     @Override
     public @Nullable SocketAddress getRemoteAddress() throws IOException {
         synchronized (lock) {
-            return delegate.getRemoteAddress();
+            SocketAddress actual = delegate.getRemoteAddress();
+            return actual == null || reported == null ? actual : reported;
         }
     }
 

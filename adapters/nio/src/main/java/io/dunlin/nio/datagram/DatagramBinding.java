@@ -151,6 +151,9 @@ final class DatagramBinding {
     }
 
     private Routing.Side listenerSide(InetSocketAddress wanted) {
+        if (routing.isShared()) {
+            return Routing.Side.HOST;
+        }
         InetAddress address = wanted.getAddress();
         if (address.isAnyLocalAddress()) {
             return hasHostGroup ? Routing.Side.BOTH : routing.listenerSide(wanted);

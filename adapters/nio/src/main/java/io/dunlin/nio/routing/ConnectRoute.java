@@ -11,11 +11,17 @@ import org.jspecify.annotations.Nullable;
  * @param destination the address to connect to, which may differ from the one that the program gave
  * @param moved the client's binding if the connection cannot use it. The client must then release that binding, and pass
  *     an unbound socket of the chosen network to {@link #carryPortOver}
+ * @param reported the remote address that the program sees in place of the destination, if any
  */
 public record ConnectRoute(
         boolean isOverlay,
         InetSocketAddress destination,
-        @Nullable Binding moved) {
+        @Nullable Binding moved,
+        @Nullable InetSocketAddress reported) {
+    public ConnectRoute(boolean isOverlay, InetSocketAddress destination, @Nullable Binding moved) {
+        this(isOverlay, destination, moved, null);
+    }
+
     /**
      * The local address of a client that was bound before it connects.
      *

@@ -5,6 +5,7 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
+import java.util.Optional;
 
 /**
  * Decides what an endpoint's sockets may exchange with the host's networks. It is not asked about clients on loopback.
@@ -42,6 +43,16 @@ public interface HostFirewall {
      */
     default <T> boolean admitConnection(int port, InetAddress client, T connection, Shutdown<T> shutdown) {
         return true;
+    }
+
+    /** Takes over a connection that was not admitted, and closes it sooner or later. */
+    default void dismiss(RefusedClient refused) throws IOException {
+        refused.connection().close();
+    }
+
+    /** Returns the endpoint's address if the host has it too. */
+    default Optional<SharedAddress> sharedAddress() {
+        return Optional.empty();
     }
 
     /** Returns whether the program gets a datagram that is not a reply. */

@@ -127,6 +127,9 @@ public final class ListenerBinder {
     }
 
     private BindException explain(InetSocketAddress local, BindException cause) {
+        if (routing.isShared()) {
+            return cause;
+        }
         String advice = routing.listensOnHost()
                 ? "; to listen on the overlay network only, use listen=overlay or bind the overlay address"
                 : "";

@@ -31,6 +31,7 @@ public final class Routing {
 
     private final boolean listensOnHost;
     private final HostFirewall firewall;
+    private final @Nullable SharedAddress shared;
 
     private Routing(
             SocketHost sockets,
@@ -43,6 +44,7 @@ public final class Routing {
         this.overlay = overlay;
         this.listensOnHost = listensOnHost;
         this.firewall = firewall;
+        this.shared = firewall.sharedAddress().orElse(null);
     }
 
     /** Returns the rules under which every IP address, including loopback, belongs to the overlay. */
@@ -88,6 +90,11 @@ public final class Routing {
         return listensOnHost;
     }
 
+    /** Returns whether the endpoint has a {@link SharedAddress}, so that no address belongs to the overlay. */
+    public boolean isShared() {
+        return shared != null;
+    }
+
     /** Returns whether an address belongs to the overlay. */
     public boolean isOverlay(InetAddress address) {
         return overlay == null || overlay.test(address);
@@ -119,6 +126,7 @@ public final class Routing {
      *   <li>The wildcard address stands for loopback. The JDK would use {@code getLocalHost()}, which under the agent is
      *       on the overlay, and does not reach the host's other processes.
      *   <li>The destination {@linkplain #connectsOnOverlay chooses the network}. One on the host must pass the firewall.
+     *       A {@link SharedAddress} makes both decisions itself.
      *   <li>A client that is bound elsewhere keeps its port, but not its address. Only a connection from an address of
      *       the host to one of the overlay is refused.
      * </ol>
@@ -133,6 +141,14 @@ public final class Routing {
         InetSocketAddress destination = address.isAnyLocalAddress()
                 ? new InetSocketAddress(isIpv4 ? IPV4_LOOPBACK : InetAddress.getLoopbackAddress(), remote.getPort())
                 : remote;
+        if (shared != null && !destination.getAddress().isLoopbackAddress()) {
+            SharedAddress.Choice choice = shared.choose(destination);
+            return new ConnectRoute(
+                    choice.isOverlay(),
+                    choice.target(),
+                    choice.isOverlay() ? onOverlay(choice.target(), bound).moved() : null,
+                    destination);
+        }
         boolean isBoundOnOverlay =
                 bound != null && bindsClientOnOverlay(bound.requested().getAddress());
         if (!connectsOnOverlay(destination)) {
@@ -166,7 +182,7 @@ public final class Routing {
 
     /** Returns whether {@link #connect} may keep a connection to a resolved address off the host, or report it. */
     public boolean intercepts(InetSocketAddress remote) {
-        return connectsOnOverlay(remote) || firewall.isWatched(remote.getAddress());
+        return shared != null || connectsOnOverlay(remote) || firewall.isWatched(remote.getAddress());
     }
 
     /** Throws if the firewall does not let the host carry a datagram from a local port to a destination. */
@@ -178,6 +194,9 @@ public final class Routing {
     public Side listenerSide(InetSocketAddress local) {
         if (local.getAddress().isAnyLocalAddress()) {
             return exposure(local.getPort()) == HostFirewall.Exposure.NONE ? Side.OVERLAY : Side.BOTH;
+        }
+        if (shared != null && shared.address().equals(local.getAddress())) {
+            return Side.BOTH;
         }
         return isOverlay(local.getAddress()) ? Side.OVERLAY : Side.HOST;
     }
@@ -191,15 +210,24 @@ public final class Routing {
     }
 
     /**
-     * Returns whether the program gets a connection that the host has accepted. If not, the caller must close it. A
+     * Returns whether the program gets a connection that the host has accepted. If not, the caller must {@linkplain HostFirewall#dismiss dismiss} it. A
      * connection with an overlay address at either end is never admitted, because the program would mistake it for
      * authenticated traffic of the overlay.
      */
     public <T> boolean admitConnection(
-            InetSocketAddress local, InetAddress client, T connection, HostFirewall.Shutdown<T> shutdown) {
+            InetSocketAddress local, InetSocketAddress remote, T connection, HostFirewall.Shutdown<T> shutdown) {
+        InetAddress client = remote.getAddress();
         if (isOverlay(local.getAddress()) || isOverlay(client)) {
             return false;
         }
-        return client.isLoopbackAddress() || firewall.admitConnection(local.getPort(), client, connection, shutdown);
+        // A mesh's proxy passes outsiders on from 127.0.0.6, but to the address that they have called.
+        if (client.isLoopbackAddress() && (shared == null || local.getAddress().isLoopbackAddress())) {
+            return true;
+        }
+        boolean isAdmitted = firewall.admitConnection(local.getPort(), client, connection, shutdown);
+        if (isAdmitted && shared != null) {
+            shared.onHostConnection(local.getPort(), remote, connection);
+        }
+        return isAdmitted;
     }
 }

@@ -35,6 +35,7 @@ final class NetworkChoice {
     // Written under this object's monitor.
     private volatile Link link;
     private volatile boolean isFinal;
+    private volatile @Nullable InetSocketAddress reported;
 
     // Guarded by this object's monitor.
 
@@ -69,6 +70,13 @@ final class NetworkChoice {
 
     Link link() {
         return link;
+    }
+
+    /** Returns the remote address as the program sees it, even after the link has been closed. */
+    @Nullable
+    InetSocketAddress remote() {
+        InetSocketAddress actual = link.remote();
+        return actual == null || reported == null ? actual : reported;
     }
 
     boolean isFinal() {
@@ -118,6 +126,7 @@ final class NetworkChoice {
             }
         }
         host = null;
+        reported = route.reported();
         isFinal = true;
         return route.destination();
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.dunlin.nio.routing.ListenerBinder;
 import io.dunlin.nio.routing.ListenerPorts;
+import io.dunlin.nio.routing.RefusedClient;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.select.BlockingRules;
 import io.dunlin.nio.select.OverlaySelectable;
@@ -22,6 +23,7 @@ import java.net.SocketOption;
 import java.net.StandardSocketOptions;
 import java.nio.channels.AlreadyBoundException;
 import java.nio.channels.AsynchronousCloseException;
+import java.nio.channels.Channels;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.IllegalBlockingModeException;
 import java.nio.channels.NotYetBoundException;
@@ -246,11 +248,14 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
         var here = (InetSocketAddress) requireNonNull(accepted.getLocalAddress());
         var client = (InetSocketAddress) requireNonNull(accepted.getRemoteAddress());
         if (!routing.admitConnection(
-                here,
-                client.getAddress(),
-                accepted,
-                each -> each.shutdownInput().shutdownOutput())) {
-            accepted.close();
+                here, client, accepted, each -> each.shutdownInput().shutdownOutput())) {
+            routing.firewall()
+                    .dismiss(new RefusedClient(
+                            here,
+                            client.getAddress(),
+                            Channels.newInputStream(accepted),
+                            Channels.newOutputStream(accepted),
+                            accepted));
             return null;
         }
         return new OverlaySocketChannel(provider(), accepted, routing);

@@ -76,6 +76,11 @@ public final class OverlaySocketChannel extends SocketChannel implements Overlay
         return choice.link();
     }
 
+    @Nullable
+    InetSocketAddress remote() {
+        return choice.remote();
+    }
+
     Lock streamWriteLock() {
         return streamWriteLock;
     }
@@ -148,7 +153,7 @@ public final class OverlaySocketChannel extends SocketChannel implements Overlay
     @Override
     public @Nullable SocketAddress getRemoteAddress() throws IOException {
         requireOpen();
-        return link().remote();
+        return remote();
     }
 
     // ------------------------------------------------------------------ reading and writing
@@ -272,6 +277,6 @@ public final class OverlaySocketChannel extends SocketChannel implements Overlay
         }
         String state = isConnected() ? "connected" : isConnectionPending() ? "connection-pending" : "unconnected";
         return SocketChannel.class.getName() + "["
-                + (isOpen() ? state + " local=" + current.local() + " remote=" + current.remote() : "closed") + "]";
+                + (isOpen() ? state + " local=" + current.local() + " remote=" + remote() : "closed") + "]";
     }
 }

@@ -79,7 +79,7 @@ final class SocketView extends Socket {
 
     @Override
     public @Nullable InetSocketAddress getRemoteSocketAddress() {
-        return channel.link().remote();
+        return channel.remote();
     }
 
     @Override

@@ -1,0 +1,97 @@
+package io.dunlin.agent.options;
+
+import io.dunlin.agent.log.Console;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.input.MemberValues;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The validated options of the mode {@code kubernetes}. Parsing touches neither files nor the network.
+ *
+ * @param isStrict whether the pod serves only members and itself
+ * @param directory where the pod's projected volume is mounted
+ * @param podAddress the pod's IP address, or an empty string if the variable is missing
+ * @param isOnHostNetwork whether the pod has its node's address
+ * @param policy the access rules of this pod
+ * @param openPorts the ports on which a strict pod still serves outsiders
+ * @param probes the requests that a strict pod answers for anyone, each as {@code PORT/PATH}
+ * @param ignored the variables and options that belong to the other mode
+ */
+public record PodOptions(
+        boolean isStrict,
+        Path directory,
+        String podAddress,
+        boolean isOnHostNetwork,
+        AccessPolicy policy,
+        Set<Integer> openPorts,
+        Set<String> probes,
+        Optional<String> service,
+        Optional<HostPort> statusPort,
+        Console.Level log,
+        List<String> ignored) {
+    /** Begins the flag of this mode. There is no such variable, so that no existing JVM changes its mode by accident. */
+    private static final String PREFIX = "kubernetes=";
+
+    private static final String POD_IP = "DUNLIN_POD_IP";
+    private static final String NODE_IP = "DUNLIN_NODE_IP";
+    private static final String DIRECTORY = "DUNLIN_POD_DIRECTORY";
+    private static final String PROBE = "DUNLIN_PROBE";
+
+    private static final Set<Option> SUPPORTED = EnumSet.of(
+            Option.ALLOW_FROM, Option.ALLOW_MODE, Option.HOST_PORT, Option.SERVICE, Option.STATUS_PORT, Option.LOG);
+
+    public static boolean isRequested(String flag) {
+        return flag.startsWith(PREFIX);
+    }
+
+    /**
+     * Parses a flag that {@linkplain #isRequested requests} this mode, and the environment variables.
+     *
+     * @throws BadInput if a value is invalid
+     */
+    public static PodOptions parse(String flag, Map<String, String> environment) {
+        String[] parts = flag.substring(PREFIX.length()).split(",", 2);
+        var shared = new HashMap<>(environment);
+        shared.keySet().removeAll(Set.of(POD_IP, NODE_IP, DIRECTORY, PROBE)); // They would count as misspelled options.
+        var values = new OptionValues(parts.length == 2 ? parts[1] : "", shared);
+        String address = environment.getOrDefault(POD_IP, "").strip();
+        return new PodOptions(
+                BadInput.validated("option kubernetes: ", () -> OptionValues.isFirst(parts[0], "strict", "permissive")),
+                Path.of(environment.getOrDefault(DIRECTORY, "/etc/dunlin-pod")),
+                address,
+                address.equals(environment.get(NODE_IP)),
+                AccessOptions.policy(values),
+                Set.copyOf(values.all(Option.HOST_PORT, HostOptions::port)),
+                probes(environment.getOrDefault(PROBE, "")),
+                values.one(Option.SERVICE, text -> MemberValues.hostName("service", text)),
+                values.one(Option.STATUS_PORT, AgentOptions::listenAddress),
+                values.one(Option.LOG, AgentOptions::level).orElse(Console.Level.WARN),
+                Arrays.stream(Option.values())
+                        .filter(option -> values.has(option) && !SUPPORTED.contains(option))
+                        .map(values::source)
+                        .toList());
+    }
+
+    private static Set<String> probes(String text) {
+        Set<String> probes = Arrays.stream(text.split("\\s+"))
+                .filter(word -> !word.isEmpty())
+                .collect(Collectors.toUnmodifiableSet());
+        for (String probe : probes) {
+            if (!probe.matches("[1-9]\\d{0,4}/.*")) {
+                throw new BadInput(
+                        "DUNLIN_PROBE: invalid probe \"" + probe + "\": expected PORT/PATH, as in 8080/health");
+            }
+        }
+        return probes;
+    }
+}

@@ -1,0 +1,189 @@
+package io.dunlin.agent.pod;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.dunlin.agent.log.Console;
+import io.dunlin.nio.routing.RefusedClient;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ProtocolException;
+import java.net.Proxy;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Answers the HTTP probes and hooks of a strict pod. The kubelet's address proves nothing, because the clients of a NodePort
+ * have it too. So any outsider may send exactly the requests that the pod declares, and learns only the status. Thread-safe.
+ */
+final class ProbeRelay {
+    /** A further client replaces the oldest, so that idle ones cannot fail a probe. */
+    static final int MAX_CLIENTS = 32;
+
+    private static final int MAX_HEAD_BYTES = 8192;
+
+    /** The kubelet sends its request at once. The response has no limit but the kubelet's, since a hook may take minutes. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final Pattern REQUEST_LINE = Pattern.compile("GET (/[!-~]*) HTTP/1\\.[01]");
+    private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[01] (\\d{3})(?: .*)?");
+
+    /** Other headers are dropped, because some make a server choose another path or method, or wait for a body. */
+    private static final Pattern PASSED_HEADER = Pattern.compile(
+            "(?i)(host|user-agent|accept|accept-encoding|authorization|cookie|x-forwarded-proto):[ -~]*");
+
+    private final Set<String> probes;
+    private final Consumer<RefusedClient> onRefusal;
+    private final Executor threads;
+    private final LongSupplier nanoClock;
+
+    /** Ordered by age. Guarded by itself. */
+    private final Set<Exchange> exchanges = new LinkedHashSet<>();
+
+    /** A client, and the connection that relays its request. */
+    private static final class Exchange {
+        final RefusedClient client;
+        final long beganAt;
+        final Socket application = new Socket(Proxy.NO_PROXY);
+        volatile boolean hasRequest;
+
+        Exchange(RefusedClient client, long beganAt) {
+            this.client = client;
+            this.beganAt = beganAt;
+        }
+    }
+
+    /**
+     * Creates a relay.
+     *
+     * @param probes the declared requests, each as {@code PORT/PATH}
+     * @param onRefusal receives each client that was not a probe
+     */
+    ProbeRelay(Set<String> probes, Consumer<RefusedClient> onRefusal, Executor threads, LongSupplier nanoClock) {
+        this.probes = probes;
+        this.onRefusal = onRefusal;
+        this.threads = threads;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Takes over an outsider's connection, without blocking. */
+    void serve(RefusedClient client) throws IOException {
+        String port = client.local().getPort() + "/";
+        if (probes.stream().noneMatch(probe -> probe.startsWith(port))) {
+            onRefusal.accept(client);
+            client.connection().close();
+            return;
+        }
+        var exchange = new Exchange(client, nanoClock.getAsLong());
+        synchronized (exchanges) {
+            if (exchanges.size() >= MAX_CLIENTS) {
+                end(exchanges.stream()
+                        .filter(each -> !each.hasRequest)
+                        .findFirst()
+                        .orElse(exchanges.iterator().next()));
+            }
+            exchanges.add(exchange);
+        }
+        threads.execute(() -> relay(exchange));
+    }
+
+    /** Ends the clients that have sent no request. Call it every second. */
+    void tick() {
+        long now = nanoClock.getAsLong();
+        synchronized (exchanges) {
+            exchanges.stream()
+                    .filter(each -> !each.hasRequest && now - each.beganAt > REQUEST_TIMEOUT.toNanos())
+                    .toList()
+                    .forEach(this::end);
+        }
+    }
+
+    private void relay(Exchange exchange) {
+        RefusedClient client = exchange.client;
+        try {
+            List<String> head = readHead(new BufferedInputStream(client.input()));
+            Matcher request = REQUEST_LINE.matcher(head.getFirst());
+            if (!request.matches() || !probes.contains(client.local().getPort() + request.group(1))) {
+                onRefusal.accept(client);
+                return;
+            }
+            exchange.hasRequest = true;
+            exchange.application.connect(client.local());
+            exchange.application.getOutputStream().write(filter(head).getBytes(ISO_8859_1));
+            int status = readStatus(new BufferedInputStream(exchange.application.getInputStream()));
+            // The kubelet takes a redirection for a success unless it can follow it, and the target is not declared.
+            String response = "HTTP/1.1 " + (status / 100 == 3 ? 200 : status)
+                    + " \r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
+            client.output().write(response.getBytes(ISO_8859_1));
+        } catch (IOException e) {
+            // A TCP probe ends like this too. If the application has failed, the closed connection fails the probe.
+            Console.log(Console.Level.DEBUG, "an outsider's connection has ended: " + e, null);
+        } finally {
+            end(exchange);
+        }
+    }
+
+    private static String filter(List<String> head) {
+        return Stream.concat(Stream.of(head.getFirst()), head.stream().skip(1).filter(PASSED_HEADER.asMatchPredicate()))
+                .collect(Collectors.joining("\r\n", "", "\r\nConnection: close\r\n\r\n"));
+    }
+
+    private static int readStatus(InputStream in) throws IOException {
+        while (true) {
+            Matcher line = STATUS_LINE.matcher(readHead(in).getFirst());
+            if (!line.matches()) {
+                throw new ProtocolException("the application did not respond with HTTP");
+            }
+            int status = Integer.parseInt(line.group(1));
+            if (status >= 200) {
+                return status;
+            }
+        }
+    }
+
+    /** Reads the lines before the first empty one. It returns at least one, and only the first if they are not HTTP's. */
+    private static List<String> readHead(InputStream in) throws IOException {
+        var lines = new ArrayList<String>();
+        var line = new StringBuilder();
+        for (int count = 0; count < MAX_HEAD_BYTES; count++) {
+            int next = in.read();
+            if (next < 0) {
+                throw new EOFException("the head is incomplete");
+            }
+            if (next != '\n') {
+                line.append((char) next);
+                continue;
+            }
+            String text = line.toString().stripTrailing();
+            line.setLength(0);
+            lines.add(text);
+            if (text.isEmpty() || !lines.getFirst().contains("HTTP/")) {
+                return lines;
+            }
+        }
+        throw new ProtocolException("the head exceeds " + MAX_HEAD_BYTES + " bytes");
+    }
+
+    private void end(Exchange exchange) {
+        synchronized (exchanges) {
+            exchanges.remove(exchange);
+        }
+        try (exchange.application) {
+            exchange.client.connection().close();
+        } catch (IOException e) {
+            Console.log(Console.Level.DEBUG, "cannot close an outsider's connection", e);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.dunlin.agent.pod;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dunlin.daemon.text.JsonText;
+import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.node.local.LocalServer;
+import io.dunlin.node.local.SocketFile;
+import java.io.IOException;
+import java.net.SocketException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Both ends of the Unix socket through which {@code status} asks a pod's member. The request is one byte. The response is
+ * a line that says whether the pod is healthy, and then the text to print.
+ */
+public final class StatusSocket {
+    private static final String HEALTHY = "healthy";
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int MAX_CLIENTS = 4;
+
+    /** What a client wants to print. Its initial is the request. */
+    public enum Form {
+        TEXT,
+        PROBLEMS,
+        JSON;
+
+        private byte request() {
+            return (byte) name().charAt(0);
+        }
+    }
+
+    /** The text to print, and whether the pod has no problems. */
+    public record Reply(boolean isHealthy, List<String> lines) {}
+
+    private StatusSocket() {}
+
+    /** Returns the socket's path, given the pod's writable directory. */
+    public static Path in(Path directory) {
+        return directory.resolve("status.sock");
+    }
+
+    static LocalServer serve(Path socket, Supplier<PodStatus> status) throws IOException {
+        var purpose = new SocketFile.Purpose("status socket", "the agent's volume", "another JVM");
+        return LocalServer.start(
+                "dunlin-status", socket, purpose, new SecureRandom(), MAX_CLIENTS, TIMEOUT, (server, client) -> {
+                    int request = server.withTimeout(
+                            client, () -> Channels.newInputStream(client).read());
+                    PodStatus current = status.get();
+                    String text = request == Form.JSON.request()
+                            ? JsonText.indented(current)
+                            : (request == Form.PROBLEMS.request() ? current.health() : current.lines())
+                                    .stream().map(PrintableText::of).collect(Collectors.joining("\n"));
+                    String reply = (current.problems().isEmpty() ? HEALTHY : "unhealthy") + "\n" + text;
+                    var _ = server.withTimeout(client, () -> client.write(ByteBuffer.wrap(reply.getBytes(UTF_8))));
+                });
+    }
+
+    public static Reply ask(Path socket, Form form) throws IOException {
+        try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            channel.write(ByteBuffer.wrap(new byte[] {form.request()}));
+            List<String> lines = new String(Channels.newInputStream(channel).readAllBytes(), UTF_8)
+                    .lines()
+                    .toList();
+            if (lines.isEmpty()) {
+                throw new IOException("the JVM closed " + socket + " without a reply");
+            }
+            return new Reply(lines.getFirst().equals(HEALTHY), lines.subList(1, lines.size()));
+        } catch (SocketException e) {
+            throw new IOException(
+                    "no JVM of this pod answers at " + socket + " (" + e.getMessage() + "): run this as the JVM's user,"
+                            + " after it has opened a socket. If the agent has stepped aside, the container's log says why",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.dunlin.agent.options;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.overlay.input.BadInput;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class PodOptionsTest {
+    @Test
+    void readsWhatTheChartSetsAndNamesWhatIsLeftOverFromTheOtherMode() {
+        PodOptions options = PodOptions.parse(
+                "kubernetes=strict,host-port=9090",
+                Map.of(
+                        "DUNLIN_POD_IP", "10.1.0.2",
+                        "DUNLIN_NODE_IP", "192.168.39.1",
+                        "DUNLIN_PROBE", "8080/ready?a=1,2  8081/",
+                        "DUNLIN_ALLOW_FROM", "client:8080",
+                        "DUNLIN_JOIN", "dunlin"));
+
+        assertThat(options.isStrict()).isTrue();
+        assertThat(options.isOnHostNetwork()).isFalse();
+        assertThat(options.probes()).containsOnly("8080/ready?a=1,2", "8081/");
+        assertThat(options.openPorts()).containsOnly(9090);
+        assertThat(options.policy()).isEqualTo(AccessPolicy.allowFrom("client:8080"));
+        assertThat(options.ignored()).containsExactly("DUNLIN_JOIN");
+    }
+
+    @Test
+    void aMistakeIsNamed() {
+        assertThatThrownBy(() -> PodOptions.parse("kubernetes=strikt", Map.of()))
+                .isInstanceOf(BadInput.class)
+                .hasMessageContaining("expected strict or permissive");
+        assertThatThrownBy(() -> PodOptions.parse("kubernetes=strict", Map.of("DUNLIN_PROBE", "/health")))
+                .hasMessageContaining("expected PORT/PATH");
+        assertThatThrownBy(() -> PodOptions.parse("kubernetes=strict", Map.of("DUNLIN_ALOW_FROM", "client")))
+                .hasMessageContaining("did you mean DUNLIN_ALLOW_FROM?");
+    }
+}

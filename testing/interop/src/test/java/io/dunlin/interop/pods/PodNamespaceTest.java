@@ -1,0 +1,235 @@
+package io.dunlin.interop.pods;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.interop.lab.Child;
+import io.dunlin.interop.lab.Host;
+import io.dunlin.interop.lab.Jvm;
+import io.dunlin.interop.lab.Lab;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Runs pods without a cluster. The API server is unreachable, so each agent starts from a saved view, in which the Service
+ * {@code web} leads from port 80 to 8080 of the pod {@code web}.
+ */
+@Tag("slow")
+@Timeout(300)
+class PodNamespaceTest {
+    private static final List<String> APIS = List.of("socket", "channel", "asynchronous");
+    private static final String KEY =
+            Base64.getEncoder().encodeToString("a key of thirty-two bytes, here.".getBytes(UTF_8));
+    private static final String SERVICE = "10.96.0.5:80";
+    private static final String WEB = "192.168.39.1";
+    private static final String CLIENT = "192.168.39.2";
+
+    private static final String VIEW = """
+            {"version": 1,
+             "/api/v1/namespaces/shop/services": [
+              {"metadata": {"name": "web"}, "spec": {"clusterIPs": ["10.96.0.5"], "ports": [{"name": "", "port": 80}]}}],
+             "/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices": [
+              {"metadata": {"name": "a", "labels": {"kubernetes.io/service-name": "web"}}, "ports": [{"name": "", "port": 8080}],
+               "endpoints": [{"addresses": ["192.168.39.1"], "targetRef": {"uid": "web", "name": "web"}}]},
+              {"metadata": {"name": "b", "labels": {"kubernetes.io/service-name": "dunlin-MODE"}},
+               "endpoints": [{"addresses": ["192.168.39.1"], "targetRef": {"uid": "web", "name": "web"}}]},
+              {"metadata": {"name": "c", "labels": {"kubernetes.io/service-name": "dunlin-permissive"}},
+               "endpoints": [{"addresses": ["192.168.39.2"], "targetRef": {"uid": "client", "name": "client"}}]}]}
+            """;
+
+    @RegisterExtension
+    final Lab lab = new Lab();
+
+    private final Host web = lab.namespaceHost("web");
+    private final Host client = lab.namespaceHost("client");
+
+    private void prepare(String modeOfWeb) throws IOException {
+        for (Host pod : List.of(web, client)) {
+            Files.copy(lab.readableCopy(Jvm.AGENT_JAR), jarOf(pod));
+            Map.of(
+                            "name",
+                            pod.name(),
+                            "uid",
+                            pod.name(),
+                            "namespace",
+                            "shop",
+                            "labels",
+                            "app=\"" + pod.name() + "\"",
+                            "cluster.key",
+                            KEY,
+                            "view",
+                            VIEW.replace("MODE", modeOfWeb))
+                    .forEach(pod::write);
+        }
+    }
+
+    private static Path jarOf(Host pod) {
+        return pod.directory().resolve("dunlin-agent.jar");
+    }
+
+    private static Jvm member(Host pod, String options) {
+        return pod.java(PodProgram.class)
+                .options("-javaagent:" + jarOf(pod) + "=kubernetes=" + options)
+                .environment("DUNLIN_POD_IP", pod.address())
+                .environment("DUNLIN_POD_DIRECTORY", pod.directory().toString())
+                .environment("KUBERNETES_SERVICE_HOST", "127.0.0.1")
+                .environment("KUBERNETES_SERVICE_PORT", "443");
+    }
+
+    private static String ask(Child program, String command) {
+        program.send(command);
+        return program.awaitValue(command + " -> ");
+    }
+
+    private static String status(Host pod) {
+        return pod.java(List.of(), "-jar", jarOf(pod).toString(), "status").run();
+    }
+
+    private void drop(String match) {
+        lab.namespaces()
+                .run(
+                        "web",
+                        "nft",
+                        "table ip guard { chain in { type filter hook input priority 0; " + match + " drop; }; }")
+                .orFail();
+    }
+
+    /** Listens with each API, from port 8080 on. */
+    private static void listenWithAll(Child server, String address) {
+        for (int i = 0; i < APIS.size(); i++) {
+            assertThat(ask(server, "listen " + APIS.get(i) + " " + address + ":" + (8080 + i)))
+                    .isEqualTo("listening");
+        }
+    }
+
+    @Test
+    void membersUseTheOverlayAndEverybodyElseTheKernel() throws IOException {
+        prepare("permissive");
+        Child server = member(web, "permissive").start();
+        Child caller = member(client, "permissive").start();
+        Child outsider = client.java(PodProgram.class).start();
+        listenWithAll(server, WEB);
+
+        for (int i = 0; i < APIS.size(); i++) {
+            String call = "call " + APIS.get(i) + " " + WEB + ":" + (8080 + i) + " /";
+            assertThat(ask(caller, call)).endsWith("client at " + CLIENT);
+            assertThat(ask(outsider, call)).endsWith("unknown at " + CLIENT);
+            assertThat(ask(caller, "call " + APIS.get(i) + " " + SERVICE + " /"))
+                    .isEqualTo("/" + SERVICE + " says HTTP/1.1 202 client at " + CLIENT);
+        }
+        assertThat(ask(caller, "call-from " + CLIENT + " " + SERVICE)).endsWith("client at " + CLIENT);
+        assertThat(ask(server, "call socket " + SERVICE + " /"))
+                .isEqualTo("/" + SERVICE + " says HTTP/1.1 202 unknown at " + WEB);
+        assertThat(ask(caller, "call socket " + WEB + ":9 /")).contains("Connection refused");
+        assertThat(ask(caller, "send " + WEB + ":9")).isEqualTo("sent");
+        assertThat(ask(caller, "interfaces")).isEqualTo(ask(outsider, "interfaces"));
+        assertThat(ask(caller, "host")).isEqualTo(ask(outsider, "host"));
+        assertThat(status(web))
+                .contains("paired with: client", "from pod client.shop (" + CLIENT + ") on port 8082", "3 times");
+
+        caller.send("call socket " + SERVICE + " /forever");
+        var _ = server.awaitLine("holding a call");
+        server.kill();
+        assertThat(caller.awaitValue("/forever -> ")).contains("Connection reset");
+    }
+
+    @Test
+    void aStrictPodAnswersOnlyItsProbesEvenFromAMembersAddress() throws IOException {
+        prepare("strict");
+        Child server = member(web, "strict,allow-from=client:8080-8081")
+                .environment("DUNLIN_PROBE", "8080/ready 8081/ready 8082/ready")
+                .start();
+        Child caller = member(client, "permissive").start();
+        Child outsider = client.java(PodProgram.class).start();
+        listenWithAll(server, "0.0.0.0");
+        Child second = member(web, "strict").start();
+        assertThat(ask(second, "listen socket 0.0.0.0:8083")).isEqualTo("listening");
+
+        for (int port = 8080; port <= 8082; port++) {
+            assertThat(ask(outsider, "call socket " + WEB + ":" + port + " /ready"))
+                    .endsWith("says HTTP/1.1 202");
+            assertThat(ask(outsider, "call socket " + WEB + ":" + port + " /")).doesNotContain("202");
+        }
+        assertThat(ask(outsider, "call socket " + WEB + ":8083 /")).doesNotContain("202");
+        assertThat(ask(second, "call socket " + WEB + ":8080 /")).endsWith("unknown at " + WEB);
+        assertThat(ask(caller, "call socket " + SERVICE + " /")).endsWith("client at " + CLIENT);
+        assertThat(ask(caller, "call socket " + WEB + ":8082 /")).contains("Connection refused");
+        assertThat(ask(caller, "call socket " + WEB + ":8083 /"))
+                .contains("pod web is strict, and its JVM does not listen");
+        assertThat(ask(caller, "send " + WEB + ":9")).contains("UDP is not encrypted");
+        assertThat(status(web)).contains("refused outsiders: 3", "1 not allowed, the latest from pod client");
+    }
+
+    @Test
+    void aWrongKeyThatFailsEveryCallIsAProblem() throws IOException {
+        prepare("strict");
+        client.write("cluster.key", KEY.replace('a', 'b').replace('Y', 'Z'));
+        var _ = ask(member(web, "strict").start(), "listen socket 0.0.0.0:8080");
+        Child caller = member(client, "permissive").start();
+
+        while (!ask(caller, "call socket " + SERVICE + " /").contains("it has another key")) {
+            assertThat(caller.output()).doesNotContain(" 202 ");
+        }
+
+        assertThat(caller.output()).contains("warning: calls fail, because pod web is strict");
+        assertThat(status(client)).contains("problem: calls fail, because pod web is strict, and it has another key");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"tcp, get no response", "udp, do not pass"})
+    void aBlockedPortLeavesThePairOnTheKernelsPath(String protocol, String finding) throws IOException {
+        Lab.assumeNamespaces("nft");
+        prepare("permissive");
+        drop(protocol + " dport 7948");
+        Child server = member(web, "permissive").start();
+        Child caller = member(client, "permissive").start();
+        var _ = ask(server, "listen socket 0.0.0.0:8080");
+
+        assertThat(ask(caller, "call socket " + WEB + ":8080 /")).endsWith("unknown at " + CLIENT);
+        while (!caller.output().contains(finding)) { // On a busy machine, the first call may not wait for the verdict.
+            assertThat(ask(caller, "call socket " + WEB + ":8080 /")).endsWith("unknown at " + CLIENT);
+        }
+
+        assertThat(status(client))
+                .contains("problem: traffic is not encrypted to pod web.shop", finding, "NetworkPolicy");
+    }
+
+    @Test
+    void anAgentThatCannotHelpStepsAsideUnlessThePodIsStrict() throws IOException {
+        prepare("permissive");
+        Child supervisor = member(web, "permissive").start();
+        var _ = ask(supervisor, "interfaces");
+        Child first = member(web, "permissive").start();
+        var _ = ask(first, "listen socket 0.0.0.0:8080");
+        Child second = member(web, "permissive").start();
+        assertThat(ask(second, "call socket " + WEB + ":8080 /")).endsWith("unknown at " + WEB);
+        assertThat(supervisor.output()).doesNotContain("dunlin:");
+        assertThat(first.output()).contains("dunlin: pod web is permissive at " + WEB);
+        assertThat(second.output()).contains("steps aside", "such as its first JVM, has port 7948");
+
+        Child small = member(client, "permissive")
+                .options("-XX:MaxDirectMemorySize=10m")
+                .start();
+        assertThat(ask(small, "call channel " + WEB + ":8080 /")).endsWith("unknown at " + CLIENT);
+        assertThat(small.output()).contains("steps aside", "direct memory is limited to 10 MiB");
+
+        Files.delete(client.directory().resolve("cluster.key"));
+        Child keyless = member(client, "permissive").start();
+        assertThat(ask(keyless, "call channel " + WEB + ":8080 /")).endsWith("unknown at " + CLIENT);
+        assertThat(keyless.output()).contains("steps aside", "cluster.key");
+        Child strict = member(client, "strict").start();
+        strict.send("listen socket 0.0.0.0:8080");
+        assertThat(strict.awaitExit()).isEqualTo(1);
+        assertThat(strict.output()).contains("this pod is strict, but the agent cannot protect it", "cluster.key");
+    }
+}
