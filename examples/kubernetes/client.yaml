@@ -1,8 +1,6 @@
 apiVersion: apps/v1
 kind: Deployment
-metadata:
-  name: client
-  labels: {dunlin/service: client, dunlin/probes: keep} # Dunlin
+metadata: {name: client}
 spec:
   selector: {matchLabels: {app: client}}
   template:
@@ -13,5 +11,5 @@ spec:
         - name: client
           image: localhost/shop:1
           args: [com.example.shop.Client, "http://web:8080/", "http://web.shop:8080/", "http://web.shop.svc.cluster.local:8080/"]
-          resources: {limits: {memory: 256Mi}}
+          resources: {limits: {memory: 384Mi}}
           securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}

@@ -1,6 +1,3 @@
-# A Spring Boot service and its client. Without the lines that are marked below and in the resources, they use a ClusterIP.
+# A Spring Boot service and its client. They contain nothing of Dunlin, which a label on their namespace adds.
 namespace: shop
 resources: [web.yaml, client.yaml]
-components: [../../packaging/kubernetes] # Dunlin
-configMapGenerator: # Dunlin
-  - {name: dunlin, literals: [overlay-names=web]} # Dunlin

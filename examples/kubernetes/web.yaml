@@ -7,9 +7,7 @@ spec:
 ---
 apiVersion: apps/v1
 kind: Deployment
-metadata:
-  name: web
-  labels: {dunlin/service: web} # Dunlin
+metadata: {name: web}
 spec:
   replicas: 2
   selector: {matchLabels: {app: web}}
@@ -31,7 +29,6 @@ spec:
           args: [com.example.shop.Web]
           env:
             - {name: SPRING_MAIN_BANNERMODE, value: "off"}
-            - {name: DUNLIN_ALLOW_FROM, value: "client:8080"} # Dunlin
           readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 2}
           volumeMounts: [{name: tmp, mountPath: /tmp}]
           resources: {limits: {memory: 384Mi}}

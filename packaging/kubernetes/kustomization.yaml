@@ -1,5 +1,5 @@
 # Adds Dunlin's agent to the first container of each Deployment and StatefulSet that has the label dunlin/service.
-# It needs the Secret and the ConfigMap "dunlin"; see docs/library/kubernetes.md.
+# It needs the Secret and the ConfigMap "dunlin"; see docs/reference/kubernetes-component.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [seeds.yaml]

@@ -1,12 +1,17 @@
 # Kubernetes with the nodes h1 and h2. The control plane and CoreDNS run on h1, and h3 is a host outside the cluster.
-# shellcheck disable=SC2154 # The caller sets $work.
+# shellcheck disable=SC2154 # The caller sets $home and $work.
 
 readonly NODES=(1 2)
 # Both ranges are within 10.0.0.0/16, as in many clouds. Node N has the pods 10.0.10N.0/24.
-readonly SERVICE_RANGE=10.0.0.0/20 POD_RANGE=10.0.96.0/20 CLUSTER_DNS=10.0.0.10
+readonly SERVICE_RANGE=10.0.0.0/20 POD_RANGE=10.0.96.0/20 CLUSTER_DNS=10.0.0.10 API_SERVICE=10.0.0.1
 
+# Both clients use the kubeconfig in the current directory, which names the default namespace.
 kubectl() {
-    on 1 env -i PATH="$PATH" HOME="$work" kubectl --kubeconfig="$work/kubeconfig" "$@"
+    on 1 env -i PATH="$PATH" HOME="$work" KUBECONFIG="$PWD/kubeconfig" kubectl "$@"
+}
+
+helm() {
+    on 1 env -i PATH="$PATH" HOME="$work" KUBECONFIG="$PWD/kubeconfig" helm "$@"
 }
 
 load_image() { # FILE
@@ -19,7 +24,7 @@ load_image() { # FILE
 # Prints the image whose process holds a pod's namespaces.
 pause_image() (
     staged=$work/pause root=$work/pause/image
-    . packaging/oci.bash
+    . "$home/packaging/oci.bash"
     add_native /bin/sleep
     write_image localhost/pause:1 '{"Entrypoint": ["/bin/sleep", "infinity"]}'
 )
@@ -27,28 +32,44 @@ pause_image() (
 write_credentials() {
     local token
     token=$(openssl rand -hex 16)
-    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=kubernetes -addext subjectAltName=IP:192.168.39.1 \
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=kubernetes \
+        -addext subjectAltName=IP:192.168.39.1,IP:$API_SERVICE,DNS:kubernetes.default.svc \
         -keyout "$work/api.key" -out "$work/api.crt" 2>"$work/openssl.log"
     echo "$token,admin,admin,system:masters" >"$work/tokens"
-    cat >"$work/kubeconfig" <<END
+    install -m 600 /dev/stdin "$work/kubeconfig" <<END
 apiVersion: v1
 kind: Config
 clusters: [{name: test, cluster: {server: "https://192.168.39.1:6443", certificate-authority: $work/api.crt}}]
 users: [{name: admin, user: {token: "$token"}}]
-contexts: [{name: test, context: {cluster: test, user: admin, namespace: shop}}]
+contexts: [{name: test, context: {cluster: test, user: admin, namespace: default}}]
 current-context: test
 END
 }
 
-start_control_plane() {
-    local common=(--kubeconfig=kubeconfig --leader-elect=false --secure-port=0)
-    start_on 1 etcd etcd --data-dir=/run/etcd
+start_api_server() {
     start_on 1 apiserver kube-apiserver --etcd-servers=http://127.0.0.1:2379 --advertise-address=192.168.39.1 \
         --token-auth-file=tokens --tls-cert-file=api.crt --tls-private-key-file=api.key \
         --service-account-issuer=kubernetes --service-account-{key,signing-key}-file=api.key \
-        --service-cluster-ip-range=$SERVICE_RANGE --kubelet-preferred-address-types=InternalIP
+        --service-cluster-ip-range=$SERVICE_RANGE --kubelet-preferred-address-types=InternalIP \
+        --authorization-mode=RBAC --feature-gates=MutatingAdmissionPolicy=true \
+        --runtime-config=admissionregistration.k8s.io/v1beta1=true
     await "the API server" kubectl get --raw /readyz
-    start_on 1 controllers kube-controller-manager "${common[@]}" --root-ca-file=api.crt \
+}
+
+# Stops the API server as a crash would. After SIGTERM, it would serve its watches for another minute.
+interrupt_api_server() ( # SECONDS
+    cd "$work" || exit
+    on 1 kill -KILL "$(<apiserver.pid1)"
+    sleep "$1"
+    start_api_server
+)
+
+start_control_plane() {
+    local common=(--kubeconfig=kubeconfig --leader-elect=false --secure-port=0)
+    start_on 1 etcd etcd --data-dir=/run/etcd
+    start_api_server
+    # After an outage of the API server, the nodes must not count as lost.
+    start_on 1 controllers kube-controller-manager "${common[@]}" --root-ca-file=api.crt --node-monitor-grace-period=10m \
         --flex-volume-plugin-dir=/var/lib/volume-plugins
     start_on 1 scheduler kube-scheduler "${common[@]}"
 }
@@ -136,13 +157,13 @@ END
         --conntrack-max-per-core=0 --oom-score-adj=0
 }
 
-# The kubelet deletes a pod's logs with the pod, so each gets a second link: $work/pods/POD_UID.CONTAINER.RESTARTS.log.
+# The kubelet deletes a pod's logs with the pod, so each gets a second link: $work/pods/NAMESPACE_POD_UID.CONTAINER.RESTARTS.log.
 keep_pod_logs() {
     mkdir "$work/pods"
     start_on 1 log-keeper bash -c 'shopt -s nullglob
         while sleep 0.5; do
             for log in h?/log/pods/*/*/*.log; do
-                name=${log#*_}
+                name=${log#*/pods/}
                 [ -e "pods/${name//\//.}" ] || ln "$log" "pods/${name//\//.}"
             done
         done'
@@ -150,6 +171,7 @@ keep_pod_logs() {
 
 start_cluster() {
     local n
+    cd "$work" || exit
     create_hosts "${NODES[@]}" 3
     for n in "${NODES[@]}"; do
         confine "$n"

@@ -9,17 +9,25 @@ on() { # HOST COMMAND...
     nsenter --target "${first_process[$1]}" --net --mount --pid --uts env --chdir="$PWD" "${@:2}"
 }
 
-# Starts a program in the background, without this machine's proxy settings. It logs to $work/NAME.log.
+# Starts a program in the background, without this machine's proxy settings. It logs to NAME.log in the current directory.
 start_on() { # HOST NAME COMMAND...
-    on "$1" env -i --chdir="$work" PATH="$PATH" HOME="$work" sh -c 'echo $$ >"$0.pid"; exec "$@"' "${@:2}" \
-        >"$work/$2.log" 2>&1 </dev/null &
+    on "$1" env -i PATH="$PATH" HOME="$work" sh -c 'echo $$ >"$0"; exec "$@"' "$2.pid$1" "${@:3}" >"$2.log" 2>&1 </dev/null &
 }
 
 stop_on() { # HOST NAME
     local pid
-    pid=$(<"$work/$2.pid")
+    pid=$(<"$2.pid$1")
     on "$1" kill "$pid"
     await "$2 to exit" on "$1" test ! -e "/proc/$pid"
+    rm "$2.pid$1"
+}
+
+# Stops the programs that were started in the current directory.
+stop_all() {
+    local file
+    for file in *.pid?; do
+        [ ! -e "$file" ] || on "${file: -1}" kill "$(<"$file")" 2>/dev/null || true
+    done
 }
 
 create_namespaces() { # HOST

@@ -1,12 +1,11 @@
-# The steps and checks that the scenarios share. All run in the directory $work, and in the namespace "shop".
-# shellcheck disable=SC2154 # The caller sets $home, $here and $scenario.
+# The steps and checks that the scenarios share. Each side of a scenario has its own directory and namespace, and its own
+# $PAYLOAD, a word that the programs put in their requests.
+# shellcheck disable=SC2154 # The caller sets $home, $work, $shared, $side, $sides, $title and $namespace.
 
 readonly PATIENCE_SECONDS=120
-# Every request, response and record of the scenarios contains this word.
-readonly PAYLOAD=confidential
 
 say() {
-    printf '[%4d s] %s: %s\n' $SECONDS "$scenario" "$*"
+    printf '[%4d s] %s: %s\n' $SECONDS "$title" "$*"
 }
 
 await() { # DESCRIPTION COMMAND...
@@ -17,53 +16,54 @@ await() { # DESCRIPTION COMMAND...
     done
 }
 
-# Runs the first command of the manual's page that contains each text, so that the page cannot go out of date.
-from_page() { # TEXT...
-    local text line
-    for text in "$@"; do
-        line=$(grep '^    ' "$home/docs/library/kubernetes.md" | grep -Fm 1 -- "$text") || fail "the page has no command with '$text'"
-        eval "$line"
+# ---- A scenario and its control
+
+has_dunlin() {
+    [ "$side" = dunlin ]
+}
+
+# Waits until the other side has come as far, or has ended.
+meet() {
+    local other
+    meetings=$((${meetings:-0} + 1))
+    touch "$shared/$side.$meetings"
+    for other in "${sides[@]}"; do
+        until [[ -e $shared/$other.$meetings || -e $shared/$other.ended ]]; do sleep 0.2; done
     done
+}
+
+# Runs a command that affects the whole cluster once, for both sides.
+once() { # COMMAND...
+    meet
+    ! mkdir "$shared/once.$meetings" 2>/dev/null || "$@"
+    meet
 }
 
 # ---- Deploying
 
-create_namespace() {
-    kubectl delete namespace shop --ignore-not-found
-    rm -f pods/*
-    from_page 'create namespace' '> cluster.key' 'create secret'
-    kubectl label namespace shop pod-security.kubernetes.io/enforce=restricted
+create_namespace() { # NAME
+    kubectl delete namespace "$1" --ignore-not-found
+    rm -f "$work/pods/$1_"*
+    if [ "$1" = shop ]; then from_page 'create namespace'; else kubectl create namespace "$1"; fi
+    kubectl label namespace "$1" pod-security.kubernetes.io/enforce=restricted "case=$namespace"
+    await "the service account of $1" kubectl --namespace "$1" get serviceaccount default
 } >/dev/null
 
-deploy_example() {
-    from_page 'apply -k' >/dev/null
-    await_rollout
-    await_balanced
+install_chart() { # [FLAG...]
+    helm upgrade --install dunlin "$home/packaging/helm/dunlin" "$@" >/dev/null
 }
 
-# Deploys the example without the lines that add Dunlin.
-deploy_plain_example() {
-    mkdir -p plain
-    cp examples/kubernetes/*.yaml plain
-    sed -i '/# Dunlin$/d' plain/*.yaml
-    kubectl apply -k plain >/dev/null
-    await_rollout
-    await_balanced
+# The API server takes about a second to apply a new policy.
+await_admission() { # [NAMESPACE]
+    await "the policy to add the agent" is_agent_added "${1:-$namespace}"
 }
 
-# Deploys a copy of the example's client as another service, optionally with other URLs.
-deploy_client() { # NAME [URL...]
-    local urls=${*:2}
-    kubectl kustomize examples/kubernetes | sed -E "s/: client$/: $1/" |
-        sed -E "${urls:+/http:..web\\.shop/d; s|http://web:8080/|${urls// /\\n        - }|}" |
-        kubectl apply --selector 'dunlin/service!=web' -f - >/dev/null
+is_agent_added() { # NAMESPACE
+    bare_pod any true | kubectl --namespace "$1" create --dry-run=server --output yaml -f - | grep 'name: dunlin-agent'
 }
 
-# Deploys only web, with the variables that the page gives for ingress.
-deploy_web_with_ingress() {
-    kubectl kustomize examples/kubernetes |
-        sed -E 's/^( *)  value: client:8080/& outside:8080\n\1- {name: DUNLIN_HOST_PORT, value: "8080"}/' |
-        kubectl apply --selector 'dunlin/service!=client' -f - >/dev/null
+apply() {
+    kubectl apply -f - "$@" >/dev/null
 }
 
 # Waits until all pods are up to date and ready, and their predecessors are gone.
@@ -82,29 +82,42 @@ restart_web() {
     await_balanced
 }
 
-# Moves the replica of web off the node on which the client does not run.
+# Moves the replicas of web off the node on which no client runs.
 drain_node() {
-    local node=h1
-    [ "$(kubectl get pods --selector app=client --output 'jsonpath={..nodeName}')" != h1 ] || node=h2
-    kubectl drain $node --delete-emptydir-data | grep 'pod/web.* evicted' >/dev/null || fail "draining $node evicted no replica"
-    await_rollout
-    await_balanced
+    local node=h1 evicted
+    [ "$(field client nodeName)" != h1 ] || node=h2
+    evicted=$(kubectl drain $node --delete-emptydir-data --force) || true
     kubectl uncordon $node >/dev/null
+    grep -q 'pod/web.* evicted' <<<"$evicted" || fail "draining $node evicted no replica"
 }
 
-# Starts a program of the example on h3, which reaches the nodes only on TCP port 30946. It logs to NAME.log.
-start_outside() { # NAME AGENT_OPTIONS CLASS ARGUMENT...
-    if [ ! -e image ]; then
-        mkdir image
-        tar -xOf shop.tar "./$(tar -xOf shop.tar ./manifest.json | sed 's/.*"Layers": \["\(.*\)".*/\1/')" | tar -xzC image
-        on 3 nft 'table inet firewall { chain out { type filter hook output priority 0; policy drop; oif lo accept; tcp dport 30946 accept; }; }'
-    fi
-    from_page outside.yaml >/dev/null
-    start_on 3 "$1" env HOSTNAME="$1" image/java/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx96m -Djava.io.tmpdir=/run \
-        "-javaagent:$AGENT=name=$1,private,join=192.168.39.1:30946,$2" -cp 'image/app/classes:image/app/lib/*' "com.example.shop.$3" "${@:4}"
+# Prints a command that kills the first container of a pod. It works without the API server.
+container_killer() { # POD
+    kubectl get pod "$1" --output json |
+        jq -r '"on \(.spec.nodeName[1:]) ctr --namespace k8s.io tasks kill --signal KILL \(.status.containerStatuses[0].containerID | sub(".*/"; ""))"'
 }
 
 # ---- Observing
+
+require_equal() { # DESCRIPTION ACTUAL EXPECTED
+    [ "$2" = "$3" ] || fail "$1: expected '$3', but found '$2'"
+}
+
+require_refusal() { # PATTERN COMMAND...
+    local output
+    ! output=$("${@:2}" 2>&1) || fail "expected a refusal with '$1'"
+    grep -qE -- "$1" <<<"$output" || fail "expected a refusal with '$1', but found: $output"
+}
+
+# Prints a field of the application's pods, and fails if there is none.
+field() { # APP NAME
+    kubectl get pods --selector "app=$1" --output "jsonpath={..$2}" | grep .
+}
+
+# Prints the response that a program without the agent gets in the application's pod.
+fetch() { # APP URL
+    kubectl exec "$(pods "$1" | head -n 1)" --container main -- timeout 3 wget -qO- "$2"
+}
 
 pods() { # APP
     kubectl get pods --selector "app=$1" --output name | cut -d/ -f2 | sort
@@ -112,7 +125,7 @@ pods() { # APP
 
 # Prints the output of all pods whose names begin with the prefix, including deleted ones.
 logs() { # PREFIX
-    find "$work/pods" -type f -name "$1*" -exec cat {} + | LC_ALL=C sort | cut -d' ' -f4-
+    find "$work/pods" -type f -name "${namespace}_$1*" -exec cat {} + | LC_ALL=C sort | cut -d' ' -f4-
 }
 
 count() { # PREFIX PATTERN
@@ -136,7 +149,11 @@ is_balanced() { # CLIENT REPLICAS
 
 # A call that gets no response is logged only when the client's timeout expires.
 await_pending_calls() {
-    sleep 10
+    if [ "$namespace" = shop ]; then sleep 10; else sleep 5; fi
+}
+
+await_calls() { # NUMBER
+    await "$1 more calls" has_logged client '^(ok|failed) ' $(($(count client '^(ok|failed) ') + $1))
 }
 
 start_counting_calls() {
@@ -144,12 +161,13 @@ start_counting_calls() {
     calls_before=$(count client '^(ok|failed) ')
 }
 
-# Prints the client's results since start_counting_calls, and leaves them in the file "calls".
+# Prints the client's results since start_counting_calls, and leaves them in the file "calls". A new count begins.
 report_calls() { # OCCASION
     await_pending_calls
     logs client | grep -E '^(ok|failed) ' | tail -n "+$((calls_before + 1))" >calls
+    calls_before=$((calls_before + $(wc -l <calls)))
     say "$1: $(grep -c ^failed calls) of $(wc -l <calls) calls failed"
-    sed -n 's/^failed [^ ]*//p' calls | sort | uniq -c
+    sed -n 's/^failed //p' calls | sort | uniq -c
 }
 
 require_no_failed_call() { # OCCASION
@@ -158,8 +176,26 @@ require_no_failed_call() { # OCCASION
     ! grep -q ^failed calls || fail "expected no failed call"
 }
 
+# Without a control, no call may fail.
+require_no_more_failures_than_control() { # OCCASION
+    local allowed=0
+    report_calls "$1"
+    grep -q ^ok calls || fail "no call succeeded"
+    cp calls "$shared/$side.calls.$((${meetings:-0} + 1))"
+    meet
+    [ ! -e "$shared/control.calls.$meetings" ] || allowed=$(grep -c ^failed "$shared/control.calls.$meetings" || true)
+    [ "$(grep -c ^failed calls)" -le "$allowed" ] || fail "expected at most $allowed failed calls, as in the control"
+}
+
+expect_restarts() {
+    are_restarts_expected=yes
+}
+
 require_no_restart() {
-    [ -z "$(find pods -name '*.1.log')" ] || fail "containers have restarted: $(ls pods/*.1.log)"
+    local restarted
+    [ -z "${are_restarts_expected:-}" ] || return 0
+    restarted=$(find "$work/pods" -name "${namespace}_*.1.log" -printf '%f ')
+    [ -z "$restarted" ] || fail "containers have restarted: $restarted"
     ! has_logged '' '^dunlin: error' || fail "an agent has logged an error"
 }
 
@@ -184,18 +220,31 @@ stop_capture() {
     done
 }
 
+describe_readable_packets() {
+    local file
+    for file in capture?.pcap; do
+        tcpdump -Anqr "$file" 2>/dev/null | awk -v payload="$PAYLOAD" '/^[0-9:.]+ .* IP / { packet = $0 } index($0, payload) { print packet }'
+    done | sort | awk 'NR == 1 { first = $0 } { last = $0 } END { print NR " packets, from\n" first "\nto\n" last }'
+}
+
 require_only_ciphertext() {
     local packets
     [ -n "$is_capturing" ] || return 0 # The scenario has ended with deliberate clear text.
+    has_dunlin || { require_clear_text; return; }
     stop_capture
     packets=$(awk '/packets captured/ { sum += $1 } END { print sum }' capture?.log)
     [ "$packets" -gt 0 ] || fail "the capture is empty"
-    ! grep -q $PAYLOAD capture?.pcap || fail "the capture contains a readable payload"
+    ! grep -q "$PAYLOAD" capture?.pcap || fail "the capture contains a readable payload: $(describe_readable_packets)"
     say "no readable payload in $packets packets"
 }
 
 # Ends a phase with deliberate clear text, which proves that the capture would show it.
 require_clear_text() {
     stop_capture
-    grep -q $PAYLOAD capture?.pcap || fail "the capture lacks the payload that was sent in clear text"
+    grep -q "$PAYLOAD" capture?.pcap || fail "the capture lacks the payload that was sent in clear text"
+}
+
+# For a scenario that sends no payload, or only some of it through agents.
+ignore_capture() {
+    is_capturing=
 }

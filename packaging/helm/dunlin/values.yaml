@@ -1,0 +1,21 @@
+# The namespaces of the overlay, which must exist. The default is the release's namespace alone; a list replaces it.
+# They share one key, and so trust each other fully. A namespace can belong to only one release.
+namespaces: []
+
+# The name of a Secret with the entry cluster.key, which you create with the same contents in each namespace.
+# By default, the first installation generates the Secret dunlin-key, which upgrades and "helm uninstall" keep.
+# "helm template" and Argo CD cannot read that Secret, so they need this value.
+existingSecret: ""
+
+# The image from which an init container copies the agent.
+image:
+  repository: localhost/dunlin-agent
+  tag: "" # The default is the chart's appVersion.
+  pullPolicy: IfNotPresent
+  pullSecrets: [] # The names of Secrets, which each namespace needs.
+
+admission:
+  # Whether the API server adds the agent to pods. Otherwise, use the component packaging/kubernetes-encryption.
+  enabled: true
+  # The API version of MutatingAdmissionPolicy: v1, v1beta1 or v1alpha1. The default is the newest that the cluster serves.
+  apiVersion: ""
