@@ -237,14 +237,14 @@ public final class TaskSupervisor {
             status.countFailure();
             complete("stopped because its node was shut down", new RunResult.Stopped());
         }
-        boolean hasStopped = teardown.stopLeftover(hasStarted);
+        boolean isTransient = teardown.stopLeftover(hasStarted);
         teardown.leaveNetworks();
         await(this::isStopRequested, Optional.empty());
-        if (hasStopped && (isUnwanted || !isComplete)) {
+        if (isTransient && (isUnwanted || !isComplete)) {
             status.report(TaskPhase.ENDED, lastResult);
             LOG.info(environment.log(), "a task of service " + assignment.service() + " has stopped on this node");
         }
-        return hasStopped;
+        return isTransient;
     }
 
     private void runOnce() throws InterruptedException {
