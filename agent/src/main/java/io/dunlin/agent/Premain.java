@@ -78,7 +78,7 @@ public final class Premain {
         }
     }
 
-    /** A label adds the agent to JVMs that nobody has checked, which must go on working. */
+    /** A label adds the agent to JVMs that nobody has checked, which must keep working. */
     private static void stepAside(String reason) {
         System.err.println("dunlin: warning: the agent steps aside, so this JVM's traffic is not encrypted: " + reason);
     }

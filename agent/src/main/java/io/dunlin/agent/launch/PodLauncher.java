@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Before {@code main}, it only patches the JDK, so a JVM that opens no socket starts no node.
  *   <li>The program's first socket waits while a {@link PodMember} starts.
- *   <li>If either step fails, a permissive JVM logs why and goes on with the kernel's sockets. A strict one exits.
+ *   <li>If either step fails, a permissive JVM logs why and continues with the kernel's sockets. A strict one exits.
  *   <li>Before the application's shutdown hooks, the member drains. After them, it delivers the remaining data and stops.
  * </ol>
  */

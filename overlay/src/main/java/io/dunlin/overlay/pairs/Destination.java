@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The first connection waits for a session.
  *   <li>The session is replaced every 20 seconds. That rotates its keys, and shows that the network and the peer's key
- *       still admit this workload. A peer that is merely silent keeps its session, as its connections would go on waiting.
+ *       still admit this workload. A peer that is merely silent keeps its session, as its connections would keep waiting.
  *   <li>A refusal, and a port that the peer does not offer, are quick answers that change while a program starts. For a
  *       minute, each connection therefore asks again.
  *   <li>After that, and after any other failure, connections do not wait, and the address is dialed in the background.

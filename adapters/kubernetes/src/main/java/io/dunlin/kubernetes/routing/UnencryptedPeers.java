@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 public final class UnencryptedPeers {
     static final int MAX_PEERS = 256;
 
-    /** Who has begun. */
+    /** Which side has begun the traffic. */
     public enum Direction {
         TO,
         FROM
