@@ -104,7 +104,10 @@ class ExampleProgramsTest {
         Files.writeString(checkout().resolve(program.label()), program.code());
 
         Path log = checkout().resolve(program.label() + ".log");
-        Program.Result result = Program.run(TIMEOUT, shell("exec " + command + " 2> " + log));
+        // The inner time limit comes first, so that a failure shows what a program that hangs has printed.
+        Program.Result result = Program.run(
+                TIMEOUT.multipliedBy(2),
+                shell("exec timeout --signal=KILL " + TIMEOUT.toSeconds() + " " + command + " 2> " + log));
 
         String description = program.label() + ", whose standard error is:\n" + Files.readString(log);
         assertThat(result.output()).as(() -> description).isEqualTo(output);
