@@ -17,12 +17,15 @@ import org.jspecify.annotations.Nullable;
  * This class is not a record, because adding a record component would break programs that use record patterns.
  */
 public final class NodeOptions {
+    private static final long OWN_HEAP = 0;
+    private static final long SHARED_HEAP = -1;
+
     /** The defaults: no advertised address, the default gateway rules, and a drain timeout of 5 seconds. */
     public static final NodeOptions DEFAULT = new NodeOptions(
             null,
             GatewayRules.DEFAULT,
             Duration.ofSeconds(5),
-            0,
+            OWN_HEAP,
             PortPolicy.AUTO,
             RelayOptions.DEFAULT,
             LinkOptions.DEFAULT,
@@ -35,7 +38,7 @@ public final class NodeOptions {
     private final GatewayRules gateway;
     private final Duration drainTimeout;
 
-    /** The TCP buffer memory limit in bytes; 0 selects the default. */
+    /** The TCP buffer memory limit in bytes, or {@link #OWN_HEAP} or {@link #SHARED_HEAP} for a default. */
     private final long bufferLimit;
 
     private final PortPolicy ports;
@@ -139,11 +142,23 @@ public final class NodeOptions {
      * @throws IllegalArgumentException if the value is outside that range
      */
     public NodeOptions bufferLimit(long bytes) {
+        return withBufferLimit(new BufferBudget(bytes).limit());
+    }
+
+    /**
+     * Leaves more of the heap to the application, as an {@code Overlay} does: TCP buffers above the minimum size take at most
+     * 1/16 of it, or 8 MiB if that is more. This option has no effect if {@link #bufferLimit} is set.
+     */
+    public NodeOptions sharedHeap() {
+        return bufferLimit == OWN_HEAP ? withBufferLimit(SHARED_HEAP) : this;
+    }
+
+    private NodeOptions withBufferLimit(long limit) {
         return new NodeOptions(
                 advertise,
                 gateway,
                 drainTimeout,
-                new BufferBudget(bytes).limit(),
+                limit,
                 ports,
                 relay,
                 links,
@@ -329,7 +344,10 @@ public final class NodeOptions {
     }
 
     BufferBudget newBufferBudget() {
-        return bufferLimit == 0 ? BufferBudget.ofHeap() : new BufferBudget(bufferLimit);
+        if (bufferLimit == SHARED_HEAP) {
+            return BufferBudget.ofSharedHeap(Runtime.getRuntime().maxMemory());
+        }
+        return bufferLimit == OWN_HEAP ? BufferBudget.ofHeap() : new BufferBudget(bufferLimit);
     }
 
     /**
@@ -434,7 +452,8 @@ public final class NodeOptions {
     @Override
     public String toString() {
         return "advertise " + (advertise == null ? "none" : advertise) + ", gateway " + gateway + ", drain timeout "
-                + drainTimeout + (bufferLimit == 0 ? "" : ", buffer limit " + bufferLimit)
+                + drainTimeout + (bufferLimit > 0 ? ", buffer limit " + bufferLimit : "")
+                + (bufferLimit == SHARED_HEAP ? ", shared heap" : "")
                 + (ports == PortPolicy.AUTO ? "" : ", ports " + ports)
                 + (relay.equals(RelayOptions.DEFAULT) ? "" : ", relay " + relay)
                 + (links.equals(LinkOptions.DEFAULT) ? "" : ", links: " + links)

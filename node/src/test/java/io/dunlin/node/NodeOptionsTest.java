@@ -30,6 +30,16 @@ class NodeOptionsTest {
     }
 
     @Test
+    void anExplicitBufferLimitWinsOverASharedHeapInEitherOrder() {
+        NodeOptions limited = NodeOptions.DEFAULT.bufferLimit(1 << 20);
+
+        assertThat(limited.sharedHeap()).isEqualTo(limited);
+        assertThat(NodeOptions.DEFAULT.sharedHeap().bufferLimit(1 << 20)).isEqualTo(limited);
+        assertThat(NodeOptions.DEFAULT.sharedHeap().newBufferBudget().limit())
+                .isEqualTo(NodeOptions.DEFAULT.newBufferBudget().limit());
+    }
+
+    @Test
     void refusesAnAddressToAdvertiseThatNobodyReaches() {
         NodeConfig node = NodeConfig.named("a").dataPath("10.99.0.2");
         assertThatThrownBy(() -> NodeOptions.DEFAULT.advertise("0.0.0.0"))

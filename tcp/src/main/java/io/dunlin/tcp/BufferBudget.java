@@ -28,9 +28,15 @@ public final class BufferBudget {
      */
     private static final long MAX_LIMIT = 1L << 40;
 
+    /** In a shared heap, bulk memory may take this fraction of the heap, but always enough for one fast connection. */
+    private static final int SHARED_BULK_DIVISOR = 16;
+
+    private static final long MIN_SHARED_BULK = 8 << 20;
+
     private static final int MANY_STALLED = 32;
 
     private final long limit;
+    private final long maxBulk;
     private final AtomicLong basic = new AtomicLong();
     private final AtomicLong bulk = new AtomicLong();
 
@@ -52,16 +58,35 @@ public final class BufferBudget {
      * @param limit the memory limit in bytes, from 256 KiB to 1 TiB
      */
     public BufferBudget(long limit) {
+        this(limit, limit);
+    }
+
+    private BufferBudget(long limit, long maxBulk) {
         if (limit < MIN_LIMIT || limit > MAX_LIMIT) {
             throw new IllegalArgumentException(
                     "invalid buffer memory limit " + limit + ": expected " + MIN_LIMIT + " to " + MAX_LIMIT + " bytes");
         }
         this.limit = limit;
+        this.maxBulk = maxBulk;
     }
 
     /** Creates a budget of half the JVM's maximum heap. */
     public static BufferBudget ofHeap() {
-        return new BufferBudget(Math.clamp(Runtime.getRuntime().maxMemory() / 2, MIN_LIMIT, MAX_LIMIT));
+        return new BufferBudget(halfOf(Runtime.getRuntime().maxMemory()));
+    }
+
+    /**
+     * Creates a budget for a heap that belongs to an application. It admits as many connections as {@link #ofHeap}, but
+     * bulk memory, which only adds speed, takes at most 1/16 of the heap, or 8 MiB if that is more.
+     *
+     * @param heap the maximum size of the heap, in bytes
+     */
+    public static BufferBudget ofSharedHeap(long heap) {
+        return new BufferBudget(halfOf(heap), Math.max(MIN_SHARED_BULK, heap / SHARED_BULK_DIVISOR));
+    }
+
+    private static long halfOf(long heap) {
+        return Math.clamp(heap / 2, MIN_LIMIT, MAX_LIMIT);
     }
 
     // ------------------------------------------------------------------ monitoring
@@ -181,7 +206,7 @@ public final class BufferBudget {
     // ------------------------------------------------------------------ buffers
 
     private long bulkLimit(long basicNow) {
-        return Math.max(0, limit - basicNow) / 2;
+        return Math.clamp((limit - basicNow) / 2, 0, maxBulk);
     }
 
     boolean hasBasic(int more) {

@@ -99,6 +99,19 @@ class BufferBudgetSimulationTest {
     }
 
     @Test
+    void peersThatStopReadingTakeOnlyASixteenthOfASharedHeap() {
+        long heap = 128 << 20;
+        var lab = new Lab(1, LAN, BufferBudget.ofSharedHeap(heap), new BufferBudget(1L << 30));
+        for (int i = 0; i < 20; i++) {
+            lab.connect().near().write(8_000_000);
+            lab.advanceTime(Duration.ofMillis(100));
+        }
+
+        assertThat(lab.budget.used()).isBetween(heap / 128, heap / 16 + 20 * 3 * TcpStack.MIN_BUFFER);
+        assertThat(lab.budget.limit()).as("the limit that admits connections").isEqualTo(heap / 2);
+    }
+
+    @Test
     void stalledDownloadsNeitherSlowOthersNorLoseData() {
         var lab = new Lab();
         long alone = lab.download();

@@ -1,5 +1,6 @@
 package io.dunlin.agent.java17;
 
+import io.dunlin.vxlan.host.DirectBuffers;
 import java.lang.foreign.Arena;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
@@ -44,7 +45,7 @@ public final class BufferArena implements AutoCloseable {
     }
 
     public synchronized Segment allocate(long size, long alignment) {
-        ByteBuffer padded = ByteBuffer.allocateDirect(Math.toIntExact(size + alignment - 1));
+        ByteBuffer padded = DirectBuffers.allocate(Math.toIntExact(size + alignment - 1));
         buffers.add(padded);
         int start = -padded.alignmentOffset(0, (int) alignment) & (int) alignment - 1;
         return Segment.ofBuffer(padded.slice(start, (int) size));

@@ -12,20 +12,20 @@ import java.util.Optional;
  *
  * @param container the limit of the container, or {@link Long#MAX_VALUE}
  */
-record Headroom(long container, long heap, long direct) {
+record Headroom(long container, long heap) {
     private static final long MIB = 1 << 20;
 
     /** A JVM commonly needs 128 MiB beside its heap, and the agent adds about 64. */
     private static final long BESIDE_HEAP = 192 * MIB;
 
-    /** The agent takes 16 MiB of direct memory, and a few of the heap. */
-    private static final long MIN_POOL = 80 * MIB;
+    /** The agent keeps about 6 MiB on the heap, and up to 8 MiB of large buffers under load. */
+    private static final long MIN_HEAP = 80 * MIB;
 
     /** A container sees its own control group at the root, in version 2 or 1. */
     private static final List<String> LIMIT_FILES =
             List.of("/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes");
 
-    static Headroom ofThisJvm(JvmAccess jvm) throws IOException {
+    static Headroom ofThisJvm() throws IOException {
         long container = Long.MAX_VALUE;
         for (String name : LIMIT_FILES) {
             Path file = Path.of(name);
@@ -34,18 +34,14 @@ record Headroom(long container, long heap, long direct) {
                 container = Long.parseLong(limit);
             }
         }
-        return new Headroom(container, Runtime.getRuntime().maxMemory(), jvm.maxDirectMemory());
+        return new Headroom(container, Runtime.getRuntime().maxMemory());
     }
 
     /** Returns which limit leaves no room for the agent, and how to raise it. */
     Optional<String> shortage() {
-        if (heap < MIN_POOL) {
+        if (heap < MIN_HEAP) {
             return Optional.of("the heap has only " + heap / MIB
                     + " MiB: set at least -Xmx96m, in a container of at least 288 MiB");
-        }
-        if (direct < MIN_POOL) {
-            return Optional.of(
-                    "direct memory is limited to " + direct / MIB + " MiB: set at least -XX:MaxDirectMemorySize=80m");
         }
         if (container - heap < BESIDE_HEAP) {
             return Optional.of(

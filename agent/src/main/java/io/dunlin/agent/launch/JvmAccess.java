@@ -1,6 +1,7 @@
 package io.dunlin.agent.launch;
 
 import io.dunlin.agent.patch.bytecode.JavaBase;
+import io.dunlin.vxlan.host.DirectBuffers;
 import io.dunlin.vxlan.host.JdkModule;
 import java.lang.instrument.Instrumentation;
 import java.lang.module.FindException;
@@ -69,9 +70,9 @@ final class JvmAccess {
         }
     }
 
-    /** Returns the limit of direct buffers, in bytes. */
-    long maxDirectMemory() {
-        return (long) call(javaBase.method(javaBase.type("jdk.internal.misc.VM"), "maxDirectMemory"), null);
+    /** Takes the data path's buffers out of the application's limit for direct memory. */
+    void exemptBuffersFromLimit() {
+        DirectBuffers.useAllocator(new UnreservedBuffers(javaBase));
     }
 
     /** Runs the action when the JVM exits, before the application's shutdown hooks start. No earlier slot is free. */
@@ -110,7 +111,7 @@ final class JvmAccess {
         }
     }
 
-    private static Object call(Method method, @Nullable Object receiver, Object... arguments) {
+    static Object call(Method method, @Nullable Object receiver, Object... arguments) {
         try {
             return method.invoke(receiver, arguments);
         } catch (InvocationTargetException e) {

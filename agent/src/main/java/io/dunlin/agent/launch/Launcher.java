@@ -95,6 +95,7 @@ public final class Launcher {
     private void prepareJvm() {
         jvm.enableNativeAccess();
         jvm.loadRequiredModules();
+        jvm.exemptBuffersFromLimit();
         var tls = new IsolatedTls(instrumentation);
         Tls.useProvider(tls);
         TlsEngines.useProvider(tls);
@@ -178,9 +179,8 @@ public final class Launcher {
                 || failure instanceof UnsupportedJdkException;
         Console.log(Console.Level.DEBUG, "the start failed", failure);
         if (failure instanceof OutOfMemoryError) {
-            Console.fatal(
-                    "the JVM has too little memory for the agent, which needs 16 MB of direct memory: set at least -Xmx32m, and as much for"
-                            + " -XX:MaxDirectMemorySize if that is set: " + OneLine.of(failure));
+            Console.fatal("the JVM has too little memory for the agent: set at least -Xmx32m, and leave it 1 MB of"
+                    + " -XX:MaxDirectMemorySize: " + OneLine.of(failure));
         } else {
             Console.fatal(
                     isExpected

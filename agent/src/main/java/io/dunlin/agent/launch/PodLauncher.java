@@ -84,11 +84,12 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
     }
 
     private PodMember startMember() throws IOException {
-        Optional<String> shortage = Headroom.ofThisJvm(jvm).shortage();
+        Optional<String> shortage = Headroom.ofThisJvm().shortage();
         if (shortage.isPresent() && !options.isStrict()) {
             throw new IOException(shortage.get());
         }
         shortage.ifPresent(reason -> Console.warn("this JVM may run out of memory, because " + reason));
+        jvm.exemptBuffersFromLimit();
         CipherLibrary.loadFrom(directory);
         PodMember started = PodMember.start(
                 options,

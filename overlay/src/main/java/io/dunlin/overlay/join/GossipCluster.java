@@ -168,7 +168,7 @@ final class GossipCluster implements Cluster {
 
     @Override
     public OverlayNode start(NodeSetup setup) throws IOException {
-        NodeOptions options = setup.options().selfAssigning();
+        NodeOptions options = setup.options().selfAssigning().sharedHeap();
         return OverlayNode.start(
                 setup.config(), settings.clusterName().map(options::clusterName).orElse(options));
     }

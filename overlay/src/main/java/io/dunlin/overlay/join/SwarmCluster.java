@@ -119,7 +119,7 @@ final class SwarmCluster implements Cluster {
     }
 
     private NodeOptions options() {
-        return file.map(NodeSetup::options).orElse(settings.tuning().options());
+        return file.map(NodeSetup::options).orElse(settings.tuning().options()).sharedHeap();
     }
 
     private SwarmMembership resume() throws IOException {

@@ -74,7 +74,8 @@ public final class PairNode implements DataPath, Closeable {
                 .dataPath(IpAddress.of(own.getAddress()).toString())
                 .port(own.getPort())
                 .workers(1); // One worker is enough for one endpoint.
-        OverlayNode node = OverlayNode.start(config, NodeOptions.DEFAULT.selfAssigning());
+        OverlayNode node =
+                OverlayNode.start(config, NodeOptions.DEFAULT.selfAssigning().sharedHeap());
         try {
             var started = new PairNode(node);
             Thread.ofPlatform().daemon().name("dunlin-probes").start(RestartingLoop.of(started::answerProbes));

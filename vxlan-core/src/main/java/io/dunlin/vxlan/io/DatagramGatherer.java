@@ -1,5 +1,6 @@
 package io.dunlin.vxlan.io;
 
+import io.dunlin.vxlan.host.DirectBuffers;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.MemorySegment;
@@ -8,7 +9,7 @@ import java.nio.ByteBuffer;
 /** Extracts individual datagrams from a batch, for sockets that send one at a time. Not thread-safe. */
 final class DatagramGatherer {
     /** Scratch buffer for a segment whose headers and payload are not contiguous. */
-    private final ByteBuffer gathered = ByteBuffer.allocateDirect(PacketBatch.HEAD_ROOM + 65_535);
+    private final ByteBuffer gathered = DirectBuffers.allocate(PacketBatch.HEAD_ROOM + 65_535);
 
     private final Memory gatheredMemory = Memory.of(MemorySegment.ofBuffer(gathered));
 

@@ -1,6 +1,7 @@
 package io.dunlin.vxlan.io;
 
 import io.dunlin.vxlan.errors.SocketError;
+import io.dunlin.vxlan.host.DirectBuffers;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.threads.OverlapCheck;
@@ -36,7 +37,7 @@ public final class NioUdpSocket implements UdpBatchSocket {
     private final int port;
     private final boolean ipv4;
     /** The receive buffer. It is one byte larger than any datagram, so that oversized datagrams can be detected. */
-    private final ByteBuffer received = ByteBuffer.allocateDirect(MAX_DATAGRAM + 1);
+    private final ByteBuffer received = DirectBuffers.allocate(MAX_DATAGRAM + 1);
 
     private final DatagramGatherer datagrams = new DatagramGatherer();
 

@@ -1,5 +1,6 @@
 package io.dunlin.vxlan.wire;
 
+import io.dunlin.vxlan.host.DirectBuffers;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -39,7 +40,7 @@ public final class Memory {
      */
     public static Memory allocate(int bytes) {
         // Over-allocate by two cache lines, because alignedSlice trims both ends.
-        ByteBuffer buffer = ByteBuffer.allocateDirect(bytes + 2 * CACHE_LINE)
+        ByteBuffer buffer = DirectBuffers.allocate(bytes + 2 * CACHE_LINE)
                 .alignedSlice(CACHE_LINE)
                 .slice(0, bytes);
         return new Memory(MemorySegment.ofBuffer(buffer), buffer);

@@ -1,6 +1,7 @@
 package io.dunlin.agent.patch.streams;
 
 import io.dunlin.nio.stream.OverlaySocketChannel;
+import io.dunlin.vxlan.host.DirectBuffers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -37,7 +38,7 @@ public final class FileTransfer {
             if (!unallocated.tryAcquire()) {
                 return null;
             }
-            buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+            buffer = DirectBuffers.allocate(BUFFER_BYTES);
         }
         try {
             return copy(file, position, count, target, buffer);

@@ -81,6 +81,7 @@ class GuestTest {
                 + host.write(
                         "key", Base64.getEncoder().encodeToString("k".repeat(32).getBytes(UTF_8)));
         Child server = application(host, "properties", "customize", "listen")
+                .options("-XX:MaxDirectMemorySize=2m")
                 .agent("name=server," + network)
                 .start();
         assertPropertiesTakeEffect(server);

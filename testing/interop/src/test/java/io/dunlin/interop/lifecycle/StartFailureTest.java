@@ -73,7 +73,7 @@ class StartFailureTest {
     void tooLittleDirectMemoryIsExplained() {
         Child jvm = lab.loopbackHost()
                 .java(Puppet.class, "return")
-                .options("-XX:MaxDirectMemorySize=4m")
+                .options("-XX:MaxDirectMemorySize=16k")
                 .agent("name=a")
                 .start();
 

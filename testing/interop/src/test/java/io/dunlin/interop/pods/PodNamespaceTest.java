@@ -79,6 +79,7 @@ class PodNamespaceTest {
 
     private static Jvm member(Host pod, String options) {
         return pod.java(PodProgram.class)
+                .options("-XX:MaxDirectMemorySize=1m") // The agent's packet buffers must not count against this.
                 .options("-javaagent:" + jarOf(pod) + "=kubernetes=" + options)
                 .environment("DUNLIN_POD_IP", pod.address())
                 .environment("DUNLIN_POD_DIRECTORY", pod.directory().toString())
@@ -217,11 +218,9 @@ class PodNamespaceTest {
         assertThat(first.output()).contains("dunlin: pod web is permissive at " + WEB);
         assertThat(second.output()).contains("steps aside", "such as its first JVM, has port 7948");
 
-        Child small = member(client, "permissive")
-                .options("-XX:MaxDirectMemorySize=10m")
-                .start();
+        Child small = member(client, "permissive").options("-Xmx64m").start();
         assertThat(ask(small, "call channel " + WEB + ":8080 /")).endsWith("unknown at " + CLIENT);
-        assertThat(small.output()).contains("steps aside", "direct memory is limited to 10 MiB");
+        assertThat(small.output()).contains("steps aside", "the heap has only");
 
         Files.delete(client.directory().resolve("cluster.key"));
         Child keyless = member(client, "permissive").start();
