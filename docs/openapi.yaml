@@ -19,6 +19,7 @@ paths:
                 type: object
                 properties:
                   socket: {type: string, description: "The socket implementation, with the reason for any fallback"}
+                  bottlenecks: {type: array, items: {type: string}, description: "Settings of the host that have slowed the node down, if any"}
                   cipher: {type: string, description: "The AES-GCM engine, if the node has needed one"}
                   reachability: {$ref: '#/components/schemas/Reachability'}
                   peers: {type: array, items: {$ref: '#/components/schemas/Peer'}}

@@ -50,6 +50,7 @@ class StatusCommandTest {
                 "host1",
                 "192.168.39.1 port 4789",
                 "linux (sendmmsg; no UDP_SEGMENT)",
+                List.of("large datagrams arrive one by one"),
                 "JDK",
                 "192.168.39.1:7946",
                 new ReachabilityReply(
@@ -107,6 +108,7 @@ class StatusCommandTest {
                 service backend/web: 10.0.0.4, 80:8080/tcp, 0 of 0 backends healthy
                 keys: epoch 3, next due 2026-01-31T12:00:00Z, nodes to send to 2 (2 signed)
                 socket: linux (sendmmsg; no UDP_SEGMENT)
+                bottleneck: large datagrams arrive one by one
                 cipher: JDK
                 """.lines().toArray(String[]::new));
     }
@@ -121,6 +123,7 @@ class StatusCommandTest {
                 "host1",
                 "",
                 null,
+                List.of(),
                 null,
                 null,
                 null,

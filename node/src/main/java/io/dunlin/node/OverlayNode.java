@@ -185,6 +185,14 @@ public final class OverlayNode implements AutoCloseable {
         return node.dataPaths.socketKind();
     }
 
+    /**
+     * Returns the settings of the host that have slowed this node's traffic down, such as a small socket buffer, each with its
+     * remedy. They do not make the node unhealthy. The wording may change.
+     */
+    public List<String> bottlenecks() {
+        return node.dataPaths.bottlenecks();
+    }
+
     /** Returns the name of the AES-GCM engine, such as {@code ipsec-mb 1.3.0}, or empty if the node has not needed one. */
     public Optional<String> cipherEngine() {
         return node.encryption.engineName();

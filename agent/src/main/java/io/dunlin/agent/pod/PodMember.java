@@ -342,6 +342,7 @@ public final class PodMember implements Closeable {
                 options.policy().toString(),
                 rules.denied(),
                 rules.latestDenial().orElse(null),
+                node.node().bottlenecks(),
                 problems);
     }
 

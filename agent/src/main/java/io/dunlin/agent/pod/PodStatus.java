@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param encryptedConnections the number of outgoing connections that took the overlay
  * @param refusedOutsiders the number of connections and datagrams that a strict pod has refused
  * @param denied the number of attempts that no access rule allowed
+ * @param bottlenecks the settings of the pod's node that have slowed its traffic down
  */
 public record PodStatus(
         String pod,
@@ -29,6 +30,7 @@ public record PodStatus(
         String rules,
         long denied,
         @Nullable String latestDenial,
+        List<String> bottlenecks,
         List<String> problems) {
     List<String> lines() {
         var lines = new ArrayList<String>();
@@ -43,6 +45,7 @@ public record PodStatus(
         lines.add("unencrypted:" + (unencrypted.isEmpty() ? " nothing" : ""));
         unencrypted.forEach(entry -> lines.add("  " + entry.describe() + " (" + entry.count() + " times, the latest "
                 + entry.secondsAgo() + " s ago)"));
+        bottlenecks.forEach(each -> lines.add("bottleneck: " + each));
         lines.addAll(health());
         return lines;
     }

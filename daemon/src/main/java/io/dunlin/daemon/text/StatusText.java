@@ -53,6 +53,7 @@ public final class StatusText {
         if (status.socket() != null) {
             lines.add("socket: " + status.socket());
         }
+        status.bottlenecks().forEach(each -> lines.add("bottleneck: " + each));
         if (status.cipher() != null) {
             lines.add("cipher: " + status.cipher());
         }

@@ -3,6 +3,7 @@ package io.dunlin.vxlan.io;
 import io.dunlin.vxlan.packet.PacketBatch;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 
 /**
  * A node's underlay socket, which sends and receives UDP datagrams between VTEPs. Confined
@@ -14,6 +15,14 @@ public interface UdpBatchSocket extends Pollable, AutoCloseable {
 
     /** Returns a human-readable name of the implementation, such as {@code "linux (sendmmsg)"} or {@code "netty"}. */
     String kind();
+
+    /**
+     * Returns the settings of the host that have slowed this socket's traffic down, each with its remedy. Unlike the other
+     * methods, this one may be called from any thread.
+     */
+    default List<String> bottlenecks() {
+        return List.of();
+    }
 
     /**
      * Appends received datagrams to the batch until none are left or the batch is full. Each sender is recorded as the

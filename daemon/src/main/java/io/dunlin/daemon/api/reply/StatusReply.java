@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param node the node's name
  * @param dataPath the address and port on which the data path listens
  * @param socket the socket implementation, with the reason for any fallback, or null up to release 0.4.0
+ * @param bottlenecks the settings of the host that have slowed the node down, each with its remedy
  * @param cipher the AES-GCM engine, or null if the node has not needed one
  * @param gossip the address and port through which other nodes can join, or null if the node does not use gossip or is
  *     outbound-only
@@ -42,6 +43,7 @@ public record StatusReply(
         String node,
         String dataPath,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String socket,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> bottlenecks,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String cipher,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String gossip,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReachabilityReply reachability,
@@ -52,6 +54,7 @@ public record StatusReply(
         List<Waiting> waiting,
         List<Problem> problems) {
     public StatusReply {
+        bottlenecks = bottlenecks == null ? List.of() : List.copyOf(bottlenecks); // The JSON omits an empty list.
         peers = List.copyOf(peers);
         networks = List.copyOf(networks);
         services = List.copyOf(services);
@@ -192,6 +195,7 @@ public record StatusReply(
                 node.name(),
                 node.paths().localAddress() + " port " + node.dataPathPort(),
                 node.socketKind(),
+                node.bottlenecks(),
                 node.cipherEngine().orElse(null),
                 node.gossipAddress()
                         .filter(_ -> reachability.state() != Reachability.State.OUTBOUND_ONLY)

@@ -182,6 +182,14 @@ public final class DataPaths implements RouteReaders, AutoCloseable {
         return socketKind;
     }
 
+    /** Returns the {@linkplain UdpBatchSocket#bottlenecks bottlenecks} of all workers' sockets. Thread-safe. */
+    public List<String> bottlenecks() {
+        return all.stream()
+                .flatMap(path -> path.socket().bottlenecks().stream())
+                .distinct()
+                .toList();
+    }
+
     /**
      * Runs a short task in the network namespace in which the node was started, regardless of the caller's namespace.
      * Threads that the task starts inherit that namespace.

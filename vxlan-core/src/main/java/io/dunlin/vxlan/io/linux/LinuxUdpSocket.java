@@ -50,6 +50,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     private final boolean forbidsFragments;
     private final MessageArray incoming;
     private final DatagramSender sender;
+    private final ReceiveLimits limits = new ReceiveLimits();
     private int receiving;
 
     /** The size in bytes of the largest message in the last receive call, used to size the next call. */
@@ -189,6 +190,11 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     }
 
     @Override
+    public List<String> bottlenecks() {
+        return limits.describe(receiving, useGro);
+    }
+
+    @Override
     public int descriptor() {
         return receiving;
     }
@@ -263,6 +269,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         int bytes = incoming.received(message);
         int size = incoming.receivedSegmentSize(message);
         tally.received(bytes);
+        limits.count(bytes, size);
         int first;
         if (size > 0 && UnsegmentedFrame.is(batch.memory(), batch.nextStart(), bytes)) {
             first = batch.append(bytes);

@@ -98,11 +98,16 @@ final class SocketCalls {
 
     /** Returns the option's value, or the negated errno. */
     static int getsockopt(CallState state, int socket, int level, int option) {
+        return getsockopt(state, socket, level, option, 0);
+    }
+
+    /** Returns one element of an option that is an array of integers, or the negated errno. */
+    static int getsockopt(CallState state, int socket, int level, int option, int index) {
         try (var arena = Arena.ofConfined()) {
-            var value = arena.allocate(JAVA_INT);
-            var length = CValues.ofInt(arena, (int) JAVA_INT.byteSize());
+            var value = arena.allocate((index + 1L) * Integer.BYTES, Integer.BYTES);
+            var length = CValues.ofInt(arena, (int) value.byteSize());
             int result = GETSOCKOPT.call(state, socket, level, option, value.address(), length.address());
-            return result < 0 ? result : value.get(JAVA_INT, 0);
+            return result < 0 ? result : value.get(JAVA_INT, (long) index * Integer.BYTES);
         }
     }
 
