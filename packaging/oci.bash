@@ -67,11 +67,10 @@ descriptor() {
     echo "{\"mediaType\": \"application/vnd.oci.image.$1\", \"digest\": \"sha256:$2\", \"size\": $(stat -c %s "$blobs/$2")}"
 }
 
-# write_image REFERENCE SETTINGS: prints the archive. SETTINGS is the JSON object with the entry point and the environment.
-write_image() {
-    local reference=$1 settings=$2 blobs=$staged/oci/blobs/sha256 qualified='' layer config manifest
-    # containerd takes the name from an annotation of its own, and does not complete a short one.
-    [[ $reference != */* ]] || qualified=", \"io.containerd.image.name\": \"$reference\""
+# add_manifest REFERENCE SETTINGS: stores $root as an image for $architecture, and prints the hash of its manifest. SETTINGS is the
+# JSON object with the entry point and the environment. Docker before version 25 loads only the image that was stored last.
+add_manifest() {
+    local reference=$1 settings=$2 blobs=$staged/oci/blobs/sha256 layer config
     mkdir -p "$blobs"
     pack -C "$root" . >"$staged/layer.tar"
     layer=$(gzip -n <"$staged/layer.tar" | add_blob)
@@ -86,7 +85,10 @@ write_image() {
 }
 JSON
     )
-    manifest=$(add_blob <<JSON
+    cat >"$staged/oci/manifest.json" <<JSON
+[{"Config": "blobs/sha256/$config", "RepoTags": ["$reference"], "Layers": ["blobs/sha256/$layer"]}]
+JSON
+    add_blob <<JSON
 {
   "schemaVersion": 2,
   "mediaType": "application/vnd.oci.image.manifest.v1+json",
@@ -94,24 +96,48 @@ JSON
   "layers": [$(descriptor layer.v1.tar+gzip "$layer")]
 }
 JSON
+}
+
+# write_image REFERENCE SETTINGS: prints the archive of an image for this machine's architecture.
+write_image() {
+    local manifest
+    manifest=$(add_manifest "$@")
+    write_archive "$1" manifest "$manifest"
+}
+
+# write_index REFERENCE ARCHITECTURE=HASH...: prints the archive of an image with these manifests.
+write_index() {
+    local blobs=$staged/oci/blobs/sha256 each entry entries=() index
+    for each in "${@:2}"; do
+        entry=$(descriptor manifest.v1+json "${each#*=}")
+        entries+=("${entry%\}}, \"platform\": {\"os\": \"linux\", \"architecture\": \"${each%=*}\"}}")
+    done
+    index=$(add_blob <<JSON
+{"schemaVersion": 2, "mediaType": "application/vnd.oci.image.index.v1+json", "manifests": [$(IFS=, && echo "${entries[*]}")]}
+JSON
     )
+    write_archive "$1" index "$index"
+}
+
+# write_archive REFERENCE manifest|index HASH: prints an archive in which the reference names that blob.
+write_archive() {
+    local reference=$1 blobs=$staged/oci/blobs/sha256 qualified=''
+    # containerd takes the name from an annotation of its own, and does not complete a short one.
+    [[ $reference != */* ]] || qualified=", \"io.containerd.image.name\": \"$reference\""
     cat >"$staged/oci/index.json" <<JSON
 {
   "schemaVersion": 2,
   "mediaType": "application/vnd.oci.image.index.v1+json",
   "manifests": [
     {
-      "mediaType": "application/vnd.oci.image.manifest.v1+json",
-      "digest": "sha256:$manifest",
-      "size": $(stat -c %s "$blobs/$manifest"),
+      "mediaType": "application/vnd.oci.image.$2.v1+json",
+      "digest": "sha256:$3",
+      "size": $(stat -c %s "$blobs/$3"),
       "annotations": {"org.opencontainers.image.ref.name": "$reference"$qualified}
     }
   ]
 }
 JSON
     echo '{"imageLayoutVersion": "1.0.0"}' >"$staged/oci/oci-layout"
-    cat >"$staged/oci/manifest.json" <<JSON
-[{"Config": "blobs/sha256/$config", "RepoTags": ["$reference"], "Layers": ["blobs/sha256/$layer"]}]
-JSON
     pack -C "$staged/oci" .
 }

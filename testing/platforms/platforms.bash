@@ -136,9 +136,28 @@ fetch_aarch64() {
     for root in "$cache"/arm64{,-17}; do
         find "$root" -type l -lname '/etc/*' | while read -r link; do ln -sfn "$root$(readlink "$link")" "$link"; done
     done
+    AGENT=$home/$AGENT_JAR "$home/packaging/agent-image" --all-architectures "$cache/agent-image.tar"
+}
+
+# Runs the entry point of the agent's image for arm64.
+run_arm_image() {
+    local part
+    mkdir image root
+    tar -xf "$cache/agent-image.tar" -C image
+    part=$(python3 -c '
+import json
+def blob(descriptor): return "image/blobs/" + descriptor["digest"].replace(":", "/")
+def read(file): return json.load(open(file))
+index = read(blob(read("image/index.json")["manifests"][0]))
+manifest, = (read(blob(each)) for each in index["manifests"] if each["platform"]["architecture"] == "arm64")
+print(blob(manifest["layers"][0]))')
+    tar -xf "$part" -C root
+    "$cache/qemu-user/usr/bin/qemu-aarch64" root/bin/cp root/dunlin-agent.jar copied.jar
+    cmp copied.jar "$home/$AGENT_JAR"
 }
 
 check_aarch64() {
+    run_arm_image
     local java=("$cache/qemu-user/usr/bin/qemu-aarch64" -cpu neoverse-n1 -L "$cache/arm64" "$cache/arm64/usr/lib/jvm/java-25-openjdk-arm64/bin/java")
     library call "${java[@]}" "$NATIVE"
     printed '^uses linux.* and OpenSSL'
