@@ -8,8 +8,9 @@ import java.net.SocketException;
 import java.util.Optional;
 
 /**
- * Decides what an endpoint's sockets may exchange with the host's networks. It is not asked about clients on loopback.
- * The default methods restrict nothing. Implementations must be thread-safe, and must not block.
+ * Decides what an endpoint's sockets may exchange with the host's networks. It is not asked about datagrams from loopback,
+ * nor about connections with loopback at both ends. The default methods restrict nothing.
+ * Implementations must be thread-safe, and must not block.
  */
 public interface HostFirewall {
     HostFirewall NONE = new HostFirewall() {};

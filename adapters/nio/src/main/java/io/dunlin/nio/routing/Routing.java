@@ -221,7 +221,7 @@ public final class Routing {
             return false;
         }
         // A mesh's proxy passes outsiders on from 127.0.0.6, but to the address that they have called.
-        if (client.isLoopbackAddress() && (shared == null || local.getAddress().isLoopbackAddress())) {
+        if (client.isLoopbackAddress() && local.getAddress().isLoopbackAddress()) {
             return true;
         }
         boolean isAdmitted = firewall.admitConnection(local.getPort(), client, connection, shutdown);

@@ -130,6 +130,28 @@ class HostFirewallNamespaceTest {
         assertServed(server, third.address(), WILDCARD_PORTS);
     }
 
+    /** Source NAT stands in for Istio's proxy, which dials the address that the client has called from 127.0.0.6. */
+    @Test
+    void aClientThatAProxyPassesOnFromLoopbackIsOutside() {
+        Lab.assumeNamespaces("nft");
+        String proxy = "table ip mesh { chain in { type nat hook input priority 100; ip saddr " + third.address()
+                + " ip protocol tcp snat to 127.0.0.6; }; }";
+        lab.namespaces().run("h1", "nft", proxy).orFail();
+        lab.namespaces()
+                .run("h1", "sh", "-c", "echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet")
+                .orFail();
+        Child server = member(
+                first,
+                "name=server,service=db,private,allow-from=outside:7020,host-port=7020,host-port=7021,host-port=7022");
+        each("listen", server, first.address(), BOUND_PORTS);
+        each("listen", server, ANY, OPEN_PORTS);
+
+        assertNotServed(stranger, first.address(), BOUND_PORTS, "closed");
+        assertThat(each("probe", stranger, first.address(), OPEN_PORTS)).startsWith("served", "closed", "closed");
+        assertServed(first.java(EchoPeer.class).start(), "127.0.0.1", OPEN_PORTS);
+        server.awaitLine("refused a client from the host's network, 127.0.0.6, on port 7010");
+    }
+
     @Test
     void theRulesOfASwarmAlsoGuardTheOpenPortsOfAPrivateJvm() {
         second.overlayNode("run", "--name", "manager", "--state", "state")
