@@ -76,6 +76,11 @@ public final class Launcher {
             Console.setLevel(options.log());
             IgnoredSettings.find(flag, System.getenv(), System.getProperties().stringPropertyNames())
                     .forEach(Console::warn);
+            if (SecondJvm.isThis(flag, options)) {
+                options = AgentOptions.ofSecondJvm(System.getenv());
+                Console.notice(
+                        "an older JVM of this container has the status port, so this one joins only as a client");
+            }
             options.cipherDirectory().ifPresent(CipherLibrary::loadFrom);
             if (options.log() == Console.Level.DEBUG) {
                 CipherLibrary.logMissingEngines();

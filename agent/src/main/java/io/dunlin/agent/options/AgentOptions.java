@@ -8,12 +8,14 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.MemberValues;
 import io.dunlin.overlay.input.TypedAddress;
+import io.dunlin.overlay.ready.CallbackCheck;
 import io.dunlin.overlay.ready.PortCheck;
 import io.dunlin.overlay.ready.ReadinessCheck;
 import io.dunlin.overlay.ready.UrlCheck;
 import io.dunlin.overlay.settings.NetworkSettings;
 import io.dunlin.overlay.settings.NodeTuning;
 import io.dunlin.overlay.settings.Progress;
+import io.dunlin.overlay.settings.RuleMode;
 import io.dunlin.overlay.settings.Wording;
 import io.dunlin.vxlan.wire.Cidr;
 import java.nio.file.Path;
@@ -54,6 +56,7 @@ import java.util.regex.Pattern;
  * @param gracePeriod how long connections to an unreachable backend stay open
  * @param waitLimit how long to wait for the endpoint to become usable, and at the exit for a peer that has stopped reading
  * @param log the least severe messages to print
+ * @param isSecondJvm whether the options are {@linkplain #ofSecondJvm inherited} from another JVM, which keeps the node's ports
  */
 public record AgentOptions(
         Optional<String> name,
@@ -79,7 +82,8 @@ public record AgentOptions(
         Optional<Path> cipherDirectory,
         Optional<Duration> gracePeriod,
         Optional<Duration> waitLimit,
-        Console.Level log) {
+        Console.Level log,
+        boolean isSecondJvm) {
     private static final Pattern WITH_MILLIS = Pattern.compile("(?i)(\\d.*[hms])?(\\d{1,12})ms");
 
     /**
@@ -88,7 +92,24 @@ public record AgentOptions(
      * @throws BadInput if an option is invalid, or contradicts another
      */
     public static AgentOptions parse(String flag, Map<String, String> environment) {
-        var values = new OptionValues(flag, environment);
+        return parse(new OptionValues(flag, environment), false);
+    }
+
+    /**
+     * Parses the variables for a JVM that has inherited them from a running one. It is as private as that one, and calls
+     * others as the same service. But it has a name of its own, opens no port to the host's networks, is never ready as a
+     * backend, and leaves the service's shared rules alone, which may be newer than its variables.
+     */
+    public static AgentOptions ofSecondJvm(Map<String, String> environment) {
+        var values = new OptionValues("", environment);
+        values.remove(Option.NAME, Option.STATE, Option.STATUS_PORT, Option.HOST_PORT);
+        if (AccessOptions.parse(values).ruleMode() != RuleMode.OWN) {
+            values.remove(Option.RULES, Option.ALLOW_FROM, Option.ALLOW_MODE);
+        }
+        return parse(values, true);
+    }
+
+    private static AgentOptions parse(OptionValues values, boolean isSecondJvm) {
         HostPolicy host = HostOptions.parse(values);
         var options = new AgentOptions(
                 values.one(Option.NAME, text -> MemberValues.hostName("endpoint", text)),
@@ -96,7 +117,9 @@ public record AgentOptions(
                 values.one(Option.CLUSTER, MemberValues::cluster),
                 values.all(Option.JOIN, MemberValues::member),
                 values.one(Option.SERVICE, text -> MemberValues.hostName("service", text)),
-                values.one(Option.READY, AgentOptions::readinessCheck),
+                isSecondJvm
+                        ? Optional.of(new CallbackCheck(() -> false))
+                        : values.one(Option.READY, AgentOptions::readinessCheck),
                 AccessOptions.parse(values),
                 NameOptions.parse(values),
                 values.isTrue(Option.ENCRYPTED) || host.isPrivate(),
@@ -114,7 +137,8 @@ public record AgentOptions(
                 values.one(Option.CIPHER_DIRECTORY, AgentOptions::path),
                 values.one(Option.GRACE_PERIOD, text -> MemberValues.gracePeriod(duration(text))),
                 values.one(Option.WAIT, AgentOptions::duration),
-                values.one(Option.LOG, AgentOptions::level).orElse(Console.Level.WARN));
+                values.one(Option.LOG, AgentOptions::level).orElse(Console.Level.WARN),
+                isSecondJvm);
         options.checkCombination(values);
         return options;
     }
@@ -182,6 +206,7 @@ public record AgentOptions(
     /** Returns the options' changes to the configuration of the node. */
     public NodeTuning tuning() {
         NodeTuning tuning = dataPathPort.isPresent() ? NodeTuning.NONE.port(dataPathPort.get()) : NodeTuning.NONE;
+        tuning = isSecondJvm ? tuning.freePorts() : tuning;
         tuning = gracePeriod.map(tuning::gracePeriod).orElse(tuning);
         return advertise.map(tuning::advertise).orElse(tuning);
     }

@@ -4,6 +4,7 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
+import io.dunlin.node.PortPolicy;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 
@@ -33,5 +34,10 @@ public record NodeTuning(UnaryOperator<NodeConfig> config, UnaryOperator<GossipC
     /** Returns a copy whose data path uses another UDP port. */
     public NodeTuning port(int port) {
         return new NodeTuning(base -> config.apply(base).port(port), gossip, options);
+    }
+
+    /** Returns a copy that leaves the configured ports to another node on the same address. */
+    public NodeTuning freePorts() {
+        return new NodeTuning(config, gossip, options.ports(PortPolicy.FREE));
     }
 }
