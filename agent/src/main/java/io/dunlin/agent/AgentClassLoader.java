@@ -58,6 +58,9 @@ public final class AgentClassLoader extends ClassLoader {
         registerAsParallelCapable();
     }
 
+    /** Confined to the main thread, on which the JVM runs its agents. */
+    private static @Nullable AgentClassLoader instance;
+
     private final ZipFile jar;
     private final URL location;
     private final Set<String> packages;
@@ -76,7 +79,7 @@ public final class AgentClassLoader extends ClassLoader {
     /** Loads the agent, runs its launcher, and connects {@link AgentCaller} to the node. */
     @SuppressWarnings("unchecked") // the launcher's declared return type
     public static void launch(String options, Instrumentation instrumentation) throws Throwable {
-        AgentClassLoader loader = create();
+        AgentClassLoader loader = instance();
         try {
             Object callers = loader.loadClass("io.dunlin.agent.launch.Launcher")
                     .getMethod("launch", String.class, Instrumentation.class, Path.class)
@@ -88,9 +91,17 @@ public final class AgentClassLoader extends ClassLoader {
         }
     }
 
+    /** Returns the JVM's options. The agent's module reads them, so that the application gains no access to the JDK. */
+    public static String[] jvmArguments(Instrumentation instrumentation) throws Exception {
+        return (String[]) instance()
+                .loadClass("io.dunlin.agent.launch.JvmArguments")
+                .getMethod("read", Instrumentation.class)
+                .invoke(null, instrumentation);
+    }
+
     /** Runs a command of {@code java -jar}, and returns its exit status. */
     public static int run(List<String> arguments) throws Throwable {
-        AgentClassLoader loader = create();
+        AgentClassLoader loader = instance();
         Thread.currentThread().setContextClassLoader(loader);
         try {
             return (int) loader.loadClass("io.dunlin.agent.launch.DiagnosticCommand")
@@ -103,6 +114,13 @@ public final class AgentClassLoader extends ClassLoader {
 
     private Path directory() {
         return Path.of(jar.getName()).toAbsolutePath().resolveSibling("");
+    }
+
+    private static AgentClassLoader instance() throws IOException, URISyntaxException {
+        if (instance == null) {
+            instance = create();
+        }
+        return instance;
     }
 
     private static AgentClassLoader create() throws IOException, URISyntaxException {

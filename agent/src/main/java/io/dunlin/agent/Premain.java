@@ -19,6 +19,11 @@ public final class Premain {
     private static final int FAILED = 1;
     private static final int BAD_INPUT = 2;
 
+    private static final String AGENT_FLAG = "-javaagent:";
+
+    /** Begins the options of the agent that the label {@code dunlin/encryption} adds. */
+    private static final String LABEL = "kubernetes=";
+
     /** The options of the first {@code -javaagent} flag that named this agent. The JVM runs agents one at a time. */
     private static final Set<String> FIRST_OPTIONS = new HashSet<>();
 
@@ -34,7 +39,7 @@ public final class Premain {
     /** Returns when the JVM is on the overlay, or exits. An exception from this method would abort the JVM. */
     public static void premain(String flag, Instrumentation instrumentation) {
         String options = flag == null ? "" : flag;
-        boolean isPermissive = options.startsWith("kubernetes=permissive");
+        boolean isPermissive = options.startsWith(LABEL + "permissive");
         if (isPermissive && hasSecurityManager()) {
             stepAside("the JVM has a security manager");
             return;
@@ -51,7 +56,9 @@ public final class Premain {
             return;
         }
         requireSupportedJava();
-        if (FIRST_OPTIONS.isEmpty()) {
+        if (options.startsWith(LABEL) && hasOwnAgent(instrumentation)) {
+            giveWay(isPermissive);
+        } else if (FIRST_OPTIONS.isEmpty()) {
             FIRST_OPTIONS.add(options);
             launch(options, instrumentation);
         } else if (FIRST_OPTIONS.contains(options)) {
@@ -81,6 +88,40 @@ public final class Premain {
     /** A label adds the agent to JVMs that nobody has checked, which must keep working. */
     private static void stepAside(String reason) {
         System.err.println("dunlin: warning: the agent steps aside, so this JVM's traffic is not encrypted: " + reason);
+    }
+
+    /** The JVM's own agent may serve outsiders, which a strict pod must never do. */
+    private static void giveWay(boolean isPermissive) {
+        if (isPermissive) {
+            System.err.println("dunlin: warning: the agent of the label dunlin/encryption steps aside, because this JVM"
+                    + " has its own, which does not encrypt the traffic with labeled pods");
+        } else {
+            exit(
+                    BAD_INPUT,
+                    "this pod is strict, but the agent cannot protect it, because the JVM has a Dunlin agent of its own:"
+                            + " remove that -javaagent flag, or set the label dunlin/encryption to permissive");
+        }
+    }
+
+    /** Returns whether another flag, earlier or later, names any copy of this agent in its ordinary mode. */
+    private static boolean hasOwnAgent(Instrumentation instrumentation) {
+        String[] arguments;
+        try {
+            arguments = (String[]) Class.forName("io.dunlin.agent.AgentClassLoader")
+                    .getMethod("jvmArguments", Instrumentation.class)
+                    .invoke(null, instrumentation);
+        } catch (ReflectiveOperationException | LinkageError e) {
+            return false; // The launch reports a damaged jar or an unsupported JDK, and a second agent is refused.
+        }
+        for (String argument : arguments) {
+            if (argument.startsWith(AGENT_FLAG)) {
+                String[] parts = argument.substring(AGENT_FLAG.length()).split("=", 2);
+                if (!(parts.length == 2 && parts[1].startsWith(LABEL)) && isAgentJar(parts[0])) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** A security manager is installed before the agents start, and would refuse almost every call of this class. */
@@ -119,7 +160,7 @@ public final class Premain {
     /** A container or a shell that sets the agent for every JVM also passes it to tools, which need no node. */
     private static boolean isInherited() {
         return (System.getenv("JAVA_TOOL_OPTIONS") + System.getenv("JDK_JAVA_OPTIONS") + System.getenv("_JAVA_OPTIONS"))
-                .contains("-javaagent:");
+                .contains(AGENT_FLAG);
     }
 
     private static boolean isTool() {
@@ -137,15 +178,18 @@ public final class Premain {
     /** Returns whether {@code java -jar} runs this jar, or a copy of it under any name. */
     private static boolean isOwnCommand() {
         String path = System.getProperty("java.class.path", "");
-        if (!System.getProperty("sun.java.command", "").startsWith(path) || !new File(path).isFile()) {
-            return false;
-        }
+        return System.getProperty("sun.java.command", "").startsWith(path)
+                && new File(path).isFile()
+                && isAgentJar(path);
+    }
+
+    private static boolean isAgentJar(String path) {
         try (JarFile jar = new JarFile(path, false)) {
             Manifest manifest = jar.getManifest();
             return manifest != null
                     && Premain.class
                             .getName()
-                            .equals(manifest.getMainAttributes().getValue("Main-Class"));
+                            .equals(manifest.getMainAttributes().getValue("Premain-Class"));
         } catch (IOException e) {
             return false; // The launcher reports a jar that it cannot read.
         }

@@ -61,7 +61,7 @@ final class OptionValues {
     private void rejectMisspelling(String variable) {
         String name = variable.substring(Option.VARIABLE_PREFIX.length());
         List<String> names = Arrays.stream(Option.values()).map(Option::name).toList();
-        if (names.contains(name)) {
+        if (names.contains(name) || PodOptions.VARIABLES.contains(variable)) {
             return;
         }
         Optional<Option> similar = Suggestion.of(name, names)

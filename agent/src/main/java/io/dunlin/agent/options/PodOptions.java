@@ -8,7 +8,6 @@ import io.dunlin.overlay.input.MemberValues;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +46,9 @@ public record PodOptions(
     private static final String DIRECTORY = "DUNLIN_POD_DIRECTORY";
     private static final String PROBE = "DUNLIN_PROBE";
 
+    /** The variables that only this mode has. A JVM with its own agent gets them from the label too. */
+    static final Set<String> VARIABLES = Set.of(POD_IP, NODE_IP, DIRECTORY, PROBE);
+
     private static final Set<Option> SUPPORTED = EnumSet.of(
             Option.ALLOW_FROM, Option.ALLOW_MODE, Option.HOST_PORT, Option.SERVICE, Option.STATUS_PORT, Option.LOG);
 
@@ -61,9 +63,7 @@ public record PodOptions(
      */
     public static PodOptions parse(String flag, Map<String, String> environment) {
         String[] parts = flag.substring(PREFIX.length()).split(",", 2);
-        var shared = new HashMap<>(environment);
-        shared.keySet().removeAll(Set.of(POD_IP, NODE_IP, DIRECTORY, PROBE)); // They would count as misspelled options.
-        var values = new OptionValues(parts.length == 2 ? parts[1] : "", shared);
+        var values = new OptionValues(parts.length == 2 ? parts[1] : "", environment);
         String address = environment.getOrDefault(POD_IP, "").strip();
         return new PodOptions(
                 BadInput.validated("option kubernetes: ", () -> OptionValues.isFirst(parts[0], "strict", "permissive")),

@@ -231,4 +231,32 @@ class PodNamespaceTest {
         assertThat(strict.awaitExit()).isEqualTo(1);
         assertThat(strict.output()).contains("this pod is strict, but the agent cannot protect it", "cluster.key");
     }
+
+    @Test
+    void theLabelGivesWayToAJvmsOwnAgentUnlessThePodIsStrict() throws IOException {
+        prepare("permissive");
+        String label = "-javaagent:" + jarOf(web) + "=kubernetes=";
+        String own = "-javaagent:" + lab.readableCopy(Jvm.AGENT_JAR) + "=name=own";
+
+        for (List<String> flags : List.of(List.of(label + "permissive", own), List.of(own, label + "permissive"))) {
+            Child jvm = withAgents(flags.get(0), flags.get(1));
+            assertThat(ask(jvm, "interfaces")).contains("dunlin0");
+            assertThat(jvm.output()).contains("dunlin/encryption steps aside", "dunlin: own is ");
+            jvm.kill();
+        }
+
+        Child strict = withAgents(label + "strict", own);
+        assertThat(strict.awaitExit()).isEqualTo(2);
+        assertThat(strict.output()).contains("this pod is strict", "has a Dunlin agent of its own");
+    }
+
+    private Child withAgents(String inherited, String onCommandLine) {
+        return web.java(PodProgram.class)
+                .environment("JAVA_TOOL_OPTIONS", inherited)
+                .environment("DUNLIN_POD_IP", WEB)
+                .environment("DUNLIN_NODE_IP", "192.168.39.254")
+                .environment("DUNLIN_POD_DIRECTORY", web.directory().toString())
+                .options(onCommandLine)
+                .start();
+    }
 }
