@@ -242,6 +242,26 @@ class OverlayTest {
 
     @Test
     @Tag("slow")
+    void seedsFormOneClusterAlthoughAProxyAcceptsForThoseThatAreDown() throws Exception {
+        var starting =
+                new FutureTask<>(() -> program("app", 2).join(host(1), host(2)).start());
+        try (var proxy = new ServerSocket(GossipConfig.DEFAULT_PORT, 50, InetAddress.getByName(host(1)))) {
+            new Thread(new FutureTask<Void>(() -> {
+                        while (true) {
+                            proxy.accept().close();
+                        }
+                    }))
+                    .start();
+            starting.run();
+        }
+        try (Overlay app = starting.get();
+                Overlay web = program("web", 1).join(host(1), host(2)).start()) {
+            assertThat(web.resolve("app")).containsExactly(app.address());
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void anUnreachableClusterFailsAfterTheTimeout() {
         assertThatIOException()
                 .isThrownBy(() ->

@@ -51,11 +51,14 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
         /** A member has refused this node's key or label. */
         record Refused() implements Answer {}
 
+        /** Something has responded, but not with a list. It may be a member that has another key, or another program. */
+        record Unintelligible() implements Answer {}
+
         /**
-         * Something has ended the call without a list. It may be a member that has another key and cannot say so, a proxy
-         * in front of one that is still starting, or another program.
+         * Something has accepted the connection, and ended it without a response. That is how a proxy, such as a service mesh's
+         * or Docker's, reports that nothing listens behind it.
          */
-        record Silent() implements Answer {}
+        record Closed() implements Answer {}
 
         /** Something accepts connections, but does not respond, like a member that is paused. */
         record Unresponsive() implements Answer {}
@@ -91,11 +94,13 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
                 return call(socket, new Message.PushPull(false, List.of(), Bytes.EMPTY), waitsOn)
                                 instanceof Message.PushPull state
                         ? new Answer.Members(seed, socket.getLocalAddress(), state.nodes())
-                        : new Answer.Silent();
+                        : new Answer.Unintelligible();
             } catch (SocketTimeoutException _) {
                 return new Answer.Unresponsive();
-            } catch (IOException | ProtocolException _) {
-                return new Answer.Silent();
+            } catch (IOException _) {
+                return new Answer.Closed();
+            } catch (ProtocolException _) {
+                return new Answer.Unintelligible();
             }
         } catch (IOException e) {
             return new Answer.Unreachable(String.valueOf(e.getMessage()));
@@ -168,8 +173,11 @@ record MemberQuery(GossipConfig config, Optional<InetAddress> source) {
             filled += read;
             length = framer.messageLength(buffer, filled);
         }
+        if (filled == 0) {
+            throw new EOFException("no response");
+        }
         if (length < 0) {
-            throw new EOFException("no complete response");
+            throw new ProtocolException("no complete response");
         }
         return codec.decodeReply(Arrays.copyOf(buffer, length));
     }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The node joins as soon as a seed responds, unless a running member has its name.
  *   <li>If none responds and the node is a seed itself, it founds a cluster. It need not wait for a slow seed, because
  *       gossip merges their clusters later. It does await the end of the attempt if it has to learn its network.
+ *   <li>A connection that is closed without a response counts as a closed port, because a proxy accepts every connection.
  *   <li>A refusal is final in the second attempt in a row. One proves nothing, because the seed may have started between
  *       the questions of an attempt.
  * </ul>
@@ -74,7 +75,7 @@ record SeedRules(Wording wording, boolean hasKey, boolean isGuest, boolean knows
                 || !((mayFound && (knowsNetwork || !isSlow)) || replies.stream().allMatch(Reply::isFinal))) {
             return new Decision(Action.WAIT, isSlow ? describe(replies) : "");
         }
-        String silence = null;
+        String suspicion = null;
         for (Reply reply : replies) {
             HostPort seed = reply.target().seed();
             if (reply.answer() instanceof Answer.Swarm) {
@@ -83,18 +84,18 @@ record SeedRules(Wording wording, boolean hasKey, boolean isGuest, boolean knows
             if (reply.answer() instanceof Answer.Refused) {
                 return refuse(wording.keyRefused(seed, hasKey), previous);
             }
-            // Docker's proxy holds this node's own mapped port, and closes each connection.
-            if (silence == null
-                    && reply.answer() instanceof Answer.Silent
-                    && !reply.target().isAdvertised()) {
-                silence = wording.keyRefused(seed, hasKey);
+            if (suspicion == null && reply.answer() instanceof Answer.Unintelligible) {
+                suspicion = wording.keyRefused(seed, hasKey);
             }
         }
-        if (silence != null) {
-            return awaitRemedy(silence, previous);
+        if (suspicion != null) {
+            return awaitRemedy(suspicion, previous);
         }
         if (mayFound) {
             return new Decision(Action.FOUND, "");
+        }
+        if (isGuest && replies.stream().anyMatch(reply -> reply.answer() instanceof Answer.Closed)) {
+            return refuse(describe(replies), previous);
         }
         return new Decision(isSlow ? Action.RETRY_PATIENTLY : Action.RETRY, describe(replies));
     }
@@ -111,6 +112,9 @@ record SeedRules(Wording wording, boolean hasKey, boolean isGuest, boolean knows
             }
             if (reply.answer() instanceof Answer.Unreachable(String reason)) {
                 reasons.add(seed + " (" + where + reason + ")");
+            } else if (reply.answer() instanceof Answer.Closed) {
+                reasons.add(
+                        seed + " (" + where + "connected, but closed at once: a proxy may have no member behind it)");
             } else if (reply.answer() instanceof Answer.Unresponsive) {
                 reasons.add(
                         seed + " (" + where + "connected, but no response: the member may be paused or overloaded)");

@@ -236,7 +236,10 @@ public final class SeedSearch {
         boolean isProxied = direct instanceof Answer.Unreachable
                 && probe.hasProxyFor(seed)
                 && (address == null || !Underlay.isLocal(address));
-        if (!isProxied && !(direct instanceof Answer.Silent) && !(direct instanceof Answer.Unresponsive)) {
+        boolean isUnidentified = direct instanceof Answer.Unintelligible
+                || direct instanceof Answer.Closed
+                || direct instanceof Answer.Unresponsive;
+        if (!isProxied && !isUnidentified) {
             return direct;
         }
         return switch (probe.identify(seed)) {

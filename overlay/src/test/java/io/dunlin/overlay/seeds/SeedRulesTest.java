@@ -35,8 +35,12 @@ class SeedRulesTest implements Wording {
             refused         | seed             | CONFIRM_REFUSAL | rejects
             refused         | seed again       | FAIL            | rejects
             swarm           | again            | FAIL            | swarm
-            silent          | seed again       | RETRY           | rejects
-            silent          | guest again      | FAIL            | rejects
+            garbled         | seed again       | RETRY           | rejects
+            garbled         | guest again      | FAIL            | rejects
+            down closed     | seed             | FOUND           | ''
+            closed          | again            | RETRY           | a proxy may have no member
+            closed          | guest again      | FAIL            | a proxy may have no member
+            closed refused  | seed again       | FAIL            | rejects
             own-proxy       | seed             | FOUND           | ''
             down foreign    | -                | RETRY           | options cluster and join
             foreign         | seed             | FOUND           | ''
@@ -66,7 +70,8 @@ class SeedRulesTest implements Wording {
             case "refused" -> new Answer.Refused();
             case "foreign" -> new Answer.OtherCluster("its cluster is named staging");
             case "swarm" -> new Answer.Swarm();
-            case "silent", "own-proxy" -> new Answer.Silent();
+            case "garbled" -> new Answer.Unintelligible();
+            case "closed", "own-proxy" -> new Answer.Closed();
             case "namesake" -> new Answer.NameInUse("in use");
             default -> throw new IllegalArgumentException(kind);
         };
