@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * Reads a gossip key file: one base64-encoded key of 16, 24 or 32 bytes per line, with the primary key first. Blank
@@ -15,6 +16,10 @@ import java.util.function.Consumer;
  */
 public final class KeyFile {
     private static final int MAX_BYTES = 4096;
+
+    /** A complete key of 16, 32 or 24 bytes, and anything after it. The last kind has no padding that would mark its end. */
+    private static final Pattern KEY_AND_MORE =
+            Pattern.compile("([A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{43}=|[A-Za-z0-9+/]{32}(?![A-Za-z0-9+/=])).+");
 
     private KeyFile() {}
 
@@ -45,7 +50,7 @@ public final class KeyFile {
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).strip();
             if (!line.isEmpty() && !line.startsWith("#")) {
-                keys.add(key("key file " + file + ", line " + (i + 1), line));
+                keys.add(onlyKey("key file " + file + ", line " + (i + 1), line));
             }
         }
         if (keys.isEmpty()) {
@@ -58,6 +63,14 @@ public final class KeyFile {
         } catch (IllegalArgumentException e) {
             throw new BadInput("key file " + file + ": " + e.getMessage(), e);
         }
+    }
+
+    private static byte[] onlyKey(String what, String line) {
+        if (KEY_AND_MORE.matcher(line).matches()) {
+            throw new BadInput(what + ": a second key or other text follows the key: put each key on a line of its own,"
+                    + " and end each file with a newline before you concatenate it");
+        }
+        return key(what, line);
     }
 
     /**

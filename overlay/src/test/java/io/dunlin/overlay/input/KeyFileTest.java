@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.dunlin.gossip.wire.KeyRing;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -108,6 +109,19 @@ class KeyFileTest {
                 .hasNoCause()
                 .message()
                 .doesNotContain("secret", "c2VjcmV0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"32, ''", "32, ' '", "32, ','", "32, \\n", "32, ' # old: '", "16, ''", "24, ' '"})
+    void twoKeysOnOneLineAreReportedWithoutBeingShown(int length, String separator) throws IOException {
+        String key = Base64.getEncoder().encodeToString("k".repeat(length).getBytes(StandardCharsets.UTF_8));
+        Path file = file("# keys\n" + key + separator + key, "rw-------");
+
+        assertThatThrownBy(() -> KeyFile.read(file))
+                .isInstanceOf(BadInput.class)
+                .hasMessageContainingAll("line 2: a second key", "put each key on a line of its own")
+                .hasMessageNotContaining(key.substring(0, 4))
+                .hasNoCause();
     }
 
     @Test
