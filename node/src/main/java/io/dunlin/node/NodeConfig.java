@@ -78,7 +78,7 @@ public record NodeConfig(
 
     /** An implementation of AES-GCM. */
     public enum Engine {
-        /** The fastest available implementation: ipsec-mb, then OpenSSL, then the JDK. */
+        /** A configured FIPS provider, or else the fastest available implementation: ipsec-mb, OpenSSL or the JDK. */
         AUTO(""),
         /** Intel's ipsec-mb library, on x86-64. */
         IPSEC_MB("ipsec-mb"),

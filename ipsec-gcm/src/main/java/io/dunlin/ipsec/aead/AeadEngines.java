@@ -29,6 +29,9 @@ public final class AeadEngines {
     /** An engine that has not been loaded yet. */
     private record Candidate(String name, boolean isNative, Supplier<Probe> probe) {}
 
+    private static final Candidate OPENSSL = nativeCandidate("OpenSSL", Openssl::probe);
+    private static final Candidate JDK = new Candidate("JDK", false, () -> new Probe.Found(new JdkCipher()));
+
     /**
      * The AES-GCM implementations, ordered from fastest to slowest for packet-sized messages (docs/adr/0016). Bouncy
      * Castle comes after the JDK implementation, which is always available. Bouncy Castle is therefore used only if
@@ -36,16 +39,38 @@ public final class AeadEngines {
      */
     private static final List<Candidate> CANDIDATES = List.of(
             nativeCandidate("ipsec-mb", IpsecMb::probe),
-            nativeCandidate("OpenSSL", Openssl::probe),
-            new Candidate("JDK", false, () -> new Probe.Found(new JdkCipher())),
+            OPENSSL,
+            JDK,
             new Candidate("Bouncy Castle", false, BouncyCastle::probe));
 
     private final List<Tested> tested;
     private final List<Probe.Missing> missing;
 
-    private AeadEngines(List<Tested> tested, List<Probe.Missing> missing) {
+    /** Whether the first engine leads to a {@link ConfiguredProvider}, so that speed does not decide. */
+    private final boolean isConfigured;
+
+    private AeadEngines(List<Tested> tested, List<Probe.Missing> missing, boolean isConfigured) {
         this.tested = tested;
         this.missing = missing;
+        this.isConfigured = isConfigured;
+    }
+
+    /** Returns the candidates in order of preference, starting with the one that leads to a {@link ConfiguredProvider}. */
+    private static List<Candidate> preference(boolean mayLoadLibraries) {
+        if (ConfiguredProvider.isInJvm()) {
+            return startingWith(JDK);
+        }
+        return mayLoadLibraries && ConfiguredProvider.isInOpenssl() ? startingWith(OPENSSL) : CANDIDATES;
+    }
+
+    private static List<Candidate> startingWith(Candidate first) {
+        var order = new ArrayList<>(List.of(first));
+        for (Candidate other : CANDIDATES) {
+            if (!other.name().equals(first.name())) {
+                order.add(other);
+            }
+        }
+        return order;
     }
 
     private static Candidate nativeCandidate(String name, Supplier<Probe> probe) {
@@ -71,11 +96,14 @@ public final class AeadEngines {
      * {@link #find}, this method stops at the first one that is available. Without native access it loads no library,
      * because the JVM would either refuse, or warn and then grant that access to the whole class path.
      *
+     * <p>A configured provider takes precedence over speed. The JDK's engine is chosen if the JVM's provider of AES-GCM has
+     * FIPS in its name, and otherwise OpenSSL if its configuration replaces its default provider.
+     *
      * @throws IllegalStateException if the engine fails the self-test
      */
     public static AeadEngine loadBest() {
         boolean hasNativeAccess = AeadEngines.class.getModule().isNativeAccessEnabled();
-        for (Candidate candidate : CANDIDATES) {
+        for (Candidate candidate : preference(hasNativeAccess)) {
             if ((hasNativeAccess || !candidate.isNative())
                     && candidate.probe().get() instanceof Probe.Found(AeadEngine engine)) {
                 return SelfTest.checked(engine);
@@ -112,13 +140,16 @@ public final class AeadEngines {
     public static AeadEngines find(LongSupplier nanoTime) {
         var tested = new ArrayList<Tested>();
         var missing = new ArrayList<Probe.Missing>();
-        for (Candidate candidate : CANDIDATES) {
+        List<Candidate> order = preference(true);
+        for (Candidate candidate : order) {
             switch (candidate.probe().get()) {
                 case Probe.Found(AeadEngine engine) -> tested.add(new Tested(engine, SelfTest.run(engine, nanoTime)));
                 case Probe.Missing it -> missing.add(it);
             }
         }
-        return new AeadEngines(List.copyOf(tested), List.copyOf(missing));
+        boolean isConfigured =
+                !order.getFirst().name().equals(CANDIDATES.getFirst().name());
+        return new AeadEngines(List.copyOf(tested), List.copyOf(missing), isConfigured);
     }
 
     /** Returns the available engines in order of preference. {@link #loadBest} selects the first. */
@@ -134,10 +165,13 @@ public final class AeadEngines {
     /**
      * Returns the AES-GCM implementation with the best measured speed, excluding Bouncy Castle. The measurement runs in
      * a cold JVM, where the JDK's implementation is as slow as Bouncy Castle. After JIT compilation, however, the JDK's
-     * is twenty times faster.
+     * is twenty times faster. A configured provider takes precedence, as in {@link #loadBest}.
      */
     public AeadEngine fastest() {
         Tested best = tested.getFirst();
+        if (isConfigured) {
+            return best.engine();
+        }
         for (Tested each : tested) {
             if (!(each.engine() instanceof BouncyCastle) && each.nanosPerKilobyte() < best.nanosPerKilobyte()) {
                 best = each;

@@ -16,7 +16,7 @@ import java.util.NoSuchElementException;
  *
  * @param functions the address of its {@code OSSL_DISPATCH} array
  */
-record OpensslAlgorithm(long providerContext, long functions) {
+record OpensslAlgorithm(String providerName, long providerContext, long functions) {
     private static final int OSSL_OP_CIPHER = 2;
 
     // OSSL_ALGORITHM is {names, properties, functions, description}, and OSSL_DISPATCH is {int number, function}.
@@ -44,7 +44,9 @@ record OpensslAlgorithm(long providerContext, long functions) {
                     OSSL_OP_CIPHER,
                     arena.allocate(JAVA_INT).address());
             return new OpensslAlgorithm(
-                    library.call("OSSL_PROVIDER_get0_provider_ctx", provider), functionsOf(algorithms, name));
+                    text(library.call("OSSL_PROVIDER_get0_name", provider)),
+                    library.call("OSSL_PROVIDER_get0_provider_ctx", provider),
+                    functionsOf(algorithms, name));
         }
     }
 
@@ -63,12 +65,16 @@ record OpensslAlgorithm(long providerContext, long functions) {
     }
 
     private static List<String> names(long string) {
+        return List.of(text(string).toUpperCase(Locale.ROOT).split(":", -1));
+    }
+
+    private static String text(long string) {
         MemorySegment bytes = NativeLibrary.memory(string, Short.MAX_VALUE);
         var text = new StringBuilder();
         while (bytes.get(JAVA_BYTE, text.length()) != 0) {
             text.append((char) bytes.get(JAVA_BYTE, text.length()));
         }
-        return List.of(text.toString().toUpperCase(Locale.ROOT).split(":", -1));
+        return text.toString();
     }
 
     /** Returns the address of the function with the given number. */
