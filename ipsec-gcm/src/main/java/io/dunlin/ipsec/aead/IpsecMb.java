@@ -11,6 +11,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,11 @@ final class IpsecMb implements AeadEngine {
         }
         if (!version(library).isKnown()) {
             return missing("version " + version(library) + " is not supported: expected 1.3.0 or 2.0");
+        }
+        Optional<String> obstacle =
+                VectorSupport.obstacle(library.call("imb_get_feature_flags", 0), VectorSupport.CPUINFO);
+        if (obstacle.isPresent()) { // The library's initialization may already use these instructions.
+            return missing(obstacle.get());
         }
         String fault = Functions.INIT_ERROR;
         return fault == null ? new AeadEngines.Probe.Found(new IpsecMb()) : missing(fault);
