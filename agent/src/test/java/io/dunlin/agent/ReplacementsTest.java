@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.agent.java17.Segment;
 import io.dunlin.classfiles.Java17Task;
+import io.dunlin.vxlan.host.DirectBuffers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
@@ -55,6 +56,9 @@ class ReplacementsTest {
         return new ClassLoader(ClassLoader.getPlatformClassLoader()) {
             @Override
             protected Class<?> findClass(String name) {
+                if (name.equals(DirectBuffers.class.getName())) {
+                    return DirectBuffers.class; // The replacement of Arena calls it, and it needs no rewriting.
+                }
                 String file = name.replace('.', '/') + ".class.data";
                 Path copy = hidden.resolve("17").resolve(file);
                 try {
