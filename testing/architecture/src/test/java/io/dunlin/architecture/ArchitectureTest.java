@@ -79,8 +79,11 @@ class ArchitectureTest {
         classes()
                 .that(resideInAPackage("io.dunlin.vxlan.wire.."))
                 .should()
-                .onlyDependOnClassesThat(
-                        resideInAPackage("io.dunlin.vxlan.wire..").or(JDK_AND_ANNOTATIONS))
+                .onlyDependOnClassesThat(resideInAPackage("io.dunlin.vxlan.wire..")
+                        .or(JDK_AND_ANNOTATIONS)
+                        // This stands for the JDK's allocator. It is in another package only so that it is not
+                        // exported.
+                        .or(nameMatching("io\\.dunlin\\.vxlan\\.host\\.DirectBuffers")))
                 .check(CLASSES);
         classes()
                 .that(resideInAPackage("io.dunlin.gossip.wire.."))
