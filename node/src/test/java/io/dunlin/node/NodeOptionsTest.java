@@ -33,6 +33,7 @@ class NodeOptionsTest {
     void anExplicitBufferLimitWinsOverASharedHeapInEitherOrder() {
         NodeOptions limited = NodeOptions.DEFAULT.bufferLimit(1 << 20);
 
+        assertThat(NodeOptions.DEFAULT.sharedHeap()).isNotEqualTo(NodeOptions.DEFAULT);
         assertThat(limited.sharedHeap()).isEqualTo(limited);
         assertThat(NodeOptions.DEFAULT.sharedHeap().bufferLimit(1 << 20)).isEqualTo(limited);
         assertThat(NodeOptions.DEFAULT.sharedHeap().newBufferBudget().limit())

@@ -98,7 +98,7 @@ public record AgentOptions(
     /**
      * Parses the variables for a JVM that has inherited them from a running one. It is as private as that one, and calls
      * others as the same service. But it has a name of its own, opens no port to the host's networks, is never ready as a
-     * backend, and leaves the service's shared rules alone, which may be newer than its variables.
+     * backend, and does not change the service's shared rules, which may be newer than its variables.
      */
     public static AgentOptions ofSecondJvm(Map<String, String> environment) {
         var values = new OptionValues("", environment);
