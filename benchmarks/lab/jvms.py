@@ -44,9 +44,9 @@ class Jvms(Hosts):
         self.keys.touch(0o600)
         self.keys.write_bytes(base64.b64encode(os.urandom(32)) + b"\n")
 
-    def agent(self, name, number, join="192.168.39.1"):
+    def agent(self, name, number, join="192.168.39.1", jar=None):
         """Returns the flags that make a JVM a node of the encrypted network. The first node has nothing to join."""
-        return [f"-javaagent:{self.jar}=name={name},network=lab,encrypted=true,key-file={self.keys},"
+        return [f"-javaagent:{jar or self.jar}=name={name},network=lab,encrypted=true,key-file={self.keys},"
                 f"address=192.168.39.{number}" + (f",join={join}" if join else "")]
 
     def jvm(self, name, host, flags, program, *arguments, jdk=None):

@@ -19,7 +19,7 @@ OLD_KERNELS_BUFFER = 212992  # The default of net.core.rmem_max and wmem_max bef
 PIDFD_GETFD = 438
 
 
-def wire(hosts: Hosts, forwards_gro: bool) -> None:
+def wire(hosts: Hosts, forwards_gro: bool, loss_percent: float, round_trip_ms: float) -> None:
     """Creates the namespaces. The pods have the addresses and the interface of the hosts A and B."""
     for name in NAMES:
         run("ip", "netns", "add", hosts.ns(name))
@@ -36,8 +36,9 @@ def wire(hosts: Hosts, forwards_gro: bool) -> None:
             nft 'add table ip t; add chain ip t f {{ type filter hook forward priority 0; }}; add rule ip t f ct state established accept'""")
         hosts.inside("W", "ip", "link", "set", f"to{pod}", "up")
         hosts.inside(pod, "sh", "-ec", f"ip address add 192.168.39.{n}/24 dev ul0; ip link set ul0 up")
-    hosts.start("W", "xdp.log", sys.executable, str(HOME / "benchmarks/lab/xdp.py"), "toA", "toB")
-    hosts.await_("the cable", lambda: "joined" in hosts.log("xdp.log"))
+    cable, *delay = ["delay_line.py", str(round_trip_ms / 2)] if round_trip_ms else ["xdp.py"]
+    hosts.start("W", "cable.log", sys.executable, str(HOME / "benchmarks/lab" / cable), "toA", "toB", str(loss_percent), *delay)
+    hosts.await_("the cable", lambda: "joined" in hosts.log("cable.log"))
 
 
 def limit_udp_buffers(pid: int) -> None:

@@ -16,7 +16,7 @@ TUNNEL = {"A": "10.81.0.1", "B": "10.81.0.2"}
 PEERS = ("sidecars", "tls", "wireguard-go")
 AGENTS = {  # the cipher engine, and the variable that names a JDK other than the build's
     "agent": ("OpenSSL", ""), "agent-ipsec-mb": ("ipsec-mb", ""), "agent-jdk": ("JDK", ""),
-    "agent-17": ("OpenSSL", "JAVA17_HOME"), "agent-21": ("OpenSSL", "JAVA21_HOME")}
+    "agent-17": ("OpenSSL", "JAVA17_HOME"), "agent-21": ("OpenSSL", "JAVA21_HOME"), "before": ("OpenSSL", "")}
 IPSEC_MB = ("libIPSec_MB.so.1", "libIPSec_MB.so.2")
 FASTER_LIBRARIES = {"ipsec-mb": (), "OpenSSL": IPSEC_MB, "JDK": (*IPSEC_MB, "libcrypto.so.3", "libcrypto.so.4")}
 
@@ -30,7 +30,7 @@ class Pair:
 
 
 class Transports(Jvms):
-    def prepare(self, way: str, index: int, port: int) -> Pair:
+    def prepare(self, way: str, index: int, port: int, jar: str) -> Pair:
         """Starts whatever a way needs besides its JVMs. The server listens on the port, and may use the next one too."""
         if way == "tls":
             flags = [f"-Dlab.keystore={self.key_store}"]
@@ -44,8 +44,8 @@ class Transports(Jvms):
         server, client = 10 + 2 * index, 11 + 2 * index
         for host, number in (("B", server), ("A", client)):
             self.inside(host, "ip", "address", "add", f"192.168.39.{number}/24", "dev", "ul0")
-        return Pair(self.restricted_jdk(way), f"{way}-server", self.agent(f"{way}-server", server, None),
-                    self.agent(f"{way}-client", client, f"192.168.39.{server}"))
+        return Pair(self.restricted_jdk(way), f"{way}-server", self.agent(f"{way}-server", server, None, jar),
+                    self.agent(f"{way}-client", client, f"192.168.39.{server}", jar))
 
     def describe(self, way: str, pair: Pair) -> str:
         """Names the JDK of a running pair, and the engine that its node reports."""

@@ -6,7 +6,7 @@ import statistics
 
 from comparison.report import NOISE_LIMIT, figure as rounded
 
-from .figures import Figure, Record, series_of
+from .figures import Figure, Part, Record, series_of
 from .parts import PARTS
 
 ADRS = pathlib.Path(__file__).resolve().parents[3] / "docs/adr"
@@ -16,9 +16,16 @@ def render(page: str, conditions: Record, records: dict[str, Record]) -> str:
     """Returns the page with new contents in all its generated sections."""
     page = replace_section(page, "run", summary(conditions, records))
     for part in PARTS:
-        shown: set[tuple[str, str]] = set()
-        for name, figures in part.tables.items():
-            page = replace_section(page, name, table(figures, records[part.name], shown))
+        page = render_part(page, part, records[part.name])
+    return page
+
+
+def render_part(page: str, part: Part, record: Record, own_run: Record | None = None) -> str:
+    """Replaces the tables of one part. If it was measured alone, they name the conditions of its own run."""
+    note = f"\n\nMeasured separately: commit `{own_run['commit']}`, {own_run['machine']['processor']}." if own_run else ""
+    shown: set[tuple[str, str]] = set()
+    for name, figures in part.tables.items():
+        page = replace_section(page, name, table(figures, record, shown) + note)
     return page
 
 
