@@ -6,5 +6,5 @@ spec:
   podSelector: {matchLabels: {dunlin/member: "true"}}
   ingress:
     - from: [{podSelector: {matchLabels: {dunlin/member: "true"}}}]
-      ports: [{port: 7946, protocol: TCP}, {port: 7946, protocol: UDP}, {port: 4789, protocol: UDP}]
+      ports: [{port: 7946, protocol: TCP}, {port: 7946, protocol: UDP}, {port: 4789, protocol: UDP}, {port: 4789, protocol: TCP}]
     - ports: [{port: 7947, protocol: TCP}]

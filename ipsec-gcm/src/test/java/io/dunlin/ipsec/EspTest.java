@@ -231,6 +231,17 @@ class EspTest {
     }
 
     @Test
+    void aLargePacketUsesUpTheNumbersOfItsSegments() {
+        try (var seal = new EspSeal(new OutboundSa(SPI, key(1), true, 100), ENGINE)) {
+            assertThat(seal.takeForLarge(45)).isEqualTo(1);
+            assertThat(seal.takeForLarge(45)).isEqualTo(46);
+            assertThatThrownBy(() -> seal.seal(Memory.allocate(100), 16, 8, 0, 47, 17))
+                    .hasMessageContaining("invalid sequence number 47");
+            assertThat(seal.takeForLarge(45)).isZero();
+        }
+    }
+
+    @Test
     void stopsWhenSequenceNumbersAreExhaustedAndNeverWraps() {
         var sa = new OutboundSa(SPI, key(1), true, 10);
         assertThat(sa.reserve(8)).isEqualTo(1);

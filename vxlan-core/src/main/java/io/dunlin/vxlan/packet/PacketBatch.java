@@ -91,6 +91,7 @@ public final class PacketBatch implements AutoCloseable {
     private final int capacity;
     private final int enoughBytes;
 
+    private int byteLimit;
     private int slotsUsed;
     private int count;
     private int segments;
@@ -181,6 +182,7 @@ public final class PacketBatch implements AutoCloseable {
         this.room = room;
         this.capacity = capacity;
         this.enoughBytes = enoughBytes;
+        this.byteLimit = enoughBytes;
         this.slotSize = (HEADROOM + room + TAILROOM + 63) & ~63;
         this.memory = Memory.allocate(contiguousAreaStart() + contiguousAreaSize());
         this.start = new int[capacity];
@@ -267,7 +269,7 @@ public final class PacketBatch implements AutoCloseable {
      * Returns whether the batch is full: all receive buffers are in use, or it has reached its byte or segment limit.
      */
     public boolean isFull() {
-        return slotsUsed == slots || bytes >= enoughBytes || segments > capacity - MAX_SEGMENTS;
+        return slotsUsed == slots || bytes >= byteLimit || segments > capacity - MAX_SEGMENTS;
     }
 
     /**
@@ -283,7 +285,12 @@ public final class PacketBatch implements AutoCloseable {
      * operation may exceed it.
      */
     public int bytesLeft() {
-        return Math.max(0, enoughBytes - bytes);
+        return Math.max(0, byteLimit - bytes);
+    }
+
+    /** Changes the byte limit. The value is clamped to the range from 1 to the limit that the batch was created with. */
+    public void setByteLimit(int limit) {
+        byteLimit = Math.max(1, Math.min(limit, enoughBytes));
     }
 
     /** Removes all packets. */

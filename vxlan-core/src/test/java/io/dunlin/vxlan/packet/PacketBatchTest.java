@@ -47,6 +47,17 @@ class PacketBatchTest {
     }
 
     @Test
+    void theByteLimitCanBeLoweredButNotRaisedAboveTheInitialOne() {
+        try (var limited = new PacketBatch(4, 1500, 256, 3000)) {
+            limited.append(1000);
+            limited.setByteLimit(1000);
+            assertThat(limited.isFull()).isTrue();
+            limited.setByteLimit(Integer.MAX_VALUE);
+            assertThat(limited.bytesLeft()).isEqualTo(2000);
+        }
+    }
+
+    @Test
     void acceptsTheMinimumAndMaximumSizes() {
         try (var smallest = new PacketBatch(1, 576);
                 var largest = new PacketBatch(1024, 65_535)) {

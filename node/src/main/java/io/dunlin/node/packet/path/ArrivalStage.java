@@ -1,5 +1,7 @@
 package io.dunlin.node.packet.path;
 
+import io.dunlin.node.packet.bulk.BulkLinks;
+import io.dunlin.node.packet.bulk.Invitation;
 import io.dunlin.node.packet.routes.PathSnapshot;
 import io.dunlin.node.packet.transit.Origin;
 import io.dunlin.node.packet.transit.PathFrame;
@@ -7,6 +9,7 @@ import io.dunlin.node.packet.transit.Transit;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IpAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,16 +26,31 @@ final class ArrivalStage {
     /** Whether the current batch has datagrams that the later stages must skip. */
     private boolean hasFrames;
 
+    private @Nullable BulkLinks bulkLinks;
+
     ArrivalStage(Transit transit, EspContexts contexts, Egress egress, Counters counters, int capacity) {
         this.transit = transit;
-        this.esp = new EspInbound(contexts, counters, capacity);
+        this.esp = new EspInbound(contexts, this::takeInvitation, counters, capacity);
         this.egress = egress;
+    }
+
+    void enableBulkLinks(BulkLinks links) {
+        bulkLinks = links;
+    }
+
+    private void takeInvitation(int index, IpAddress vtep, Invitation invitation) {
+        hasFrames = true;
+        egress.consume(index);
+        if (bulkLinks != null) {
+            bulkLinks.onInvitation(vtep, invitation);
+        }
     }
 
     /** Processes a batch. Afterwards, each datagram is dropped, {@linkplain #isTaken taken}, or expected to be VXLAN. */
     void process(PacketBatch batch, Origin origin, @Nullable PacketTrace trace, long nowNanos) {
         PathSnapshot paths = transit.paths();
         boolean acceptsPlaintext = origin == Origin.MAIN_SOCKET && !paths.isOutboundOnly();
+        boolean isIndirect = origin != Origin.MAIN_SOCKET && origin != Origin.BULK_LINK;
         hasFrames = false;
         esp.begin(paths);
         int i = 0;
@@ -40,7 +58,7 @@ final class ArrivalStage {
             if (batch.isDropped(i)) {
                 i++;
             } else if (PathFrame.isEsp(batch, i)) {
-                esp.decrypt(batch, i++, origin != Origin.MAIN_SOCKET);
+                esp.decrypt(batch, i++, isIndirect);
             } else if (PathFrame.is(batch, i)) {
                 i = processFrame(batch, i, origin, nowNanos);
             } else if (acceptsPlaintext) {
@@ -50,6 +68,9 @@ final class ArrivalStage {
             }
         }
         esp.finish(batch, trace);
+        if (bulkLinks != null && origin == Origin.MAIN_SOCKET) {
+            bulkLinks.observe(batch, nowNanos);
+        }
     }
 
     /** Returns the index of the next unprocessed datagram. */
@@ -68,6 +89,6 @@ final class ArrivalStage {
 
     /** Returns whether a datagram of the current batch has been relayed, or passed to the control plane. */
     boolean isTaken(PacketBatch batch, int index) {
-        return hasFrames && !batch.isOpened(index) && PathFrame.is(batch, index);
+        return hasFrames && !batch.isOpened(index) && (PathFrame.is(batch, index) || PathFrame.isEsp(batch, index));
     }
 }

@@ -1,5 +1,7 @@
 package io.dunlin.node.packet.path;
 
+import io.dunlin.node.packet.bulk.BulkLinks;
+import io.dunlin.node.packet.bulk.Invitation;
 import io.dunlin.node.packet.capture.Tap;
 import io.dunlin.node.packet.routes.PeerPath;
 import io.dunlin.node.packet.transit.Transit;
@@ -13,6 +15,7 @@ import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +32,7 @@ final class Egress {
     private static final byte CONSUMED = 2;
     private static final byte AWAITS_FIRST = 3;
 
-    /** The packet is sent by {@link PathEgress}, and counted like any other packet for the underlay. */
+    /** The packet is sent by {@link PathEgress} or {@link BulkEgress}, and counted like any other packet for the underlay. */
     private static final byte ON_PATH = 4;
 
     private final int worker;
@@ -45,6 +48,9 @@ final class Egress {
      * incorrectly on that check, and then has to recompile the whole data path.
      */
     private final Route.@Nullable Local[] destination;
+
+    /** Null if the worker has no bulk links. */
+    private @Nullable BulkEgress bulk;
 
     private boolean hadTooBig;
     private @Nullable Tap tap;
@@ -79,6 +85,9 @@ final class Egress {
     void clear(PacketBatch batch) {
         batch.clear();
         paths.clear();
+        if (bulk != null) {
+            bulk.clear();
+        }
     }
 
     void setTap(@Nullable Tap tap) {
@@ -137,6 +146,29 @@ final class Egress {
         }
     }
 
+    void enableBulkLinks(BulkLinks links) {
+        bulk = new BulkEgress(links, transit, esp, counters, disposition.length);
+    }
+
+    /** Encapsulates and encrypts an IP packet for a bulk link. Returns false, and does nothing, if it needs UDP. */
+    boolean toBulkLink(PacketBatch batch, int index, long fromMac, Route.Remote to, ForwardingTable.Network network) {
+        if (bulk == null || !bulk.add(batch, index, fromMac, to, network)) {
+            return false;
+        }
+        destination[index] = null;
+        disposition[index] = ON_PATH;
+        return true;
+    }
+
+    /** Appends an invitation to a bulk link, unless the VTEP has no key. */
+    void invite(PacketBatch batch, IpAddress vtep, Invitation invitation) {
+        int index = esp.append(batch, vtep, invitation);
+        if (index != PacketBatch.NO_PACKET) {
+            destination[index] = null;
+            disposition[index] = SEND;
+        }
+    }
+
     /** Returns whether the packet is waiting for a security association. */
     boolean isHeld(int index) {
         return disposition[index] == HELD;
@@ -179,6 +211,9 @@ final class Egress {
                 device.send(batch, from, to);
             }
             from = to;
+        }
+        if (bulk != null) {
+            bulk.flush(batch); // Datagrams go first, because a flow moves from UDP to a link within a batch.
         }
         count(batch);
     }

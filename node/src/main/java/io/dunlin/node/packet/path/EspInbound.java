@@ -2,6 +2,7 @@ package io.dunlin.node.packet.path;
 
 import io.dunlin.ipsec.EspOpen;
 import io.dunlin.ipsec.wire.EspHeader;
+import io.dunlin.node.packet.bulk.Invitation;
 import io.dunlin.node.packet.routes.PathSnapshot;
 import io.dunlin.node.packet.routes.PeerPath;
 import io.dunlin.vxlan.EspRoom;
@@ -9,6 +10,7 @@ import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
@@ -29,6 +31,7 @@ final class EspInbound {
     private static final int KEEPALIVE = 0xff;
 
     private final EspContexts contexts;
+    private final Invitations invitations;
     private final Counters counters;
 
     private @Nullable PathSnapshot paths;
@@ -48,7 +51,13 @@ final class EspInbound {
     private final int[] group;
     private final long[] groupSequences;
 
-    EspInbound(EspContexts contexts, Counters counters, int capacity) {
+    /** Consumes the authentic invitations to bulk links, which are neither dropped nor marked as decrypted. */
+    interface Invitations {
+        void take(int index, IpAddress vtep, Invitation invitation);
+    }
+
+    EspInbound(EspContexts contexts, Invitations invitations, Counters counters, int capacity) {
+        this.invitations = invitations;
         this.pending = new int[capacity];
         this.senders = new EspContexts.Inbound[capacity];
         this.sequences = new long[capacity];
@@ -122,7 +131,9 @@ final class EspInbound {
             for (int k = 0; k < count; k++) {
                 DropReason fault = groupSequences[k] == 0 ? DropReason.ESP_REPLAYED : unwrap(batch, group[k], from);
                 if (fault != null) {
-                    batch.drop(group[k], fault);
+                    if (fault != DropReason.ESP_OTHER_PROTOCOL || !takeInvitation(batch, group[k], from)) {
+                        batch.drop(group[k], fault);
+                    }
                     continue;
                 }
                 batch.setOpened(group[k]);
@@ -132,6 +143,17 @@ final class EspInbound {
                 }
             }
         }
+    }
+
+    private boolean takeInvitation(PacketBatch batch, int index, EspContexts.Inbound from) {
+        int at = batch.start(index);
+        int payload = EspOpen.payloadLength(batch.memory(), at, batch.length(index), Invitation.NEXT_HEADER);
+        Invitation invitation = Invitation.read(batch.memory(), at + EspHeader.LENGTH, payload);
+        if (invitation != null) {
+            counters.add(Counter.ESP_OPENED, 1);
+            invitations.take(index, new IpAddress(from.high(), from.low()), invitation);
+        }
+        return invitation != null;
     }
 
     /** Moves the pending packets of one association to the group, and returns their number. */

@@ -2,15 +2,18 @@ package io.dunlin.node.packet.path;
 
 import io.dunlin.ipsec.EspSeal;
 import io.dunlin.ipsec.wire.EspHeader;
+import io.dunlin.node.packet.bulk.Invitation;
 import io.dunlin.vxlan.EspRoom;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 import io.dunlin.vxlan.wire.VxlanHeader;
+import java.util.Objects;
 
 /**
  * The stage that encrypts the packets of encrypted networks, with ESP in transport mode around the VXLAN UDP datagram
@@ -60,16 +63,54 @@ final class EspOutbound {
         batch.setPeerPort(index, to.port());
         int sourcePort = sourcePort(batch.flow(index));
         if (!batch.isCut(index)) {
-            int packet = batch.length(index);
-            int at = batch.prepend(index, EspRoom.BEFORE);
-            batch.resize(index, EspRoom.sealed(packet));
-            seal(to.seal(), batch.memory(), at + EspHeader.LENGTH, packet, at, sourcePort, sequence);
+            sealInPlace(to.seal(), batch, index, sourcePort, sequence);
             batch.prepend(index, header);
         } else {
             sealSegments(to.seal(), batch, index, header, sourcePort, sequence);
         }
         counters.add(Counter.ESP_SEALED, datagrams);
         return true;
+    }
+
+    boolean hasKey(IpAddress vtep) {
+        return contexts.outbound(vtep.high(), vtep.low()) != null;
+    }
+
+    /** Encrypts a VXLAN packet that stands for the given number of segments. Its VTEP must {@linkplain #hasKey have a key}. */
+    void sealWhole(PacketBatch batch, int index, int segments) {
+        EspContexts.Outbound to =
+                Objects.requireNonNull(contexts.outbound(batch.peerHigh(index), batch.peerLow(index)));
+        long sequence = to.seal().takeForLarge(segments);
+        if (sequence == 0) {
+            batch.drop(index, DropReason.SECURITY_ASSOCIATION_USED_UP);
+        } else {
+            sealInPlace(to.seal(), batch, index, sourcePort(batch.flow(index)), sequence);
+            counters.add(Counter.ESP_SEALED, 1);
+        }
+    }
+
+    private static void sealInPlace(EspSeal context, PacketBatch batch, int index, int sourcePort, long sequence) {
+        int packet = batch.length(index);
+        int at = batch.prepend(index, EspRoom.BEFORE);
+        batch.resize(index, EspRoom.sealed(packet));
+        seal(context, batch.memory(), at + EspHeader.LENGTH, packet, at, sourcePort, sequence);
+    }
+
+    /** Appends an encrypted invitation. Returns its index, or {@link PacketBatch#NO_PACKET} if the VTEP has no key. */
+    int append(PacketBatch batch, IpAddress vtep, Invitation invitation) {
+        EspContexts.Outbound to = contexts.outbound(vtep.high(), vtep.low());
+        long sequence = to == null ? 0 : to.seal().take(1);
+        if (to == null || sequence == 0) {
+            return PacketBatch.NO_PACKET;
+        }
+        int index = batch.append(EspSeal.sealedLength(Invitation.LENGTH));
+        int at = batch.start(index);
+        invitation.write(batch.memory(), at + EspHeader.LENGTH);
+        to.seal().seal(batch.memory(), at + EspHeader.LENGTH, Invitation.LENGTH, at, sequence, Invitation.NEXT_HEADER);
+        batch.setPeer(index, vtep.high(), vtep.low());
+        batch.setPeerPort(index, to.port());
+        counters.add(Counter.ESP_SEALED, 1);
+        return index;
     }
 
     /**

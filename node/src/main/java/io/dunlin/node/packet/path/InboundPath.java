@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.path;
 
+import io.dunlin.node.packet.bulk.BulkLinks;
 import io.dunlin.node.packet.capture.Tap;
 import io.dunlin.node.packet.flows.FlowRecorder;
 import io.dunlin.node.packet.transit.LinkInbox;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The path of a packet from the underlay to a workload. Each stage processes a batch:
  * <ol>
- *   <li>{@link UdpBatchSocket#receive} reads datagrams from other VTEPs, or {@link LinkInbox} those from links.
+ *   <li>{@link UdpBatchSocket#receive} reads datagrams from other VTEPs, and {@link LinkInbox} and
+ *       {@link BulkLinks} those from links.
  *   <li>{@link StandInSocket} attributes packets from a node on a free port to its stand-in address.
  *   <li>{@link ArrivalStage} passes control frames and packets for other nodes to {@link Transit}, and has
  *       {@link EspInbound} decrypt ESP packets.
@@ -149,6 +151,15 @@ public final class InboundPath {
         return run(links.receive(batch), Origin.LINK, table, trace, nowNanos);
     }
 
+    /** Processes one batch from the worker's bulk links, and returns the number of packets. */
+    public int run(BulkLinks links, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos)
+            throws IOException {
+        egress.clear(batch);
+        int received = links.receive(batch);
+        counters.add(Counter.LINK_RECEIVED_PACKETS, received);
+        return run(received, Origin.BULK_LINK, table, trace, nowNanos);
+    }
+
     /** Processes the kept SYNs whose source has become known, and returns their number. */
     public int run(EarlySyns kept, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
         egress.clear(batch);
@@ -168,6 +179,11 @@ public final class InboundPath {
         earlySyns = buffer;
     }
 
+    /** Reports bulk traffic and invitations to the given links. Must be called between two batches. */
+    public void enableBulkLinks(BulkLinks links) {
+        arrivals.enableBulkLinks(links);
+    }
+
     /** Adds the multicast stage. Must be called between two batches. */
     public void enableMulticast(MulticastStage stage) {
         multicast = stage;
@@ -185,7 +201,7 @@ public final class InboundPath {
         counters.add(Counter.UNDERLAY_RECEIVED_PACKETS, received);
         counters.add(Counter.UNDERLAY_RECEIVED_BYTES, batch.bytes());
         if (trace != null) {
-            trace.received(batch, origin == Origin.LINK ? "link" : "underlay");
+            trace.received(batch, origin == Origin.LINK || origin == Origin.BULK_LINK ? "link" : "underlay");
         }
         arrivals.process(batch, origin, trace, nowNanos);
         deliver(table, trace, nowNanos);

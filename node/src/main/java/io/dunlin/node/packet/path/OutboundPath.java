@@ -3,6 +3,8 @@ package io.dunlin.node.packet.path;
 import io.dunlin.lb.FlowSweep;
 import io.dunlin.lb.Redispatcher;
 import io.dunlin.node.edge.dns.GatewayDns;
+import io.dunlin.node.packet.bulk.BulkLinks;
+import io.dunlin.node.packet.bulk.Invitation;
 import io.dunlin.node.packet.capture.Tap;
 import io.dunlin.node.packet.flows.FlowRecorder;
 import io.dunlin.node.packet.transit.Transit;
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link MssClamp} and {@link TooBigAnswer} enforce the MTU, which {@link PeerMtus} computes for remote VTEPs.
  *   <li>{@link GatewayStage} responds to pings and DNS queries for the gateway address; other
  *       packets to that address are rejected.
+ *   <li>{@link BulkEgress} takes large TCP packets for a peer that has a bulk link, and encrypts them whole.
  *   <li>{@link VxlanEncap} prepends the headers to packets that leave the node, and segments GSO packets.
  *   <li>{@link Ipv6Fragments} splits an IPv6 packet whose path cannot carry 1280 bytes.
  *   <li>{@link EspOutbound} encrypts each segment of an encrypted network, or queues the packet until a key is
@@ -200,6 +203,18 @@ public final class OutboundPath {
     public MulticastStage enableMulticast(MulticastStage.Shared shared) {
         multicast = new MulticastStage(shared, services, egress, peerMtus, counters);
         return multicast;
+    }
+
+    /** Adds the stage for bulk links. Must be called between two batches. */
+    public void enableBulkLinks(BulkLinks links) {
+        egress.enableBulkLinks(links);
+    }
+
+    /** Invites a VTEP to a bulk link. Must be called between two batches. */
+    public void sendInvitation(IpAddress vtep, Invitation invitation) {
+        egress.clear(batch);
+        egress.invite(batch, vtep, invitation);
+        flush();
     }
 
     private void selectStages(int vni) {
@@ -457,7 +472,11 @@ public final class OutboundPath {
             return;
         }
         boolean needsFragments = accepted > peerMtus.mtu() && Segmenter.largest(batch, i) > peerMtus.mtu();
-        encapsulate(i, IdentityMacs.source(batch, i, own, remote.announcedMac()), remote, network);
+        long fromMac = IdentityMacs.source(batch, i, own, remote.announcedMac());
+        if (egress.toBulkLink(batch, i, fromMac, remote, network)) {
+            return;
+        }
+        encapsulate(i, fromMac, remote, network);
         if (needsFragments) {
             fragments.split(batch, i, peerMtus.mtu());
         }

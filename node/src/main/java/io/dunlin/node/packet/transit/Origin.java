@@ -7,5 +7,7 @@ public enum Origin {
     /** A socket on a further local address. */
     EXTRA_SOCKET,
     /** The {@link LinkInbox}. The low 64 bits of each packet's peer address are the node ID of the link's peer. */
-    LINK
+    LINK,
+    /** A bulk link, which delivers only ESP packets. Their peer address is the VTEP that was invited. */
+    BULK_LINK
 }

@@ -5,6 +5,7 @@ import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.edge.dns.GatewayDns;
 import io.dunlin.node.edge.dns.NodeDns;
+import io.dunlin.node.packet.bulk.BulkLinks;
 import io.dunlin.node.packet.capture.Captures;
 import io.dunlin.node.packet.capture.Tap;
 import io.dunlin.node.packet.path.EarlySyns;
@@ -18,12 +19,14 @@ import io.dunlin.node.packet.path.ProbeStage;
 import io.dunlin.node.packet.path.ServiceFlows;
 import io.dunlin.node.packet.path.ServiceStage;
 import io.dunlin.node.packet.path.StandInSocket;
+import io.dunlin.node.packet.path.StandIns;
 import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.node.packet.routes.PathTable;
 import io.dunlin.node.packet.transit.ControlSender;
 import io.dunlin.node.packet.transit.HopSender;
 import io.dunlin.node.packet.transit.LinkInbox;
 import io.dunlin.node.packet.transit.Transit;
+import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.state.multicast.GroupMember;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.IpCheck;
@@ -33,6 +36,7 @@ import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
 import io.dunlin.vxlan.io.linux.UnusedPages;
+import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -43,8 +47,10 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +96,12 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
      */
     static final int FULL_BATCH_BYTES = 400 << 10;
 
+    /**
+     * The byte limit of a turn that feeds or drains bulk links, which is about one large packet. Larger batches gain nothing
+     * there, and would double the time for which small calls wait.
+     */
+    private static final int SHORT_TURN_BYTES = 48 << 10;
+
     private static final String UNDERLAY = "underlay socket";
 
     private final int number;
@@ -110,6 +122,9 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
 
     /** Null until the node has a multicast network. Confined to the worker's thread. */
     private @Nullable MulticastStage multicast;
+
+    /** Null unless the worker uses bulk links. */
+    private volatile @Nullable BulkLinks bulkLinks;
 
     /** The active packet trace, or null. Confined to the worker's thread. */
     private @Nullable PacketTrace trace;
@@ -217,13 +232,18 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
      * {@link #BATCHES_PER_SOURCE} batches.
      */
     private Poller.Duty batchedDuty(PacketBatch batch, Poller.Duty path) {
+        return batchedDuty(batch, () -> false, path);
+    }
+
+    private Poller.Duty batchedDuty(PacketBatch batch, BooleanSupplier isShort, Poller.Duty path) {
         return now -> {
             int received = 0;
-            int batches = 0;
+            int batches = isShort.getAsBoolean() ? 1 : BATCHES_PER_SOURCE;
+            batch.setByteLimit(batches == 1 ? SHORT_TURN_BYTES : FULL_BATCH_BYTES);
             do {
                 received += path.run(now);
                 clearFinishedTrace();
-            } while (batch.isFull() && ++batches < BATCHES_PER_SOURCE);
+            } while (batch.isFull() && --batches > 0);
             return received;
         };
     }
@@ -238,6 +258,33 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
             inbound.enableMulticast(multicast);
             return true;
         });
+    }
+
+    /** Lets a {@linkplain #isNative native} worker open bulk links. It must be the node's only worker. */
+    void enableBulkLinks(NodeEnvironment env, StandIns standIns) throws IOException {
+        Poller.Duty receive = now -> inbound.run(Objects.requireNonNull(bulkLinks), table.getAcquire(), trace, now);
+        var host =
+                new BulkLinkHost(worker, batchedDuty(inboundBatch, () -> true, receive), outbound, transit, standIns);
+        var links = new BulkLinks(host, env.dataPath(), nanoClock, env.entropy());
+        bulkLinks = links;
+        worker.addAlarm(new BulkLinkHost.Ticks(links));
+        worker.call(() -> {
+            outbound.enableBulkLinks(links);
+            inbound.enableBulkLinks(links);
+            return true;
+        });
+    }
+
+    private boolean usesBulkLinks() {
+        BulkLinks links = bulkLinks;
+        return links != null && links.isSending();
+    }
+
+    /** Returns the settings of the host that limit this worker. Thread-safe. */
+    List<String> bottlenecks() {
+        BulkLinks links = bulkLinks;
+        List<String> ofSocket = underlay.bottlenecks();
+        return links == null ? ofSocket : links.bottlenecks(ofSocket, counters.get(Counter.UNDERLAY_RECEIVED_BYTES));
     }
 
     /** Delivers an IGMP or MLD query to an endpoint. Does not block. */
@@ -323,7 +370,8 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
     /** Starts reading packets from this worker's queue of the device. */
     void register(PacketDevice device, String endpoint, int vni) throws IOException {
         PacketDevice queue = device.queue(number);
-        Poller.Duty send = batchedDuty(outboundBatch, now -> outbound.run(queue, vni, table.getAcquire(), trace, now));
+        Poller.Duty send = batchedDuty(
+                outboundBatch, this::usesBulkLinks, now -> outbound.run(queue, vni, table.getAcquire(), trace, now));
         worker.add("endpoint \"" + endpoint + "\"", queue, send);
         if (callers != null && queue instanceof MemoryDevice) {
             callers.addDevice(worker, queue, send);
@@ -402,6 +450,7 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
     @Override
     public void close() {
         worker.close();
+        Optional.ofNullable(bulkLinks).ifPresent(BulkLinks::close);
         esp.close();
         inboundBatch.close();
         outboundBatch.close();

@@ -129,6 +129,10 @@ public final class DataPaths implements RouteReaders, AutoCloseable {
                         env.errors()));
                 sockets.removeFirst(); // the data path now owns the socket
             }
+            // A link would take away the parallelism of several workers.
+            if (config.workers() == 1 && config.offloads() && started.getFirst().isNative()) {
+                started.getFirst().enableBulkLinks(env, standIns);
+            }
         } catch (IOException | RuntimeException e) {
             close(callers, started);
             sockets.forEach(UdpBatchSocket::close);
@@ -185,7 +189,7 @@ public final class DataPaths implements RouteReaders, AutoCloseable {
     /** Returns the {@linkplain UdpBatchSocket#bottlenecks bottlenecks} of all workers' sockets. Thread-safe. */
     public List<String> bottlenecks() {
         return all.stream()
-                .flatMap(path -> path.socket().bottlenecks().stream())
+                .flatMap(path -> path.bottlenecks().stream())
                 .distinct()
                 .toList();
     }

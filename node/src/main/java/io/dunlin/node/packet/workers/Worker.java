@@ -94,18 +94,23 @@ final class Worker implements AutoCloseable {
      */
     void add(String description, Pollable source, Poller.Duty duty) throws IOException {
         call(() -> {
-            poller.add(source, now -> {
-                try {
-                    return duty.run(now);
-                } catch (IOException e) {
-                    errors.record(description + " failed and has been disabled", e);
-                    unregister(source);
-                    return 0;
-                }
-            });
-            watched.add(source);
+            register(description, source, duty);
             return true;
         });
+    }
+
+    /** Does the same as {@link #add}, for a task that already runs on the worker's thread. */
+    void register(String description, Pollable source, Poller.Duty duty) throws IOException {
+        poller.add(source, now -> {
+            try {
+                return duty.run(now);
+            } catch (IOException e) {
+                errors.record(description + " failed and has been disabled", e);
+                unregister(source);
+                return 0;
+            }
+        });
+        watched.add(source);
     }
 
     /**

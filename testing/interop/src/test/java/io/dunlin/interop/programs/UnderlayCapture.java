@@ -152,6 +152,9 @@ final class UnderlayCapture {
         } else if (!isNodePort(source) && !isNodePort(target)) {
             leaks.add("unexpected port " + Math.min(source, target) + where);
         }
+        if (protocol == TCP && target == DATA_PATH_PORT) {
+            encryptedBytes += segment.limit(); // This is a bulk link.
+        }
         // Nodes that share a host use any free port, so tunnels are recognized by their first word.
         if (protocol == UDP && segment.limit() >= UDP_HEADER + VXLAN_HEADER + ETHERNET_HEADER) {
             ByteBuffer payload = from(segment, UDP_HEADER);

@@ -38,6 +38,8 @@ final class Errno {
     static final int ENOTCONN = 107;
     static final int ECONNREFUSED = 111;
     static final int EHOSTUNREACH = 113;
+    static final int EALREADY = 114;
+    static final int EINPROGRESS = 115;
 
     private Errno() {}
 

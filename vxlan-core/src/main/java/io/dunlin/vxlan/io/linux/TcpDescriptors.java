@@ -9,6 +9,7 @@ import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
@@ -44,8 +45,13 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
     private static final int TCP_NODELAY = 1;
     private static final int TCP_KEEPIDLE = 4;
     private static final int TCP_KEEPINTVL = 5;
+    private static final int TCP_INFO = 11;
     private static final int MSG_NOSIGNAL = 0x4000;
     private static final int SHUT_WR = 1;
+
+    // The positions of fields in struct tcp_info (linux/tcp.h), in units of four bytes.
+    private static final int TCPI_TOTAL_RETRANS = 25;
+    private static final int TCPI_MIN_RTT = 37;
 
     private static final LibcFunction LISTEN = LibcFunction.named("listen");
     private static final LibcFunction ACCEPT = LibcFunction.named("accept4");
@@ -101,9 +107,7 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
             set(socket, SOL_SOCKET, SO_REUSEADDR, 1);
             set(socket, SOL_SOCKET, SO_KEEPALIVE, 1);
             set(socket, IPPROTO_TCP, TCP_NODELAY, 1);
-            name.segment().fill((byte) 0);
-            Sockaddr.put(name, 0, family, address.getPort());
-            Sockaddr.putAddress(name, 0, family, ip.high(), ip.low());
+            encodeName(family, ip, address.getPort());
             int result = bind(state, socket, name.segment(), Sockaddr.length(family));
             if (result == 0) {
                 result = LISTEN.call(state, socket, backlog, 0);
@@ -118,6 +122,41 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
             FileCalls.close(socket);
             throw t;
         }
+    }
+
+    /**
+     * Starts to connect from a local address, with TCP_NODELAY and SO_KEEPALIVE. The socket becomes writable when the
+     * attempt ends, and a write then reports its failure.
+     */
+    public int connect(IpAddress from, InetSocketAddress to) throws IOException {
+        int family = Sockaddr.family(from);
+        IpAddress target = IpAddress.of(to.getAddress());
+        if (Sockaddr.family(target) != family) {
+            throw new LinuxException("connect", Sockaddr.text(to), Errno.EAFNOSUPPORT);
+        }
+        int socket = socket(state, family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+        closed.clear(check(socket, "socket", SOCKET));
+        try {
+            set(socket, SOL_SOCKET, SO_KEEPALIVE, 1);
+            set(socket, IPPROTO_TCP, TCP_NODELAY, 1);
+            encodeName(family, from, 0);
+            check(bind(state, socket, name.segment(), Sockaddr.length(family)), "bind", from.toString());
+            encodeName(family, target, to.getPort());
+            int result = SocketCalls.connect(state, socket, name.segment(), Sockaddr.length(family));
+            if (result != -Errno.EINPROGRESS && result != -Errno.EALREADY) { // Java 17 repeats a failed call.
+                check(result, "connect", Sockaddr.text(to));
+            }
+            return socket;
+        } catch (Throwable t) {
+            FileCalls.close(socket);
+            throw t;
+        }
+    }
+
+    private void encodeName(int family, IpAddress address, int port) {
+        name.segment().fill((byte) 0);
+        Sockaddr.put(name, 0, family, port);
+        Sockaddr.putAddress(name, 0, family, address.high(), address.low());
     }
 
     /** Accepts a connection, or returns null if none is waiting. */
@@ -150,15 +189,23 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
         Objects.checkFromToIndex(0, length, into.length); // The kernel would take a negative length as a huge one.
         transfers.enter();
         try {
-            int count = recv(state, unlessClosed(socket), buffer.address(), length, 0);
-            if (count == -Errno.EAGAIN) {
-                return 0;
-            }
-            buffer.get(0, into, 0, check(count, "recv", SOCKET));
-            return count == 0 && bytes > 0 ? -1 : count;
+            int count = read(socket, buffer, 0, length);
+            buffer.get(0, into, 0, Math.max(0, count));
+            return count;
         } finally {
             transfers.exit();
         }
+    }
+
+    /** Reads at most {@code bytes} bytes into off-heap memory. Returns their number, or -1 at the end of the stream. */
+    public int read(int socket, Memory into, int at, int bytes) throws IOException {
+        Objects.checkFromIndexSize(at, bytes, into.size());
+        int count = recv(state, unlessClosed(socket), into.address() + at, bytes, 0);
+        Reference.reachabilityFence(into);
+        if (count == -Errno.EAGAIN) {
+            return 0;
+        }
+        return count == 0 && bytes > 0 ? -1 : check(count, "recv", SOCKET);
     }
 
     /** Writes at most {@code bytes} bytes from the start of an array, and returns how many the socket has accepted. */
@@ -167,11 +214,28 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
         try {
             int length = Math.min(bytes, BUFFER_SIZE);
             buffer.put(0, from, 0, length);
-            int count = send(state, unlessClosed(socket), buffer.address(), length, MSG_NOSIGNAL);
-            return count == -Errno.EAGAIN ? 0 : check(count, "send", SOCKET);
+            return write(socket, buffer, 0, length);
         } finally {
             transfers.exit();
         }
+    }
+
+    /** Writes at most {@code bytes} bytes from off-heap memory, and returns how many the socket has accepted. */
+    public int write(int socket, Memory from, int at, int bytes) throws IOException {
+        Objects.checkFromIndexSize(at, bytes, from.size());
+        int count = send(state, unlessClosed(socket), from.address() + at, bytes, MSG_NOSIGNAL);
+        Reference.reachabilityFence(from);
+        return count == -Errno.EAGAIN ? 0 : check(count, "send", SOCKET);
+    }
+
+    /** Returns the shortest recent round trip of a connection in microseconds, or 0 if the kernel does not tell. */
+    public int minRoundTripMicros(int socket) {
+        return Math.max(0, getsockopt(state, unlessClosed(socket), IPPROTO_TCP, TCP_INFO, TCPI_MIN_RTT));
+    }
+
+    /** Returns the number of segments that a connection has retransmitted, or 0 if the kernel does not tell. */
+    public int retransmissions(int socket) {
+        return Math.max(0, getsockopt(state, unlessClosed(socket), IPPROTO_TCP, TCP_INFO, TCPI_TOTAL_RETRANS));
     }
 
     /** Sends a FIN after the buffered data. Does nothing if the peer has reset the connection. */

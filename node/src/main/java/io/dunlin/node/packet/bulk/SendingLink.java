@@ -1,0 +1,132 @@
+package io.dunlin.node.packet.bulk;
+
+import static io.dunlin.node.packet.bulk.FrameReader.MAX_PACKET;
+import static io.dunlin.node.packet.bulk.FrameReader.PREFIX;
+
+import io.dunlin.vxlan.EspRoom;
+import io.dunlin.vxlan.VxlanEncap;
+import io.dunlin.vxlan.io.linux.TcpDescriptors;
+import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.nio.channels.SelectionKey;
+
+/** The invited end of a bulk link. Its only queue is the kernel's send buffer. */
+public final class SendingLink extends BulkLink {
+    /** A packet of this size moves its flow to the link. Bursts of small calls stay below it, and would gain nothing. */
+    private static final int LARGE_PACKET = 40 << 10;
+
+    private static final int FLOW_BUCKETS = 1024;
+
+    private final Invitation invitation;
+    private final LinkQuality quality = new LinkQuality();
+
+    /**
+     * The value of {@link #written} after the last large packet of the flows with each hash. Their small packets follow on
+     * the link until that packet is confirmed, because they would overtake it as datagrams.
+     */
+    private final long[] lastLarge = new long[FLOW_BUCKETS];
+
+    /** The end of a frame that the socket has accepted only in part. */
+    private final byte[] rest = new byte[PREFIX + MAX_PACKET];
+
+    private int restBytes;
+    private boolean isConnected;
+    private boolean isWelcome;
+    private long written;
+    private long confirmed;
+    private int idleTicks;
+
+    SendingLink(TcpDescriptors sockets, IpAddress peer, Invitation invitation) {
+        super(sockets, peer);
+        this.invitation = invitation;
+    }
+
+    void dial(IpAddress own, IpAddress peerAddress) throws IOException {
+        setSocket(sockets.connect(own, new InetSocketAddress(peerAddress.toInetAddress(), invitation.port())));
+        watch(SelectionKey.OP_WRITE);
+    }
+
+    /** Returns whether a TCP packet, given by its flow hash and its length, belongs on this link. */
+    boolean takes(int flow, int bytes) {
+        if (!isWelcome || endReason() != null || EspRoom.sealed(VxlanEncap.OVERHEAD + bytes) > MAX_PACKET) {
+            return false;
+        }
+        int bucket = flow & FLOW_BUCKETS - 1;
+        if (bytes >= LARGE_PACKET) {
+            lastLarge[bucket] = written + 1; // This covers the rest of the batch, until send() knows the position.
+        }
+        return lastLarge[bucket] > confirmed;
+    }
+
+    boolean hasUnconfirmed() {
+        return written > confirmed;
+    }
+
+    /** Sends an ESP packet, whose headroom is overwritten. Returns false if the link is full or has ended. */
+    public boolean send(PacketBatch batch, int index) {
+        try {
+            if (endReason() != null || !writeRest()) {
+                return false;
+            }
+            int at = batch.start(index) - PREFIX;
+            int frame = PREFIX + batch.length(index);
+            batch.memory().u16(at, batch.length(index));
+            int accepted = sockets.write(socket(), batch.memory(), at, frame);
+            batch.memory().get(at + accepted, rest, 0, frame - accepted);
+            setRest(frame - accepted);
+            written += frame;
+            idleTicks = 0;
+            if (frame >= LARGE_PACKET) {
+                lastLarge[batch.flow(index) & FLOW_BUCKETS - 1] = written;
+            }
+            return true;
+        } catch (IOException e) {
+            end(e);
+            return false;
+        }
+    }
+
+    /** Returns whether the last frame is now complete. */
+    private boolean writeRest() throws IOException {
+        if (restBytes > 0) {
+            int accepted = sockets.write(socket(), rest, restBytes);
+            System.arraycopy(rest, accepted, rest, 0, restBytes - accepted);
+            setRest(restBytes - accepted);
+        }
+        return restBytes == 0;
+    }
+
+    private void setRest(int bytes) throws IOException {
+        restBytes = bytes;
+        watch(SelectionKey.OP_READ | (bytes > 0 ? SelectionKey.OP_WRITE : 0));
+    }
+
+    @Override
+    void onReady(PacketBatch batch) throws IOException {
+        if (isWelcome) {
+            var _ = writeRest();
+            confirmed = readNumber() ? number() : confirmed;
+        } else if (!isConnected) {
+            isConnected = writeNumber(invitation.hello());
+            watch(isConnected ? SelectionKey.OP_READ : SelectionKey.OP_WRITE);
+        } else if (readNumber()) {
+            if (number() != invitation.welcome()) {
+                throw new ProtocolException("the handshake has failed");
+            }
+            LinkQuality.checkRoundTrip(sockets.minRoundTripMicros(socket()));
+            isWelcome = true;
+        }
+    }
+
+    @Override
+    void tick() throws IOException {
+        if (++idleTicks > (isWelcome ? IDLE_TICKS : HANDSHAKE_TICKS)) {
+            end(isWelcome ? "it is idle" : "TCP port " + invitation.port() + " does not respond");
+        } else if (isWelcome && quality.tick()) {
+            quality.check(written, confirmed, sockets.retransmissions(socket()));
+        }
+    }
+}

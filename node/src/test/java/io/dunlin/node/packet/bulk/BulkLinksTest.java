@@ -1,0 +1,245 @@
+package io.dunlin.node.packet.bulk;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.vxlan.io.Pollable;
+import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** Tests the two ends of a link on loopback. The test's thread is both workers, and only it advances their clocks. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses epoll and several loopback addresses")
+class BulkLinksTest {
+    private static final int FLOW = 7;
+    private static final int LARGE = 60_000;
+
+    private final Random random = new Random(1);
+    private final End sender = new End("127.0.91.1");
+    private final End receiver = new End("127.0.91.2");
+
+    private static final class End implements BulkLinks.Host {
+        final IpAddress address;
+        final BulkLinks links;
+        final PacketBatch batch = new PacketBatch(4, 65_535);
+        final List<Invitation> invitations = new ArrayList<>();
+        final List<byte[]> packets = new ArrayList<>();
+        long now;
+
+        End(String text) {
+            address = IpAddress.parse(text);
+            links = new BulkLinks(this, address, () -> now, new Random(2));
+        }
+
+        @Override
+        public void post(Runnable task) {
+            task.run();
+        }
+
+        @Override
+        public void watch(Pollable source) {}
+
+        @Override
+        public IpAddress addressOf(IpAddress vtep) {
+            return vtep;
+        }
+
+        @Override
+        public void send(IpAddress vtep, Invitation invitation) {
+            invitations.add(invitation);
+        }
+
+        void serve() {
+            batch.clear();
+            try {
+                int count = links.receive(batch);
+                for (int i = 0; i < count; i++) {
+                    packets.add(batch.memory().toArray(batch.start(i), batch.length(i)));
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        void tick(int ticks) {
+            for (int i = 0; i < ticks; i++) {
+                now += BulkLink.TICK_NANOS;
+                links.tick(now);
+            }
+        }
+
+        String lastEnd() {
+            return links.bottlenecks(List.of("small buffer"), Long.MAX_VALUE).getLast();
+        }
+    }
+
+    @AfterEach
+    void close() {
+        sender.links.close();
+        receiver.links.close();
+    }
+
+    private void serveUntil(BooleanSupplier condition) {
+        await(() -> {
+            sender.serve();
+            receiver.serve();
+            return condition.getAsBoolean();
+        });
+    }
+
+    private Invitation invite() {
+        receiver.links.invite(sender.address, receiver.now);
+        return receiver.invitations.getLast();
+    }
+
+    private boolean takes(int flow, int bytes) {
+        return sender.links.select(receiver.address, flow, bytes) != null;
+    }
+
+    private SendingLink open() {
+        sender.links.onInvitation(receiver.address, invite());
+        serveUntil(() -> takes(FLOW, LARGE));
+        return Objects.requireNonNull(sender.links.select(receiver.address, FLOW, LARGE));
+    }
+
+    private byte[] packet(int length) {
+        var packet = new byte[length];
+        random.nextBytes(packet);
+        packet[0] = Byte.MIN_VALUE; // The first bit of an SPI.
+        return packet;
+    }
+
+    private boolean send(SendingLink link, byte[] packet) {
+        sender.batch.clear();
+        sender.batch.memory().put(sender.batch.nextStart(), packet);
+        sender.batch.setFlow(sender.batch.append(packet.length), FLOW);
+        return link.send(sender.batch, 0);
+    }
+
+    @Test
+    void aFullLinkRefusesWholePacketsAndDeliversTheOthersInOrder() {
+        SendingLink link = open();
+        var accepted = new ArrayList<byte[]>();
+        for (byte[] next = packet(65_535); send(link, next); next = packet(1 + random.nextInt(65_535))) {
+            accepted.add(next);
+            assertThat(accepted).hasSizeLessThan(5000);
+        }
+        serveUntil(() -> receiver.packets.size() == accepted.size());
+        assertThat(receiver.packets).isNotEmpty().containsExactlyElementsOf(accepted);
+        assertThat(send(link, packet(100))).isTrue();
+    }
+
+    @Test
+    void smallPacketsFollowTheLargeOnesOfTheirFlowUntilThoseAreConfirmed() {
+        assertThat(send(open(), packet(LARGE))).isTrue();
+        serveUntil(() -> !receiver.packets.isEmpty());
+        assertThat(takes(FLOW, 100)).isTrue();
+        assertThat(takes(FLOW + 1, 100)).isFalse();
+        assertThat(takes(FLOW, 65_535)).as("too large for a frame").isFalse();
+
+        assertThat(sender.links.isSending()).isTrue();
+        receiver.tick(1);
+        serveUntil(() -> !takes(FLOW, 100));
+        assertThat(sender.links.isSending()).isFalse();
+        sender.tick(BulkLink.IDLE_TICKS);
+        assertThat(sender.links.isEmpty()).isFalse();
+    }
+
+    @Test
+    void aLinkWithoutReceiptsEndsWithinASecond() {
+        SendingLink link = open();
+        assertThat(send(link, packet(LARGE))).isTrue();
+        sender.tick(LinkQuality.TICKS_PER_CHECK);
+        assertThat(takes(FLOW, LARGE)).isTrue();
+        sender.tick(LinkQuality.TICKS_PER_CHECK);
+        assertThat(link.endReason()).contains("not confirmed");
+        assertThat(takes(FLOW, LARGE)).isFalse();
+        assertThat(send(link, packet(LARGE))).isFalse();
+    }
+
+    @Test
+    void eachEndGivesUpAnIdleLinkByItself() {
+        SendingLink link = open();
+        sender.tick(BulkLink.IDLE_TICKS + 1);
+        receiver.tick(2 * BulkLink.IDLE_TICKS + 1);
+        assertThat(link.endReason()).isEqualTo("it is idle");
+        assertThat(receiver.lastEnd()).endsWith("the peer is silent");
+        assertThat(sender.links.isEmpty() && receiver.links.isEmpty()).isTrue();
+    }
+
+    @Test
+    void theSenderNoticesAtOnceThatTheReceiverHasStopped() {
+        SendingLink link = open();
+        receiver.links.close();
+        serveUntil(() -> !takes(FLOW, LARGE));
+        assertThat(link.endReason()).isEqualTo("the peer has closed it");
+    }
+
+    @Test
+    void aClientAtAnotherAddressDoesNotUseUpTheInvitation() throws IOException {
+        try (var stranger = connectFrom(IpAddress.parse("127.0.91.3"), invite())) {
+            assertThat(open().endReason()).isNull();
+            assertThat(stranger.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void aClientWithoutTheInvitationIsRefused() throws IOException {
+        Invitation invitation = invite();
+        try (var stranger = connectFrom(sender.address, invitation)) {
+            new DataOutputStream(stranger.getOutputStream()).writeLong(invitation.hello() + 1);
+            serveUntil(() -> {
+                receiver.tick(1);
+                return receiver.links.isEmpty();
+            });
+            assertThat(stranger.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    private Socket connectFrom(IpAddress own, Invitation invitation) throws IOException {
+        return new Socket(receiver.address.toInetAddress(), invitation.port(), own.toInetAddress(), 0);
+    }
+
+    @Test
+    void aServerWithoutTheInvitationGetsNoPackets() {
+        Invitation real = invite();
+        sender.links.onInvitation(receiver.address, new Invitation(real.port(), real.hello(), real.welcome() + 1));
+        serveUntil(() -> {
+            assertThat(takes(FLOW, LARGE)).isFalse();
+            sender.tick(1);
+            return sender.links.isEmpty();
+        });
+    }
+
+    @Test
+    void aPeerThatNeverConnectsIsInvitedEverMoreRarelyAndReported() {
+        for (int tick = 0; tick < 6000; tick++) {
+            var _ = invite();
+            receiver.tick(1);
+        }
+        assertThat(receiver.invitations).hasSize(10);
+        assertThat(receiver.lastEnd()).contains("from 127.0.91.1", "has not accepted the invitation to TCP port");
+    }
+
+    @Test
+    void theLimitsOfUdpAreNotReportedWhileLinksCarryMostTraffic() {
+        assertThat(send(open(), packet(LARGE))).isTrue();
+        serveUntil(() -> !receiver.packets.isEmpty());
+        assertThat(receiver.links.bottlenecks(List.of("small buffer"), LARGE + 1000))
+                .isEmpty();
+        assertThat(receiver.links.bottlenecks(List.of("small buffer"), 3 * LARGE))
+                .containsExactly("small buffer");
+    }
+}

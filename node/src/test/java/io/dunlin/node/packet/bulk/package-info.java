@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.packet.bulk;
+
+import org.jspecify.annotations.NullMarked;
