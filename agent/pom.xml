@@ -229,7 +229,7 @@
       </plugin>
       <plugin>
         <!-- Renames the files to the layout that AgentClassLoader reads, which hides them from the application,
-             adds the classes for Java 17, and compiles the lambdas of the start to classes. -->
+             adds the classes for Java 17, compiles the lambdas of the start to classes, and limits inlining. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.2.0</version>
@@ -258,6 +258,8 @@
                 <java17 directory="${contents}" source="${java.release}" unreachable="${project.basedir}/src/main/unreachable-on-17.txt" />
                 <taskdef name="desugar" classname="io.dunlin.classfiles.DesugarTask" />
                 <desugar directory="${contents}" list="${project.basedir}/src/main/resources/start-classes.txt" />
+                <taskdef name="dontinline" classname="io.dunlin.classfiles.DontInlineTask" />
+                <dontinline directory="${contents}" options="${project.basedir}/../cli/jvm.options" />
                 <pathconvert property="packages" pathsep=" " dirsep=".">
                   <sort>
                     <dirset dir="${contents}/META-INF/dunlin-agent" includes="com/** io/** org/**" />

@@ -19,7 +19,8 @@ class JvmOptionsTest {
     void everyCompileCommandMatchesAMethod() throws IOException {
         List<String> methods = new ClassFileImporter()
                         .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                        .importPackages("io.dunlin.node.packet.path", "io.dunlin.lb", "io.dunlin.vxlan")
+                        .importPackages(
+                                "io.dunlin.node.packet.path", "io.dunlin.lb", "io.dunlin.tcp", "io.dunlin.vxlan")
                         .stream()
                         .flatMap(type -> type.getMethods().stream())
                         .map(method -> method.getOwner().getName() + "::" + method.getName())

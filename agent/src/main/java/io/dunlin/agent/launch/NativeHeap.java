@@ -17,6 +17,9 @@ final class NativeHeap {
     /** The JIT compilers keep their scratch memory in a pool, which the JVM empties every five seconds. */
     private static final Duration COMPILER_MEMORY_LIFETIME = Duration.ofSeconds(6);
 
+    /** Each pause is twice as long as the previous one, so the last trim comes after 13 minutes. */
+    private static final int LATER_TRIMS = 7;
+
     private final Optional<MethodHandle> trim;
 
     @SuppressWarnings("restricted") // The launcher has enabled native access.
@@ -42,12 +45,14 @@ final class NativeHeap {
         return NativeCalls.unavailableReason().isEmpty() ? Optional.of(new NativeHeap()) : Optional.empty();
     }
 
-    /** Trims the heap now, and again when the compilers have released their memory. */
+    /** Trims the heap now, and a few more times while the first traffic has the data path compiled. */
     void trimAfterStart(AgentThreads threads) {
         trim();
         var _ = threads.submit("dunlin-heap-trim", () -> {
-            Thread.sleep(COMPILER_MEMORY_LIFETIME);
-            trim();
+            for (int i = 0; i < LATER_TRIMS; i++) {
+                Thread.sleep(COMPILER_MEMORY_LIFETIME.multipliedBy(1L << i));
+                trim();
+            }
             return this;
         });
     }
