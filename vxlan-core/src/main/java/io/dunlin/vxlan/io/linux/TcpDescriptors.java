@@ -200,12 +200,15 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
     /** Reads at most {@code bytes} bytes into off-heap memory. Returns their number, or -1 at the end of the stream. */
     public int read(int socket, Memory into, int at, int bytes) throws IOException {
         Objects.checkFromIndexSize(at, bytes, into.size());
-        int count = recv(state, unlessClosed(socket), into.address() + at, bytes, 0);
-        Reference.reachabilityFence(into);
-        if (count == -Errno.EAGAIN) {
-            return 0;
+        try {
+            int count = recv(state, unlessClosed(socket), into.address() + at, bytes, 0);
+            if (count == -Errno.EAGAIN) {
+                return 0;
+            }
+            return count == 0 && bytes > 0 ? -1 : check(count, "recv", SOCKET);
+        } finally {
+            Reference.reachabilityFence(into);
         }
-        return count == 0 && bytes > 0 ? -1 : check(count, "recv", SOCKET);
     }
 
     /** Writes at most {@code bytes} bytes from the start of an array, and returns how many the socket has accepted. */
@@ -223,9 +226,12 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
     /** Writes at most {@code bytes} bytes from off-heap memory, and returns how many the socket has accepted. */
     public int write(int socket, Memory from, int at, int bytes) throws IOException {
         Objects.checkFromIndexSize(at, bytes, from.size());
-        int count = send(state, unlessClosed(socket), from.address() + at, bytes, MSG_NOSIGNAL);
-        Reference.reachabilityFence(from);
-        return count == -Errno.EAGAIN ? 0 : check(count, "send", SOCKET);
+        try {
+            int count = send(state, unlessClosed(socket), from.address() + at, bytes, MSG_NOSIGNAL);
+            return count == -Errno.EAGAIN ? 0 : check(count, "send", SOCKET);
+        } finally {
+            Reference.reachabilityFence(from);
+        }
     }
 
     /** Returns the shortest recent round trip of a connection in microseconds, or 0 if the kernel does not tell. */
