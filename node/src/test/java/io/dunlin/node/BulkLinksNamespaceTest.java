@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends bulk data from node A to node B, whose host receives each datagram separately, as a pod does. */
 @Tag("slow")
+@SuppressWarnings("NullAway.Init") // Each test calls start or connect first.
 class BulkLinksNamespaceTest {
     private static final NetworkSpec BACKEND = NetworkSpec.named("backend")
             .vni(7)
@@ -105,7 +106,7 @@ class BulkLinksNamespaceTest {
     private void sendUntil(BooleanSupplier condition) throws Exception {
         var block = new byte[BLOCK];
         while (!condition.getAsBoolean()) {
-            assertThat(sent).as("%s", b.bottlenecks()).isLessThan(20_000L * BLOCK);
+            assertThat(sent).as("%s", b.bottlenecks()).isLessThan(8_000L * BLOCK);
             random.nextBytes(block);
             System.arraycopy(SECRET.getBytes(StandardCharsets.US_ASCII), 0, block, 100, SECRET.length());
             var reading = new FutureTask<>(() -> server.getInputStream().readNBytes(BLOCK));
@@ -154,8 +155,7 @@ class BulkLinksNamespaceTest {
         connect();
         sendOverLink();
         blockTcp(verdict);
-        long before = sent;
-        sendUntil(() -> sent > before + 10 * BLOCK);
+        sendUntil(() -> b.bottlenecks().stream().anyMatch(line -> line.contains("TCP port 4789")));
         hosts.lab().run("h2", "nft", "delete table inet t").orFail();
         sendOverLink();
     }

@@ -7,7 +7,7 @@ import io.dunlin.vxlan.packet.PacketBatch;
  * finds the busiest peers without a table. Not thread-safe.
  */
 final class BulkDetector {
-    private static final int BYTES_PER_SAMPLE = 4 << 20;
+    static final int BYTES_PER_SAMPLE = 4 << 20;
     private static final long WINDOW_NANOS = 1_000_000_000;
 
     // The sizes of full datagrams. With jumbo frames and on loopback, UDP has large packets of its own.

@@ -32,6 +32,8 @@ public final class BulkLinks implements AutoCloseable {
     /** The limit for each direction. A link takes up to 72 KiB of heap. */
     private static final int MAX_LINKS = 32;
 
+    private static final int MAX_LEAD = 64 << 20;
+
     private final Host host;
     private final IpAddress own;
     private final LongSupplier nanoClock;
@@ -49,7 +51,10 @@ public final class BulkLinks implements AutoCloseable {
 
     private int postedInvitations;
     private long tickedAt;
-    private volatile long receivedBytes;
+
+    /** The recent bytes from links, less those of bulk traffic over UDP. */
+    private volatile int lead;
+
     private volatile @Nullable String lastEnd;
 
     /** What links need of their worker. */
@@ -85,6 +90,7 @@ public final class BulkLinks implements AutoCloseable {
     }
 
     void invite(IpAddress peer, long nowNanos) {
+        addToLead(-BulkDetector.BYTES_PER_SAMPLE);
         IpAddress address = host.addressOf(peer);
         List<ReceivingLink> others = all(ReceivingLink.class);
         others.stream().filter(other -> other.peer.equals(peer)).forEach(ReceivingLink::probe);
@@ -179,7 +185,6 @@ public final class BulkLinks implements AutoCloseable {
     }
 
     /** Serves the ready sockets, fills an empty batch with their ESP packets, and returns the number of those. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // There is only one writer.
     public int receive(PacketBatch batch) throws IOException {
         if (sockets == null) {
             return 0;
@@ -191,8 +196,13 @@ public final class BulkLinks implements AutoCloseable {
         while (nextReady < readyCount && !batch.isFull()) {
             serve(sockets.ready(nextReady++), batch);
         }
-        receivedBytes += batch.bytes();
+        addToLead(batch.bytes());
         return batch.count();
+    }
+
+    private void addToLead(int bytes) {
+        int sum = lead + bytes; // There is only one writer.
+        lead = Math.max(-MAX_LEAD, Math.min(sum, MAX_LEAD));
     }
 
     private void serve(int socket, PacketBatch batch) {
@@ -264,13 +274,11 @@ public final class BulkLinks implements AutoCloseable {
     }
 
     /**
-     * Corrects the bottlenecks of the UDP socket. They do not count if links have carried most of the traffic. Otherwise,
+     * Corrects the bottlenecks of the UDP socket. They do not count while links carry most of the bulk traffic. Otherwise,
      * the end of the last link is added to them. Thread-safe.
-     *
-     * @param totalBytes the bytes that the worker has received, including those from links
      */
-    public List<String> bottlenecks(List<String> ofSocket, long totalBytes) {
-        if (ofSocket.isEmpty() || receivedBytes > totalBytes / 2) {
+    public List<String> bottlenecks(List<String> ofSocket) {
+        if (ofSocket.isEmpty() || lead > 0) {
             return List.of();
         }
         var all = new ArrayList<>(ofSocket);

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class ReceivingLink extends BulkLink {
     private static final int BACKLOG = 8;
 
+    /** The kernel takes about three seconds to repeat a receipt this often. */
+    private static final int MAX_RETRANSMISSIONS = 5;
+
     private final IpAddress peerAddress;
     private final long hello;
     private final long welcome;
@@ -27,6 +30,7 @@ final class ReceivingLink extends BulkLink {
 
     private long confirmed;
     private boolean isProbeDue;
+    private int retransmissionsBefore;
     private int silentTicks;
 
     /** Creates a link that accepts only a connection from the given address on the underlay. */
@@ -53,7 +57,7 @@ final class ReceivingLink extends BulkLink {
         return isListening;
     }
 
-    /** Repeats the receipt at the next tick. If the peer has ended the link unnoticed, its host responds with a RST. */
+    /** Repeats the receipt at the next tick. If the link has failed unnoticed, the result is a RST or no ACK. */
     void probe() {
         isProbeDue = true;
     }
@@ -91,13 +95,17 @@ final class ReceivingLink extends BulkLink {
         silentTicks++;
         if (frames == null) {
             if (silentTicks > HANDSHAKE_TICKS) {
-                end("the peer has not accepted the invitation to TCP port " + port);
+                end("the peer has not accepted the invitation to TCP port " + port
+                        + ", which needs version 0.6.0 and access to that port");
             }
         } else if (frames.total() != confirmed && writeNumber(frames.total())) {
             confirmed = frames.total();
             silentTicks = 0;
+            retransmissionsBefore = sockets.retransmissions(socket());
         } else if (silentTicks > 2 * IDLE_TICKS) {
             end("the peer is silent"); // A live sender ends an idle link itself, when that loses no packet.
+        } else if (isProbeDue && sockets.retransmissions(socket()) - retransmissionsBefore >= MAX_RETRANSMISSIONS) {
+            end("packets on TCP port " + port + " are being lost");
         } else if (isProbeDue) {
             isProbeDue = !writeNumber(confirmed);
         }

@@ -12,11 +12,14 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.nio.channels.SelectionKey;
+import org.jspecify.annotations.Nullable;
 
 /** The invited end of a bulk link. Its only queue is the kernel's send buffer. */
 public final class SendingLink extends BulkLink {
     /** A packet of this size moves its flow to the link. Bursts of small calls stay below it, and would gain nothing. */
     private static final int LARGE_PACKET = 40 << 10;
+
+    static final int DRAIN_TICKS = 100;
 
     private static final int FLOW_BUCKETS = 1024;
 
@@ -39,6 +42,9 @@ public final class SendingLink extends BulkLink {
     private long confirmed;
     private int idleTicks;
 
+    /** Why the link takes no further packets, or null. It still delivers the others, because the peer may only be slow. */
+    private @Nullable IOException fault;
+
     SendingLink(TcpDescriptors sockets, IpAddress peer, Invitation invitation) {
         super(sockets, peer);
         this.invitation = invitation;
@@ -51,7 +57,10 @@ public final class SendingLink extends BulkLink {
 
     /** Returns whether a TCP packet, given by its flow hash and its length, belongs on this link. */
     boolean takes(int flow, int bytes) {
-        if (!isWelcome || endReason() != null || EspRoom.sealed(VxlanEncap.OVERHEAD + bytes) > MAX_PACKET) {
+        if (!isWelcome
+                || fault != null
+                || endReason() != null
+                || EspRoom.sealed(VxlanEncap.OVERHEAD + bytes) > MAX_PACKET) {
             return false;
         }
         int bucket = flow & FLOW_BUCKETS - 1;
@@ -122,11 +131,19 @@ public final class SendingLink extends BulkLink {
     }
 
     @Override
-    void tick() throws IOException {
+    void tick() {
         if (++idleTicks > (isWelcome ? IDLE_TICKS : HANDSHAKE_TICKS)) {
             end(isWelcome ? "it is idle" : "TCP port " + invitation.port() + " does not respond");
+        } else if (fault != null) {
+            if (!hasUnconfirmed() || idleTicks > DRAIN_TICKS) {
+                end(fault);
+            }
         } else if (isWelcome && quality.tick()) {
-            quality.check(written, confirmed, sockets.retransmissions(socket()));
+            try {
+                quality.check(written, confirmed, sockets.retransmissions(socket()));
+            } catch (IOException e) {
+                fault = e;
+            }
         }
     }
 }

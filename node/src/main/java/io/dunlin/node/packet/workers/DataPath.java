@@ -36,7 +36,6 @@ import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
 import io.dunlin.vxlan.io.linux.UnusedPages;
-import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -284,7 +283,7 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
     List<String> bottlenecks() {
         BulkLinks links = bulkLinks;
         List<String> ofSocket = underlay.bottlenecks();
-        return links == null ? ofSocket : links.bottlenecks(ofSocket, counters.get(Counter.UNDERLAY_RECEIVED_BYTES));
+        return links == null ? ofSocket : links.bottlenecks(ofSocket);
     }
 
     /** Delivers an IGMP or MLD query to an endpoint. Does not block. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -81,7 +82,7 @@ class BulkLinksTest {
         }
 
         String lastEnd() {
-            return links.bottlenecks(List.of("small buffer"), Long.MAX_VALUE).getLast();
+            return links.bottlenecks(List.of("small buffer")).getLast();
         }
     }
 
@@ -142,6 +143,20 @@ class BulkLinksTest {
     }
 
     @Test
+    void aReceiverThatWasPausedStillGetsEveryPacket() {
+        SendingLink link = open();
+        long accepted = IntStream.range(0, 1000)
+                .takeWhile(_ -> send(link, packet(LARGE)))
+                .count();
+        sender.tick(4 * LinkQuality.TICKS_PER_CHECK);
+        serveUntil(() -> receiver.packets.size() == accepted);
+        receiver.tick(1);
+        serveUntil(() -> !link.hasUnconfirmed());
+        sender.tick(1);
+        assertThat(link.endReason()).contains("not confirmed");
+    }
+
+    @Test
     void smallPacketsFollowTheLargeOnesOfTheirFlowUntilThoseAreConfirmed() {
         assertThat(send(open(), packet(LARGE))).isTrue();
         serveUntil(() -> !receiver.packets.isEmpty());
@@ -158,14 +173,16 @@ class BulkLinksTest {
     }
 
     @Test
-    void aLinkWithoutReceiptsEndsWithinASecond() {
+    void aLinkWithoutReceiptsIsAvoidedWithinASecondAndThenEnds() {
         SendingLink link = open();
         assertThat(send(link, packet(LARGE))).isTrue();
         sender.tick(LinkQuality.TICKS_PER_CHECK);
         assertThat(takes(FLOW, LARGE)).isTrue();
         sender.tick(LinkQuality.TICKS_PER_CHECK);
-        assertThat(link.endReason()).contains("not confirmed");
         assertThat(takes(FLOW, LARGE)).isFalse();
+        assertThat(link.endReason()).isNull();
+        sender.tick(SendingLink.DRAIN_TICKS);
+        assertThat(link.endReason()).contains("not confirmed");
         assertThat(send(link, packet(LARGE))).isFalse();
     }
 
@@ -235,11 +252,14 @@ class BulkLinksTest {
 
     @Test
     void theLimitsOfUdpAreNotReportedWhileLinksCarryMostTraffic() {
-        assertThat(send(open(), packet(LARGE))).isTrue();
-        serveUntil(() -> !receiver.packets.isEmpty());
-        assertThat(receiver.links.bottlenecks(List.of("small buffer"), LARGE + 1000))
-                .isEmpty();
-        assertThat(receiver.links.bottlenecks(List.of("small buffer"), 3 * LARGE))
-                .containsExactly("small buffer");
+        SendingLink link = open();
+        for (int i = 0; i < 100; i++) {
+            assertThat(send(link, packet(LARGE))).isTrue();
+            serveUntil(() -> !receiver.packets.isEmpty());
+            receiver.packets.clear();
+        }
+        assertThat(receiver.links.bottlenecks(List.of("small buffer"))).isEmpty();
+        var _ = invite();
+        assertThat(receiver.links.bottlenecks(List.of("small buffer"))).containsExactly("small buffer");
     }
 }

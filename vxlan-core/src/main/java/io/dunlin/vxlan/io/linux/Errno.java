@@ -22,6 +22,7 @@ final class Errno {
     static final int EINVAL = 22;
     static final int ENFILE = 23;
     static final int EMFILE = 24;
+    static final int EPIPE = 32;
     static final int ERANGE = 34;
     static final int EPROTO = 71;
     static final int EBADFD = 77;
@@ -34,8 +35,10 @@ final class Errno {
     static final int ENETDOWN = 100;
     static final int ENETUNREACH = 101;
     static final int ECONNABORTED = 103;
+    static final int ECONNRESET = 104;
     static final int ENOBUFS = 105;
     static final int ENOTCONN = 107;
+    static final int ETIMEDOUT = 110;
     static final int ECONNREFUSED = 111;
     static final int EHOSTUNREACH = 113;
     static final int EALREADY = 114;
@@ -65,6 +68,7 @@ final class Errno {
             case EINVAL -> "EINVAL (invalid argument)";
             case ENFILE -> "ENFILE (too many open files in the system)";
             case EMFILE -> "EMFILE (too many open files)";
+            case EPIPE -> "EPIPE (broken pipe)";
             case ERANGE -> "ERANGE (out of range)";
             case EPROTO -> "EPROTO (protocol error)";
             case EBADFD -> "EBADFD (descriptor in a bad state)";
@@ -76,7 +80,9 @@ final class Errno {
             case EADDRNOTAVAIL -> "EADDRNOTAVAIL (address not available)";
             case ENETDOWN -> "ENETDOWN (network is down)";
             case ENETUNREACH -> "ENETUNREACH (network unreachable)";
+            case ECONNRESET -> "ECONNRESET (connection reset)";
             case ENOBUFS -> "ENOBUFS (no buffer space)";
+            case ETIMEDOUT -> "ETIMEDOUT (timed out)";
             case ECONNREFUSED -> "ECONNREFUSED (connection refused)";
             case EHOSTUNREACH -> "EHOSTUNREACH (host unreachable)";
             default -> "errno " + errno;

@@ -19,8 +19,8 @@ final class ReceiveLimits {
     /** Below this setting, one connection's window can overflow the buffer. */
     private static final int AMPLE_BUFFER = 4 << 20;
 
-    /** A datagram above this size nearly fills a common MTU, so it is probably part of a larger write. */
-    private static final int LARGE_DATAGRAM = 1200;
+    /** A datagram above this size is probably part of a larger write. TCP falls back to such segments after timeouts. */
+    private static final int LARGE_DATAGRAM = 1024;
 
     /** Less bulk traffic than this does not deserve a change to the host. */
     private static final long BULK_BYTES = 64 << 20;
