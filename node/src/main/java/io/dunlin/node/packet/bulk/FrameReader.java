@@ -41,7 +41,7 @@ final class FrameReader {
         return total;
     }
 
-    /** Appends packets until the batch is full or the stream has no more. The batch must have room for the largest. */
+    /** Appends packets until the batch is full or the stream is drained. The batch must have room for the largest. */
     void read(PacketBatch batch) throws IOException {
         Memory memory = batch.memory();
         boolean mayHaveMore = true;
