@@ -4,20 +4,21 @@ from .figures import Figure, Part
 
 ROUNDS = 5
 BRIEFLY = f"--rounds {ROUNDS} --secs 1"
-LOADS = {"stream": "One stream, Gbit/s", "kafka-produce": "Kafka's producer, records/s", "kafka-consume": "Kafka's consumer, records/s",
+LOADS = {"stream": "One stream, Gbit/s", "streams": "Eight streams, Gbit/s",
+         "kafka-produce": "Kafka's producer, records/s", "kafka-consume": "Kafka's consumer, records/s",
          "grpc": "gRPC, 32 at a time, calls/s", "grpc-serial": "gRPC, one at a time, calls/s", "jetty": "Jetty, requests/s",
-         "round-trip": "Round trip of 64 bytes, µs"}
-LIMITS = {"stream": ("A cipher call for each packet", 16), "kafka-consume": ("One fetch at a time", 71),
+         "jetty-start": "Jetty's first 10 s", "round-trip": "Round trip of 64 bytes, µs", "beside-stream": "Its p99 beside a stream"}
+LIMITS = {"stream": ("Time in the kernel", 96), "kafka-consume": ("One fetch at a time", 71),
           "grpc": ("Context switches in gRPC", 71), "round-trip": ("Two system calls for each read", 71)}
 
 PARTS = [
-    Part("tls", f"--rounds 11 --warm-up 480 --rows {','.join(LOADS)}", 13, {
+    Part("tls", f"--path pods --rounds 11 --starts 3 --warm-up 600 --rows {','.join(LOADS)}", 20, {
         "sidecars": [Figure(label, row, "agent", "sidecars", *LIMITS.get(row, ("", 0))) for row, label in LOADS.items()],
         "tls": [Figure(label, row, "agent", "tls") for row, label in LOADS.items()],
         "wireguard-go": [Figure(label, row, "agent", "wireguard-go") for row, label in LOADS.items()],
         "engines": [
             Figure("With ipsec-mb, Gbit/s", "stream", "agent-ipsec-mb", "agent"),
-            Figure("With the JDK's cipher", "stream", "agent-jdk", "agent", "Set-up and copies for each packet", 16),
+            Figure("With the JDK's cipher", "stream", "agent-jdk", "agent"),
             Figure("On Java 21", "stream", "agent-21", "agent"),
             Figure("On Java 17", "stream", "agent-17", "agent"),
         ],
