@@ -55,11 +55,11 @@ class Jvms(Hosts):
         self.answer(name, START_TIMEOUT)
         return process
 
-    def launch(self, name, host, flags, program, *arguments, jdk=None, class_path=None):
+    def launch(self, name, host, flags, program, *arguments, jdk=None, class_path=None, group=None):
         command = ["ip", "netns", "exec", self.ns(host), f"{jdk or self.jdk}/bin/java", *flags, "-cp", class_path or self.class_path,
                    program, *arguments]
         with open(self.directory / f"{name}.log", "w") as log:
-            process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True,
+            process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True, group=group,
                                        env={**os.environ, "XDG_RUNTIME_DIR": str(self.directory)})
         self.processes.append((process, f"{name}.log"))
         self.jvms[name] = process
