@@ -30,24 +30,34 @@ final class RttEstimator {
      */
     private long margin;
 
+    /**
+     * The most that a sample counts for. Unlike a kernel, this stack pauses with its JVM, and a sample that spans a pause
+     * would delay the next retransmission by minutes. On a path that really is slow, the limit rises with each round trip.
+     * This field and the backoff are short to keep an idle connection small.
+     */
+    private short maxSampleSeconds = (short) TimeUnit.NANOSECONDS.toSeconds(FALLBACK_TIMEOUT);
+
     private long nextDecay;
     private long timeout = INITIAL_TIMEOUT;
-    private int backoff;
+    private short backoff;
 
     /** Updates the estimate with a positive RTT sample. Only a sample ends the backoff (Karn's algorithm). */
-    void measure(long sample, long nowNanos) {
+    void measure(long elapsed, long nowNanos) {
+        if (nowNanos >= nextDecay) {
+            long maxSample = Math.clamp(2 * timeout, FALLBACK_TIMEOUT, MAX_TIMEOUT);
+            maxSampleSeconds = (short) TimeUnit.NANOSECONDS.toSeconds(maxSample);
+            nextDecay = nowNanos + Math.min(elapsed, maxSample);
+            margin -= margin / 4;
+        }
+        long sample = Math.min(elapsed, TimeUnit.SECONDS.toNanos(maxSampleSeconds));
         if (smoothed == 0) {
             smoothed = sample;
             variation = sample / 2;
-            minRtt = sample;
+            minRtt = elapsed;
         } else {
             variation = (3 * variation + Math.abs(smoothed - sample)) / 4;
             smoothed = (7 * smoothed + sample) / 8;
-            minRtt = Math.min(minRtt, sample);
-        }
-        if (nowNanos >= nextDecay) {
-            nextDecay = nowNanos + sample;
-            margin -= margin / 4;
+            minRtt = Math.min(minRtt, elapsed);
         }
         margin = Math.max(margin, 4 * variation);
         timeout = smoothed + Math.max(MIN_MARGIN, margin);
@@ -79,7 +89,7 @@ final class RttEstimator {
     }
 
     void backOff() {
-        backoff = Math.min(backoff + 1, MAX_BACKOFF);
+        backoff = (short) Math.min(backoff + 1, MAX_BACKOFF);
     }
 
     /** Ends the backoff of zero window probes, which says nothing about the path. */

@@ -211,6 +211,11 @@ final class ScriptedPeer {
         return this;
     }
 
+    /** Advances the time without running the timers, as if the worker were the first thread to resume. */
+    void pauseUntilInput(long millis) {
+        now += TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
     int waiting() {
         return sent.size();
     }

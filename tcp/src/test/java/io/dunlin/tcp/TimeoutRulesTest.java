@@ -67,6 +67,29 @@ class TimeoutRulesTest {
         assertThat(rtt.timeout()).isEqualTo(3 * sample);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10})
+    void acksThatAPauseHasDelayedLeaveTheTimeoutShort(int segments) {
+        TcpConnection connection = script.establish(0xffff, 1);
+        connection.write(DATA, 0, segments * SEGMENT);
+        script.pauseUntilInput(60_000);
+        for (int i = 1; i <= segments; i++) {
+            script.acknowledge(i * SEGMENT);
+        }
+        connection.write(DATA, 0, 10);
+        assertThat(script.sendTimes(120_000).getFirst()).isLessThan(10_000);
+    }
+
+    @Test
+    void theTimeoutAdaptsToAVerySlowPathInThreeRoundTrips() {
+        var rtt = new RttEstimator();
+        long roundTrip = TimeUnit.SECONDS.toNanos(30);
+        for (int i = 1; i <= 3; i++) {
+            rtt.measure(roundTrip, i * roundTrip);
+        }
+        assertThat(rtt.timeout()).isGreaterThan(roundTrip);
+    }
+
     @Test
     void theOldestSegmentIsRetransmittedAtDoublingIntervalsOfAtMostTwoMinutes() {
         script.establish(0xffff, 500).write(DATA, 0, 3 * SEGMENT);
