@@ -3,12 +3,14 @@ package io.dunlin.node.packet.bulk;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -140,6 +143,29 @@ class BulkLinksTest {
         serveUntil(() -> receiver.packets.size() == accepted.size());
         assertThat(receiver.packets).isNotEmpty().containsExactlyElementsOf(accepted);
         assertThat(send(link, packet(100))).isTrue();
+    }
+
+    /** Native calls allocate their arguments until they are compiled, so the rounds continue until then. */
+    @Test
+    @Tag("slow")
+    void aWarmLinkAllocatesNothing() throws IOException {
+        SendingLink link = open();
+        byte[] packet = packet(LARGE);
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long allocated = Long.MAX_VALUE;
+        int received = 0;
+        for (int round = 0; round < 5000 && (allocated > 0 || received == 0); round++) {
+            received = 0;
+            long before = threads.getCurrentThreadAllocatedBytes();
+            for (int i = 0; i < 100; i++) {
+                var _ = takes(FLOW, LARGE) && send(link, packet);
+                receiver.batch.clear();
+                received += receiver.links.receive(receiver.batch);
+            }
+            allocated = threads.getCurrentThreadAllocatedBytes() - before;
+        }
+        assertThat(received).isPositive();
+        assertThat(allocated).isZero();
     }
 
     @Test
