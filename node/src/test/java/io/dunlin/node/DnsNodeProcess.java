@@ -5,6 +5,7 @@ import io.dunlin.gossip.Profile;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 
 /**
  * Runs a node in a separate process with its own resolv.conf, so that a test can kill it. One workload is attached to
@@ -28,12 +29,14 @@ final class DnsNodeProcess {
     public static void main(String[] arguments) throws IOException {
         String name = "n" + arguments[0];
         String host = String.valueOf(Integer.parseInt(arguments[0]) + 1);
-        var node = OverlayNode.start(NodeConfig.named(name)
+        NodeConfig config = NodeConfig.named(name)
                 .dataPath(arguments[1])
                 .gossip(GossipConfig.named(name)
                         .listen(arguments[1])
                         .profile(Profile.local())
-                        .join(arguments[2])));
+                        .join(arguments[2]));
+        // A killed node keeps its names for the grace period.
+        var node = OverlayNode.start(config, NodeOptions.DEFAULT.gracePeriod(Duration.ofSeconds(1)));
         node.network(NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24"))
                 .attach(endpoint(arguments).address("10.0.0." + host).device("eth0"));
         OverlayNetwork closed = node.network(
