@@ -281,6 +281,12 @@ def swarm():
     return results
 
 
+def has_final_certificates():
+    """Docker can fail to leave a swarm while a rotation of the root CA still writes into its directory."""
+    shown = api.inspect_swarm()
+    return not shown["RootRotationInProgress"] and all(each["Description"].get("TLSInfo") == shown["TLSInfo"] for each in api.nodes())
+
+
 def init():
     """Leaves the swarm, and initializes one with each group of options."""
     groups = {
@@ -298,6 +304,7 @@ def init():
             shown = api.inspect_swarm()
             results[name + " shows"] = {key: shown[key] for key in ("Spec", "DefaultAddrPool", "SubnetSize")}
             results[name + " twice"] = status(api.init_swarm, "127.0.0.1", "0.0.0.0:12378")
+            until(has_final_certificates)
     results["left"] = [api.leave_swarm(force=True), status(api.inspect_swarm), api.leave_swarm(force=True)]
     return results
 
