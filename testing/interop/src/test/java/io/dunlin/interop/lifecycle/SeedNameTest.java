@@ -50,7 +50,7 @@ class SeedNameTest {
     @Test
     void aJvmStartsWhileAMemberIsPausedAndItsFirstCallToThatMemberSucceeds() {
         List<Host> hosts = hosts(3);
-        jvm(hosts, 2, "seeds.test", "").start().awaitLine("ready as ");
+        patientSeed(hosts.get(2)).start().awaitLine("ready as ");
         Child paused = jvm(hosts, 0, "seeds.test", ",service=db,allow-from=api").start();
         paused.awaitLine("ready as ");
 
@@ -86,6 +86,20 @@ class SeedNameTest {
                 .options("-Djdk.net.hosts.file=" + host.write("hosts", records))
                 .agent("name=jvm" + number + ",join=" + join + ",encrypted,listen=overlay,key-file="
                         + host.write("key", StartFailureTest.KEY) + options);
+    }
+
+    /**
+     * Prepares a seed with slow failure detection. A JVM does not learn of a member that has already been declared failed
+     * (docs/internals/timeouts.md), which by default can happen before a busy machine has started that JVM.
+     */
+    private static Jvm patientSeed(Host host) {
+        host.write("key", StartFailureTest.KEY);
+        host.write("node.yaml", """
+                dataPath: {address: %s}
+                gossip: {keyFile: key, profile: wan}
+                networks: [{name: overlay, encrypted: true}]
+                """.formatted(host.address()));
+        return host.java(Puppet.class, "listen-everywhere").agentVerbatim("name=seed,config=node.yaml");
     }
 
     private static void signal(String name, Child child) {
