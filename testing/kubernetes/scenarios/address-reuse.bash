@@ -14,6 +14,7 @@ while [ $reuses -lt "${ROUNDS:-50}" ]; do
     app=${apps[round % 2]}
     pod=$app-visitor-$round
     on 2 rm -f /var/lib/cni/networks/pods/last_reserved_ip.0 # The next pod then gets the lowest free address.
+    on 2 ip neighbor flush dev cni0 # Otherwise, a pod that sends nothing is unreachable until its predecessor's ARP entry expires.
     NAME=$pod SPEC='nodeName: h2' bare_pod "$app" 'exec run Server' "$(probe readiness /health)" "$(pre_stop)" | apply
     await "a call to $pod" has_logged client "^ok .* $pod\$"
     address=$(kubectl get pod "$pod" --output 'jsonpath={.status.podIP}')
