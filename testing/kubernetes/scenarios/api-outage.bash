@@ -28,3 +28,9 @@ await_rollout
 await_balanced
 require_no_more_failures_than_control "the outage"
 ! grep misdirected calls || fail "calls were misdirected"
+
+# The controllers and CoreDNS reconnect with a backoff. Until then, the next scenario's Services would have no names.
+{ service later later 'clusterIP: None, ports: [{port: 8080}]' && MODE=none server later 1; } | apply
+await_rollout
+await "a new Service to resolve" fetch later http://later:8080/
+say "a new Service resolves without the agent"
