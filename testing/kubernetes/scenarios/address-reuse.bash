@@ -2,7 +2,7 @@
 # Needs: programs control alone
 { service web web && server web 1 && service cart cart && server cart 1; } | apply
 await_rollout
-client http://{web,cart}:8080/ | apply
+SPEC='nodeName: h2' client http://{web,cart}:8080/ | apply # On the visitors' bridge, it has ARP entries of its own for them.
 await_calls 20
 start_counting_calls
 

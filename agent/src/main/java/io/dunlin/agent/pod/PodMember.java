@@ -94,6 +94,9 @@ public final class PodMember implements Closeable {
     private final long startedAt = System.nanoTime();
     private volatile boolean hasWaitedForView;
 
+    /** Only the timer's thread uses this. */
+    private boolean hasAnnounced;
+
     /** Runs the periodic task, and starts the threads of probes so that they inherit nothing from the program's. */
     private final ScheduledExecutorService timer;
 
@@ -241,7 +244,13 @@ public final class PodMember implements Closeable {
     }
 
     private void tick(Set<String> reported) {
-        dispatcher.prepareCalled(watch.view());
+        ClusterView view = watch.view();
+        if (!hasAnnounced && !view.members().isEmpty()) {
+            hasAnnounced = true;
+            Neighbors.announce(
+                    address, view.members().stream().map(Pod::address).toList(), PORT);
+        }
+        dispatcher.prepareCalled(view);
         firewall.tick();
         List<String> problems = watch.problems();
         reported.retainAll(problems);

@@ -206,6 +206,27 @@ class PodNamespaceTest {
     }
 
     @Test
+    void aNeighborThatKnewThePreviousHolderOfAnAddressReachesTheNewOne() throws IOException {
+        prepare("strict");
+        Child caller = member(client, "permissive").start();
+        var _ = ask(caller, "listen socket 0.0.0.0:8080");
+        // The entry outlives the test, so only the new pod can correct it.
+        String script = """
+                device=$(ip -oneline route get ADDRESS | cut -d ' ' -f 3)
+                echo 3600000 >/proc/sys/net/ipv4/neigh/$device/base_reachable_time_ms
+                ip neighbor replace ADDRESS dev $device lladdr 02:00:00:00:00:99 nud reachable
+                """.replace("ADDRESS", WEB);
+        lab.namespaces().run("client", "sh", "-ec", script).orFail();
+        lab.namespaces().run("web", "ip", "neighbor", "flush", "all").orFail();
+
+        var _ = ask(member(web, "strict").start(), "listen socket 0.0.0.0:8080");
+
+        while (!ask(caller, "call socket " + SERVICE + " /").endsWith("client at " + CLIENT)) {
+            assertThat(caller.output()).doesNotContain("warning: calls fail");
+        }
+    }
+
+    @Test
     void anAgentThatCannotHelpStepsAsideUnlessThePodIsStrict() throws IOException {
         prepare("permissive");
         Child supervisor = member(web, "permissive").start();
