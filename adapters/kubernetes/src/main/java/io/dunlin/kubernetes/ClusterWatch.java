@@ -83,6 +83,11 @@ public final class ClusterWatch implements AutoCloseable {
         return publisher.awaitFirstView(timeout);
     }
 
+    /** Returns whether {@link #awaitFirstView} would succeed at once. */
+    public boolean hasFirstView() {
+        return publisher.hasFirstView();
+    }
+
     /** Returns the current problems, each with its cause and its remedy. */
     public List<String> problems() {
         if (isClosed()) {

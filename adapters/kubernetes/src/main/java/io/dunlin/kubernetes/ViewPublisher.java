@@ -54,6 +54,10 @@ final class ViewPublisher {
         return firstView.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
     }
 
+    boolean hasFirstView() {
+        return firstView.getCount() == 0;
+    }
+
     List<String> problems() {
         return List.copyOf(problems.values());
     }

@@ -244,8 +244,9 @@ public final class PodMember implements Closeable {
     }
 
     private void tick(Set<String> reported) {
+        boolean isComplete = watch.hasFirstView(); // An earlier view can lack the neighbors' namespace.
         ClusterView view = watch.view();
-        if (!hasAnnounced && !view.members().isEmpty()) {
+        if (!hasAnnounced && isComplete && !view.members().isEmpty()) {
             hasAnnounced = true;
             Neighbors.announce(
                     address, view.members().stream().map(Pod::address).toList(), PORT);
