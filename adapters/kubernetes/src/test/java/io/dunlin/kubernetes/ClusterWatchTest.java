@@ -58,6 +58,7 @@ class ClusterWatchTest {
         try (var server = new MockApiServer(directory);
                 var watch = start(server, "shop", "bank")) {
             assertThat(watch.awaitFirstView(Duration.ZERO)).isFalse();
+            assertThat(watch.hasFirstView()).isFalse();
             assertThat(threads()).hasSize(5).allMatch(Thread::isDaemon);
 
             String members = service(Members.STRICT, "None") + "," + service(Members.PERMISSIVE, "None");
@@ -66,6 +67,7 @@ class ClusterWatchTest {
             server.answer(Resource.services("bank"), status(403));
             server.answer(Resource.slices("bank"), ok(list("1")));
             assertThat(watch.awaitFirstView(LONG)).isTrue();
+            assertThat(watch.hasFirstView()).isTrue();
             assertThat(views.remove()).isSameAs(watch.view());
             assertThat(watch.problems()).singleElement().asString().contains("services in namespace bank (403)");
 
