@@ -1,8 +1,9 @@
 package io.dunlin.agent.pod;
 
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.ipam.Address;
+import io.dunlin.ipam.Subnet;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.InterfaceAddress;
@@ -43,13 +44,9 @@ final class Neighbors {
 
     /** Returns the first few other members in the pod's subnet. */
     static List<InetAddress> select(InetAddress own, int prefix, List<InetAddress> members) {
-        byte[] bytes = own.getAddress();
-        var bits = new BigInteger(1, bytes);
-        int hostBits = bytes.length * Byte.SIZE - prefix;
+        Subnet subnet = Subnet.of(Address.of(own), prefix);
         return members.stream()
-                .filter(member -> !member.equals(own) && member.getAddress().length == bytes.length)
-                .filter(member ->
-                        new BigInteger(1, member.getAddress()).xor(bits).bitLength() <= hostBits)
+                .filter(member -> !member.equals(own) && subnet.contains(Address.of(member)))
                 .limit(MAX_NOTIFIED)
                 .toList();
     }
