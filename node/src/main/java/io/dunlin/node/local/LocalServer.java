@@ -41,9 +41,12 @@ public final class LocalServer implements AutoCloseable {
      */
     private static final int BACKLOG = 4096;
 
+    /** The free heap that a new connection requires. It is below the size at which G1 gives an array its own region. */
+    private static final int HEADROOM_BYTES = 256 << 10;
+
     private final String name;
     private final Closeable address;
-    private final ServerSocketChannel listener;
+    private final UnixAcceptor listener;
     private final Duration stepTimeout;
     private final Service service;
     private final Connections connections;
@@ -64,7 +67,7 @@ public final class LocalServer implements AutoCloseable {
     private LocalServer(
             String name,
             Closeable address,
-            ServerSocketChannel listener,
+            UnixAcceptor listener,
             int maxConnections,
             Duration stepTimeout,
             Service service) {
@@ -107,7 +110,8 @@ public final class LocalServer implements AutoCloseable {
         try {
             var file = SocketFile.bind(
                     path, purpose, random, temporary -> listener.bind(UnixDomainSocketAddress.of(temporary), BACKLOG));
-            var server = new LocalServer(name, file::close, listener, maxConnections, stepTimeout, service);
+            var acceptor = new UnixAcceptor(listener, HEADROOM_BYTES);
+            var server = new LocalServer(name, file::close, acceptor, maxConnections, stepTimeout, service);
             Thread.ofPlatform().daemon().name(name).start(RestartingLoop.of(server::accept));
             return server;
         } catch (IOException | RuntimeException e) {
