@@ -19,6 +19,9 @@ final class Gossiper {
     private final PacketSender sender;
     private final Runnable afterRound;
 
+    /** Created in advance, because a method reference that is first evaluated on a full heap can stay unusable. */
+    private final Runnable tickTask = this::tick;
+
     /** The time of the latest round. Later rounds keep its phase, so that members do not gossip in lockstep. */
     private long roundNanos;
 
@@ -44,20 +47,20 @@ final class Gossiper {
 
     void start() {
         remindedNanos = clock.nanoTime();
-        clock.schedule(random.nextLong(profile.gossipInterval().toNanos()), this::tick);
+        clock.schedule(random.nextLong(profile.gossipInterval().toNanos()), tickTask);
     }
 
     /** Resumes the rounds, because an update has been queued. */
     void wake() {
         if (isAsleep) {
             long interval = profile.gossipInterval().toNanos();
-            clock.schedule(interval - (clock.nanoTime() - roundNanos) % interval, this::tick);
+            clock.schedule(interval - (clock.nanoTime() - roundNanos) % interval, tickTask);
             isAsleep = false;
         }
     }
 
     private void tick() {
-        Clock.Timer next = clock.schedule(profile.gossipInterval().toNanos(), this::tick);
+        Clock.Timer next = clock.schedule(profile.gossipInterval().toNanos(), tickTask);
         roundNanos = clock.nanoTime();
         table.purgeDeparted(roundNanos, profile.gossipToTheDead().toNanos());
         gossip();

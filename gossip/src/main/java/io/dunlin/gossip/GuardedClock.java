@@ -43,17 +43,16 @@ final class GuardedClock implements Clock {
         return clock.schedule(delayNanos, () -> runTimer(task));
     }
 
-    /** Passes on an {@link OutOfMemoryError}, because the event loop then repeats a timer that has no successor. */
+    /** Passes on the errors of a full heap. The event loop logs them, and repeats a timer that has no successor. */
     private void runTimer(Runnable task) {
         try {
             if (!stopped.getAsBoolean()) {
                 task.run();
             }
+        } catch (OutOfMemoryError | InternalError e) {
+            throw e; // Reporting it here would need memory, and could replace it with another error.
         } catch (RuntimeException | VirtualMachineError e) {
             drops.count(DropReason.FAILED, e.toString(), null);
-            if (e instanceof OutOfMemoryError) {
-                throw e;
-            }
         }
     }
 

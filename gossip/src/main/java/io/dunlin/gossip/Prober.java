@@ -39,6 +39,9 @@ final class Prober {
     private final BlockedTransportDetector blockedTransports;
     private final ProtocolHooks routing;
 
+    /** Created in advance, because a method reference that is first evaluated on a full heap can stay unusable. */
+    private final Runnable nextTask = this::next;
+
     Prober(
             ProtocolConfig config,
             Clock clock,
@@ -72,13 +75,13 @@ final class Prober {
      * lockstep.
      */
     void start() {
-        clock.schedule(random.nextLong(profile.probeInterval().toNanos()), this::next);
+        clock.schedule(random.nextLong(profile.probeInterval().toNanos()), nextTask);
     }
 
     private void next() {
         NodeState target = table.nextInRound(state -> MemberTable.isLive(state) && !roster.isSelf(state.name()));
         if (target == null) {
-            clock.schedule(profile.probeInterval().toNanos(), this::next);
+            clock.schedule(profile.probeInterval().toNanos(), nextTask);
         } else {
             new Probe(target).begin();
         }

@@ -50,6 +50,9 @@ final class PushPuller {
     private final DepartureGuard departures;
     private final RepairExchanges repairs;
 
+    /** Created in advance, because a method reference that is first evaluated on a full heap can stay unusable. */
+    private final Runnable tickTask = this::tick;
+
     PushPuller(
             Profile profile,
             Clock clock,
@@ -89,11 +92,11 @@ final class PushPuller {
     record Exchange(int updates, @Nullable String error) {}
 
     void start() {
-        clock.schedule(random.nextLong(interval()), this::tick);
+        clock.schedule(random.nextLong(interval()), tickTask);
     }
 
     private void tick() {
-        clock.schedule(interval(), this::tick);
+        clock.schedule(interval(), tickTask);
         withRandomMember(exchange -> {});
     }
 

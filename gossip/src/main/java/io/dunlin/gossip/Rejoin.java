@@ -53,6 +53,9 @@ final class Rejoin implements Observer {
     private final Seeds seeds;
     private final ForeignNodes foreignNodes;
 
+    /** Created in advance, because a method reference that is first evaluated on a full heap can stay unusable. */
+    private final Runnable runRoundTask = this::runRound;
+
     Rejoin(
             Profile profile,
             Clock clock,
@@ -73,7 +76,7 @@ final class Rejoin implements Observer {
     private record Failed(InetSocketAddress address, long incarnation, long sinceNanos) {}
 
     void start() {
-        clock.schedule(random.nextLong(intervalNanos()), this::runRound);
+        clock.schedule(random.nextLong(intervalNanos()), runRoundTask);
     }
 
     int remembered() {
@@ -116,7 +119,7 @@ final class Rejoin implements Observer {
     }
 
     private void runRound() {
-        clock.schedule(intervalNanos(), this::runRound);
+        clock.schedule(intervalNanos(), runRoundTask);
         evictExpired();
         if (!failed.isEmpty() && shouldAttempt(Math.max(ATTEMPTS, failed.size()))) {
             var all = new ArrayList<>(failed.values());

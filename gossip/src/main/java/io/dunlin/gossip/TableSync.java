@@ -67,6 +67,9 @@ final class TableSync {
     /** The pending results of {@link #synchronize}, by member. */
     private final Map<String, CompletableFuture<Boolean>> comparisons = new HashMap<>();
 
+    /** Created in advance, because a method reference that is first evaluated on a full heap can stay unusable. */
+    private final Runnable compareRegularlyTask = this::compareRegularly;
+
     /** Receives the discrepancies found by anti-entropy, other than missing rows. */
     interface Listener {
         /**
@@ -94,7 +97,7 @@ final class TableSync {
         this.fetch = fetch;
         this.listener = listener;
         this.roundNanos = peers.nanoTime();
-        this.nextRound = peers.clock().schedule(peers.jitter(INTERVAL.toNanos()), this::compareRegularly);
+        this.nextRound = peers.clock().schedule(peers.jitter(INTERVAL.toNanos()), compareRegularlyTask);
     }
 
     /** Adds the summary to an outgoing packet, if a round is due and the summary fits into that many bytes. */
@@ -112,7 +115,7 @@ final class TableSync {
 
     private void endRound(long delayNanos) {
         roundNanos = peers.nanoTime();
-        nextRound = peers.clock().schedule(delayNanos, this::compareRegularly);
+        nextRound = peers.clock().schedule(delayNanos, compareRegularlyTask);
     }
 
     private void compareRegularly() {

@@ -75,7 +75,7 @@ final class HealthMonitor {
     private void deliver(Consumer<OverlayHealth> listener, OverlayHealth health) {
         try {
             listener.accept(health);
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError | InternalError e) {
             throw e; // The loop restarts, and reports the health again.
         } catch (Throwable e) {
             LOG.error("node {}: a health listener has failed", attached.node().name(), e);

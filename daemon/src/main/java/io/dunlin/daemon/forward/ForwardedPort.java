@@ -100,7 +100,8 @@ public final class ForwardedPort implements Forwarding {
         } else {
             try {
                 BlockingThreads.builder().name("forward-requests").start(() -> serve(client));
-            } catch (OutOfMemoryError e) { // The heap is full, or the process has reached its limit of threads.
+            } catch (OutOfMemoryError | InternalError e) {
+                // The heap is full, or the process has reached its limit of threads.
                 budget.release(CONNECTION_MEMORY);
                 permits.release();
                 reset(client);

@@ -105,7 +105,8 @@ public final class ForwardedUdpPort implements Forwarding {
         clients.put(client, socket);
         try {
             BlockingThreads.builder().name("forward-udp-responses").start(() -> relayReplies(client, socket));
-        } catch (OutOfMemoryError e) { // The heap is full, or the process has reached its limit of threads.
+        } catch (OutOfMemoryError | InternalError e) {
+            // The heap is full, or the process has reached its limit of threads.
             clients.remove(client);
             budget.release(CLIENT_MEMORY);
             socket.close();

@@ -149,7 +149,8 @@ public final class LinkServer {
                 var _ = new TcpStream(channel).write(Preamble.refusal(Status.BUSY));
                 SocketStream.close(channel);
             }
-        } catch (IOException | OutOfMemoryError e) { // The latter means that the limit on threads has been reached.
+        } catch (IOException | OutOfMemoryError | InternalError e) {
+            // The heap is full, or the process has reached its limit of threads.
             unproven.refuse(channel, LinkCounter.NOT_ACCEPTED);
             LOG.debug("could not accept a link", e);
         }

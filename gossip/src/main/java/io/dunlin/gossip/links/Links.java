@@ -161,7 +161,8 @@ public final class Links implements AutoCloseable {
         var _ = result.whenComplete((_, _) -> dials.remove(thread));
         try {
             thread.start();
-        } catch (OutOfMemoryError e) { // The limit on threads has been reached.
+        } catch (OutOfMemoryError | InternalError e) {
+            // The heap is full, or the process has reached its limit of threads.
             result.completeExceptionally(failure(targets.toString(), e));
         }
     }

@@ -266,7 +266,8 @@ public final class EventLoop implements Executor {
         hasScheduled = false;
         try {
             timer.run();
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError | InternalError e) {
+            // The JDK throws the latter if the heap is full when a lambda expression is first evaluated.
             if (!hasScheduled) {
                 timers.retry(timer, elapsedNanos() + FAILURE_PAUSE_NANOS);
             }

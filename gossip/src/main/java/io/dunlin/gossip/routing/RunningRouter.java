@@ -48,6 +48,10 @@ final class RunningRouter {
     private final Admission admission;
     private final LinkWarnings warnings;
     private final Set<String> connecting = new HashSet<>();
+
+    /** Created in advance, because a method reference that is first evaluated on a full heap can stay unusable. */
+    private final Runnable tickTask = this::tick;
+
     private @Nullable RoutingAnnouncement announced;
 
     RunningRouter(
@@ -83,7 +87,7 @@ final class RunningRouter {
 
     void start() {
         announce();
-        context.clock().schedule(TICK_NANOS, this::tick);
+        context.clock().schedule(TICK_NANOS, tickTask);
     }
 
     private void announce() {
@@ -99,7 +103,7 @@ final class RunningRouter {
     }
 
     private void tick() {
-        context.clock().schedule(TICK_NANOS, this::tick);
+        context.clock().schedule(TICK_NANOS, tickTask);
         links.tick();
         context.directory().prune(membership::isKnown);
         transport.prune();

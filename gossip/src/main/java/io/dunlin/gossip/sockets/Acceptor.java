@@ -51,7 +51,7 @@ final class Acceptor {
                 }
                 accepted.accept(connection);
             }
-        } catch (IOException | OutOfMemoryError e) {
+        } catch (IOException | OutOfMemoryError | InternalError e) {
             counters.increment(TransportCounter.STREAMS_NOT_ACCEPTED);
             // The timer comes first, because the pause would never end if there were no memory for it.
             loop.schedule(PAUSE_NANOS, () -> {

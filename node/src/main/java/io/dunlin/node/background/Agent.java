@@ -67,7 +67,7 @@ public final class Agent<M> {
         if (inbox.offer(message) && isReading.compareAndSet(false, true)) {
             try {
                 execute(this::read);
-            } catch (OutOfMemoryError e) {
+            } catch (OutOfMemoryError | InternalError e) {
                 isReading.set(false); // Otherwise no later message would start a read either.
                 throw e;
             }

@@ -118,7 +118,7 @@ final class SocketCleaner {
     private static void report(Throwable failure) {
         try {
             Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError | InternalError e) {
             // The report needs memory too, and the remaining sockets matter more.
         }
     }

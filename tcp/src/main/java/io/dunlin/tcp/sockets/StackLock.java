@@ -85,7 +85,7 @@ final class StackLock {
     void unlock(long written) {
         try {
             unlockAfterDeferredWork(written);
-        } catch (OutOfMemoryError _) {
+        } catch (OutOfMemoryError | InternalError _) {
             // The caller's operation has taken effect, and an error would hide how many bytes it has read. The next
             // holder of the lock, which is the timer thread at the latest, repeats the deferred work.
         }

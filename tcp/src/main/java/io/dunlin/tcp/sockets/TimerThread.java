@@ -91,7 +91,7 @@ final class TimerThread {
     private static void report(Throwable failure) {
         try {
             Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError | InternalError e) {
             // The report needs memory too, and the timers matter more.
         }
     }

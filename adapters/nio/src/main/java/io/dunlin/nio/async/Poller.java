@@ -98,7 +98,7 @@ final class Poller {
                 HandlerThreads.daemons("dunlin-nio-poller-")
                         .newThread(() -> run(opened))
                         .start();
-            } catch (OutOfMemoryError e) {
+            } catch (OutOfMemoryError | InternalError e) {
                 opened.close();
                 throw e;
             }
@@ -162,7 +162,7 @@ final class Poller {
     private static void report(Throwable failure) {
         try {
             Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError | InternalError e) {
             // The report needs memory too, and the other channels matter more.
         }
     }

@@ -128,7 +128,7 @@ public final class DnsServer implements AutoCloseable {
         while (!isClosed) {
             try {
                 answerDatagram(responder, memory, packet);
-            } catch (IOException | OutOfMemoryError e) {
+            } catch (IOException | OutOfMemoryError | InternalError e) {
                 // The server was closed, or sending one response failed, which does not affect other queries.
             }
         }
@@ -198,7 +198,7 @@ public final class DnsServer implements AutoCloseable {
                     return;
                 }
                 BlockingThreads.builder().name("dunlin-dns-connection").start(() -> serve(connection));
-            } catch (IOException | OutOfMemoryError e) {
+            } catch (IOException | OutOfMemoryError | InternalError e) {
                 if (!isClosed) {
                     LockSupport.parkNanos(ACCEPT_BACKOFF_NANOS); // UDP queries are still answered during the pause.
                 }

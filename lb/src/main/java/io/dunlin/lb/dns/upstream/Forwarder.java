@@ -67,7 +67,7 @@ public final class Forwarder implements AutoCloseable {
                         release(BACKGROUND_CLIENT);
                     }
                 });
-            } catch (RejectedExecutionException | OutOfMemoryError e) {
+            } catch (RejectedExecutionException | OutOfMemoryError | InternalError e) {
                 release(BACKGROUND_CLIENT);
             }
         }
@@ -117,7 +117,8 @@ public final class Forwarder implements AutoCloseable {
                 }
             });
             return true;
-        } catch (RejectedExecutionException | OutOfMemoryError e) { // The process's limit of threads is a limit too.
+        } catch (RejectedExecutionException | OutOfMemoryError | InternalError e) {
+            // The heap is full, or the process has reached its limit of threads.
             release(asker);
             return false;
         }

@@ -141,7 +141,7 @@ public final class BulkLinks implements AutoCloseable {
                 sockets = new TcpDescriptors();
                 host.watch(sockets);
             }
-        } catch (IOException | OutOfMemoryError e) {
+        } catch (IOException | OutOfMemoryError | InternalError e) {
             close();
             report("cannot open a bulk link: " + e);
         }
@@ -212,7 +212,7 @@ public final class BulkLinks implements AutoCloseable {
                 if (link.socket() == socket) {
                     link.onReady(batch);
                 }
-            } catch (IOException | OutOfMemoryError e) {
+            } catch (IOException | OutOfMemoryError | InternalError e) {
                 link.end(e);
             }
         }

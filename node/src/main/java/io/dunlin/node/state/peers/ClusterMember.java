@@ -229,7 +229,7 @@ public final class ClusterMember implements AutoCloseable {
     private void deliver(Consumer<List<Update>> learn) {
         try {
             learn.accept(batch);
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError | InternalError e) {
             throw e; // The dispatcher restarts with the same batch.
         } catch (RuntimeException | Error e) {
             LOG.error(

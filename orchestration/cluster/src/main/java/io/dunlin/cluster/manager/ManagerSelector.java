@@ -231,7 +231,7 @@ final class ManagerSelector {
             // The manager is there, and the call itself gets the reason.
         } catch (IOException e) {
             return Optional.of(e);
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException | OutOfMemoryError | InternalError e) {
             return Optional.of(new IOException(e));
         }
         responsive.add(address);

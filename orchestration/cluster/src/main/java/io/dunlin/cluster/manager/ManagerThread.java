@@ -55,7 +55,7 @@ final class ManagerThread implements RaftNodeExecutor, RaftNodeLifecycleAware {
                 return;
             } catch (RejectedExecutionException e) {
                 return; // The manager is shutting down, so the task is not needed.
-            } catch (OutOfMemoryError _) {
+            } catch (OutOfMemoryError | InternalError _) {
                 if (thread.isShutdown()) {
                     return;
                 }

@@ -63,7 +63,7 @@ public final class Memberships {
             manager = start.start(Membership.managerSetup(setup, book, advertise));
             Worker worker = Worker.start(Membership.workerSetup(setup, book, listeners), manager.credentials());
             return new Membership(setup, book, listeners, worker, manager, advertise).start();
-        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError | InternalError e) {
             try {
                 if (manager != null) {
                     manager.close();
