@@ -75,9 +75,10 @@ final class HealthMonitor {
     private void deliver(Consumer<OverlayHealth> listener, OverlayHealth health) {
         try {
             listener.accept(health);
-        } catch (OutOfMemoryError | InternalError e) {
-            throw e; // The loop restarts, and reports the health again.
         } catch (Throwable e) {
+            if (RestartingLoop.isOutOfMemory(e)) {
+                throw e; // The loop restarts, and reports the health again.
+            }
             LOG.error("node {}: a health listener has failed", attached.node().name(), e);
         }
     }

@@ -43,6 +43,11 @@ public final class RestartingLoop implements Runnable {
         });
     }
 
+    /** Returns whether a failure is an {@link OutOfMemoryError}, or the {@link InternalError} that wraps one. */
+    public static boolean isOutOfMemory(Throwable failure) {
+        return (failure instanceof InternalError ? failure.getCause() : failure) instanceof OutOfMemoryError;
+    }
+
     @Override
     public void run() {
         Throwable failure;

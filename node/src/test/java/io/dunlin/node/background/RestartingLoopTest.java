@@ -40,6 +40,14 @@ class RestartingLoopTest {
     }
 
     @Test
+    void anInternalErrorMeansAFullHeapOnlyIfThatIsItsCause() {
+        var full = new OutOfMemoryError("as asked for by a test");
+        assertThat(RestartingLoop.isOutOfMemory(full)).isTrue();
+        assertThat(RestartingLoop.isOutOfMemory(new InternalError(full))).isTrue();
+        assertThat(RestartingLoop.isOutOfMemory(new InternalError())).isFalse();
+    }
+
+    @Test
     void anotherExceptionEndsTheLoop() {
         assertThatThrownBy(() -> run(() -> {
                     throw new IllegalStateException("the node is closed");

@@ -105,7 +105,7 @@ public final class CheckLoop {
 
     private void onFailure(Throwable failure) {
         // A callback can throw IOException too, if it is written in another language.
-        if (failure instanceof OutOfMemoryError || (failure instanceof IOException && check instanceof UrlCheck)) {
+        if (RestartingLoop.isOutOfMemory(failure) || (failure instanceof IOException && check instanceof UrlCheck)) {
             results = results.afterSilence(OneLine.of(failure));
             return;
         }

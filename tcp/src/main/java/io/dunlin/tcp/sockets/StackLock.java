@@ -85,7 +85,10 @@ final class StackLock {
     void unlock(long written) {
         try {
             unlockAfterDeferredWork(written);
-        } catch (OutOfMemoryError | InternalError _) {
+        } catch (OutOfMemoryError | InternalError e) {
+            if (e instanceof InternalError && !(e.getCause() instanceof OutOfMemoryError)) {
+                throw e;
+            }
             // The caller's operation has taken effect, and an error would hide how many bytes it has read. The next
             // holder of the lock, which is the timer thread at the latest, repeats the deferred work.
         }

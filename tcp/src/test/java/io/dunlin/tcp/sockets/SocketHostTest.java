@@ -34,6 +34,8 @@ class SocketHostTest {
     /** Selects the thread for which the clock throws once. */
     private final AtomicReference<@Nullable Predicate<Thread>> victim = new AtomicReference<>();
 
+    private volatile Error failure = new OutOfMemoryError("simulated by the test");
+
     private final SocketHosts hosts = new SocketHosts(this::clock, new Random(1), BufferBudget.ofHeap());
     private final MemoryDevice here = new MemoryDevice("here", 1450);
     private final SocketHost near = hosts.open("near-of-test", here, List.of(NEAR), _ -> List.of(), new Routes() {});
@@ -42,7 +44,7 @@ class SocketHostTest {
     private long clock() {
         Predicate<Thread> current = victim.get();
         if (current != null && current.test(Thread.currentThread()) && victim.compareAndSet(current, null)) {
-            throw new OutOfMemoryError("simulated by the test");
+            throw failure;
         }
         return System.nanoTime();
     }
@@ -71,15 +73,31 @@ class SocketHostTest {
         assertThat(CompletableFuture.supplyAsync(() -> near.withTcp(_ -> true))).succeedsWithin(Duration.ofSeconds(30));
     }
 
-    @Test
-    void anErrorWhileTheLockIsReleasedDoesNotHideTheResult() {
-        int result = near.withTcp(tcp -> {
+    private int failWhileTheLockIsReleased() {
+        return near.withTcp(tcp -> {
             var _ = tcp.connectFrom(Loopback.IPV4, 0, Loopback.IPV4, 80, () -> {});
             victim.set(Thread.currentThread()::equals); // Delivering the SYN reads the clock.
             return 7;
         });
-        assertThat(result).isEqualTo(7);
+    }
+
+    @Test
+    void anErrorWhileTheLockIsReleasedDoesNotHideTheResult() {
+        assertThat(failWhileTheLockIsReleased()).isEqualTo(7);
         assertThat(victim.get()).isNull();
+    }
+
+    @Test
+    void aWrappedOutOfMemoryErrorDoesNotHideTheResult() {
+        failure = new InternalError(new OutOfMemoryError("simulated by the test"));
+        assertThat(failWhileTheLockIsReleased()).isEqualTo(7);
+        assertThat(victim.get()).isNull();
+    }
+
+    @Test
+    void anInternalErrorWithAnotherCauseReachesTheCaller() {
+        failure = new InternalError("simulated by the test");
+        assertThatThrownBy(this::failWhileTheLockIsReleased).isSameAs(failure);
     }
 
     @Test

@@ -130,6 +130,7 @@ public final class DnsServer implements AutoCloseable {
                 answerDatagram(responder, memory, packet);
             } catch (IOException | OutOfMemoryError | InternalError e) {
                 // The server was closed, or sending one response failed, which does not affect other queries.
+                rethrowIfUnexpected(e);
             }
         }
     }
@@ -199,10 +200,18 @@ public final class DnsServer implements AutoCloseable {
                 }
                 BlockingThreads.builder().name("dunlin-dns-connection").start(() -> serve(connection));
             } catch (IOException | OutOfMemoryError | InternalError e) {
+                rethrowIfUnexpected(e);
                 if (!isClosed) {
                     LockSupport.parkNanos(ACCEPT_BACKOFF_NANOS); // UDP queries are still answered during the pause.
                 }
             }
+        }
+    }
+
+    /** Rethrows an {@link InternalError}, unless it only wraps the error of a full heap. */
+    private static void rethrowIfUnexpected(Throwable failure) {
+        if (failure instanceof InternalError error && !(error.getCause() instanceof OutOfMemoryError)) {
+            throw error;
         }
     }
 

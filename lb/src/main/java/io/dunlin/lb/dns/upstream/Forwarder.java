@@ -69,6 +69,7 @@ public final class Forwarder implements AutoCloseable {
                 });
             } catch (RejectedExecutionException | OutOfMemoryError | InternalError e) {
                 release(BACKGROUND_CLIENT);
+                rethrowIfUnexpected(e);
             }
         }
     }
@@ -120,7 +121,15 @@ public final class Forwarder implements AutoCloseable {
         } catch (RejectedExecutionException | OutOfMemoryError | InternalError e) {
             // The heap is full, or the process has reached its limit of threads.
             release(asker);
+            rethrowIfUnexpected(e);
             return false;
+        }
+    }
+
+    /** Rethrows an {@link InternalError}, unless it only wraps the error of a full heap. */
+    private static void rethrowIfUnexpected(Throwable failure) {
+        if (failure instanceof InternalError error && !(error.getCause() instanceof OutOfMemoryError)) {
+            throw error;
         }
     }
 

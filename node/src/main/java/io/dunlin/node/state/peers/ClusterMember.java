@@ -229,9 +229,10 @@ public final class ClusterMember implements AutoCloseable {
     private void deliver(Consumer<List<Update>> learn) {
         try {
             learn.accept(batch);
-        } catch (OutOfMemoryError | InternalError e) {
-            throw e; // The dispatcher restarts with the same batch.
         } catch (RuntimeException | Error e) {
+            if (RestartingLoop.isOutOfMemory(e)) {
+                throw e; // The dispatcher restarts with the same batch.
+            }
             LOG.error(
                     "node {}: failed to apply {} updates from other nodes",
                     gossip.config().name(),

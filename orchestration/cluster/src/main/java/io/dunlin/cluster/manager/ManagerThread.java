@@ -55,7 +55,10 @@ final class ManagerThread implements RaftNodeExecutor, RaftNodeLifecycleAware {
                 return;
             } catch (RejectedExecutionException e) {
                 return; // The manager is shutting down, so the task is not needed.
-            } catch (OutOfMemoryError | InternalError _) {
+            } catch (OutOfMemoryError | InternalError e) {
+                if (e instanceof InternalError && !(e.getCause() instanceof OutOfMemoryError)) {
+                    throw e;
+                }
                 if (thread.isShutdown()) {
                     return;
                 }
