@@ -1,12 +1,14 @@
 package io.dunlin.daemon.forward;
 
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.local.UnixAcceptor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -16,16 +18,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param listener the bound server socket
  * @param directory the temporary directory of a Unix domain socket, or null for a TCP port
+ * @param acceptor accepts the connections of a Unix domain socket, or null for a TCP port
  */
 public record ForwardListener(
-        ServerSocketChannel listener, @Nullable Path directory) implements AutoCloseable {
+        ServerSocketChannel listener,
+        @Nullable Path directory,
+        @Nullable UnixAcceptor acceptor) implements AutoCloseable {
     private static final String SOCKET = "s";
 
     /** Listens on a TCP port of the host. */
     public static ForwardListener bind(HostPort address) throws IOException {
         var listener = ServerSocketChannel.open();
         try {
-            return new ForwardListener(listener.bind(resolve(address)), null);
+            return new ForwardListener(listener.bind(resolve(address)), null, null);
         } catch (IOException e) {
             listener.close();
             throw e;
@@ -49,9 +54,11 @@ public record ForwardListener(
         Path directory = Files.createTempDirectory("dunlin-");
         var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {
-            return new ForwardListener(listener.bind(UnixDomainSocketAddress.of(directory.resolve(SOCKET))), directory);
+            listener.bind(UnixDomainSocketAddress.of(directory.resolve(SOCKET)));
+            return new ForwardListener(listener, directory, new UnixAcceptor(listener));
         } catch (IOException e) {
             listener.close();
+            Files.deleteIfExists(directory.resolve(SOCKET));
             Files.delete(directory);
             throw e;
         }
@@ -64,9 +71,13 @@ public record ForwardListener(
                 : String.valueOf(listener.getLocalAddress());
     }
 
+    SocketChannel accept() throws IOException {
+        return acceptor == null ? listener.accept() : acceptor.accept();
+    }
+
     @Override
     public void close() throws IOException {
-        listener.close();
+        (acceptor == null ? listener : acceptor).close();
         if (directory != null) {
             Files.deleteIfExists(directory.resolve(SOCKET));
             Files.deleteIfExists(directory);

@@ -75,7 +75,7 @@ public final class ForwardedPort implements Forwarding {
         boolean isFailing = false;
         while (listener.isOpen()) {
             try {
-                admit(listener.accept());
+                admit(forwardListener.accept());
                 isFailing = false;
             } catch (IOException e) {
                 if (listener.isOpen()) {

@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.SocketOption;
+import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
@@ -35,7 +36,8 @@ class ForwardedPortTest {
     void backsOffAndReportsOnceWhenDescriptorsRunOut() throws IOException {
         var listener = new ExhaustedListener();
         long began = System.nanoTime();
-        try (var _ = new ForwardedPort(new ForwardListener(listener, null), _ -> new Socket(), budget, troubles::add)) {
+        try (var _ = new ForwardedPort(
+                new ForwardListener(listener, null, null), _ -> new Socket(), budget, troubles::add)) {
             await(() -> listener.attempts.get() >= 6);
         }
 
@@ -69,6 +71,20 @@ class ForwardedPortTest {
                     .isInstanceOf(SocketException.class);
             await(() -> troubles.stream().anyMatch(line -> line.contains("memory is exhausted")));
         }
+    }
+
+    @Test
+    void aPrivateSocketForwardsAndIsDeletedOnClose() throws IOException {
+        ForwardListener listener = ForwardListener.privateSocket();
+        try (var workload = new ServerSocket(0, 1, LOOPBACK);
+                var _ = new ForwardedPort(
+                        listener, _ -> new Socket(LOOPBACK, workload.getLocalPort()), budget, troubles::add);
+                var client = SocketChannel.open(listener.listener().getLocalAddress());
+                Socket served = workload.accept()) {
+            served.getOutputStream().write(7);
+            assertThat(Channels.newInputStream(client).read()).isEqualTo(7);
+        }
+        assertThat(listener.directory()).doesNotExist();
     }
 
     /** A listener in a process that has no file descriptor left. */

@@ -41,9 +41,6 @@ public final class LocalServer implements AutoCloseable {
      */
     private static final int BACKLOG = 4096;
 
-    /** The free heap that a new connection requires. It is below the size at which G1 gives an array its own region. */
-    private static final int HEADROOM_BYTES = 256 << 10;
-
     private final String name;
     private final Closeable address;
     private final UnixAcceptor listener;
@@ -110,7 +107,7 @@ public final class LocalServer implements AutoCloseable {
         try {
             var file = SocketFile.bind(
                     path, purpose, random, temporary -> listener.bind(UnixDomainSocketAddress.of(temporary), BACKLOG));
-            var acceptor = new UnixAcceptor(listener, HEADROOM_BYTES);
+            var acceptor = new UnixAcceptor(listener);
             var server = new LocalServer(name, file::close, acceptor, maxConnections, stepTimeout, service);
             Thread.ofPlatform().daemon().name(name).start(RestartingLoop.of(server::accept));
             return server;

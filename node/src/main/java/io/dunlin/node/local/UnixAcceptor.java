@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * {@code sockaddrToUnixAddressBytes} in UnixDomainSockets.c does not check for null. A blocking accept could resume at any
  * time, so this class waits for the client first and then tests the heap. Another thread can still fill it in between.
  */
-final class UnixAcceptor implements Closeable {
+public final class UnixAcceptor implements Closeable {
+    /** The free heap that a new connection requires. It is below the size at which G1 gives an array its own region. */
+    private static final int HEADROOM_BYTES = 256 << 10;
+
     private final ServerSocketChannel listener;
     private final Selector selector;
     private final int headroomBytes;
@@ -26,6 +29,10 @@ final class UnixAcceptor implements Closeable {
     private volatile byte @Nullable [] headroom;
 
     /** Takes ownership of the listener, unless it throws. */
+    public UnixAcceptor(ServerSocketChannel listener) throws IOException {
+        this(listener, HEADROOM_BYTES);
+    }
+
     UnixAcceptor(ServerSocketChannel listener, int headroomBytes) throws IOException {
         this.headroomBytes = headroomBytes;
         this.listener = listener;
@@ -39,7 +46,7 @@ final class UnixAcceptor implements Closeable {
      *
      * @throws OutOfMemoryError if the heap is nearly full, in which case the client stays in the backlog
      */
-    SocketChannel accept() throws IOException {
+    public SocketChannel accept() throws IOException {
         while (true) {
             var _ = Thread.interrupted(); // A selector does not wait while the status is set.
             try {
