@@ -13,10 +13,12 @@ import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** JDK 26 prints warnings when a library sets a final field by reflection, and a later JDK will refuse to (JEP 500). */
+@Tag("slow")
 class FinalFieldsTest {
     private static final class Offender {
         @CommandLine.Option(names = "--label")

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -115,6 +116,7 @@ class RunCheckTest {
 
     @Test
     @Timeout(60)
+    @Tag("slow")
     void aFailedStartExitsWithItsReason() throws IOException, InterruptedException {
         try (var taken = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             Path file = Files.writeString(directory.resolve("node.yaml"), """

@@ -22,7 +22,7 @@ public record BuiltRelease(Release archive, Path directory) {
     /** Stands for the version of the newest release. */
     public static final String NEWEST = "newest";
 
-    /** The tag of each test that needs a release other than the newest. A plain CI run leaves these tests out. */
+    /** The tag of each test that needs an older release, or resumes its swarm. A plain CI run leaves these tests out. */
     public static final String OLDER_TAG = "older-releases";
 
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(30);

@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pins how services are stored, read back and scheduled, and the messages with which changes are rejected. */
+@Tag("slow")
 class RecordedOperationsTest {
     private static final int OPERATIONS = 160;
     private static final int SCHEDULED_OPERATIONS = 50;

@@ -11,6 +11,7 @@ import io.dunlin.cluster.manager.Backup;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.compatibility.BuiltRelease;
 import io.dunlin.compatibility.ChildJvm;
 import io.dunlin.compatibility.ClassPath;
 import io.dunlin.compatibility.Loopback;
@@ -48,12 +49,34 @@ class StoredSwarmTest {
     @TempDir
     Path directory;
 
-    static List<StoredSwarm> swarms() {
-        return StoredSwarm.all();
+    /** Returns the swarm with the longest migration, and that of the newest release. */
+    static List<StoredSwarm> oldestAndNewest() {
+        return List.of(StoredSwarm.all().getFirst(), StoredSwarm.all().getLast());
+    }
+
+    static List<StoredSwarm> between() {
+        List<StoredSwarm> all = StoredSwarm.all();
+        return all.subList(1, all.size() - 1);
     }
 
     @ParameterizedTest
-    @MethodSource("swarms")
+    @MethodSource("between")
+    @Tag(BuiltRelease.OLDER_TAG)
+    void resumesTheSwarmsBetweenToo(StoredSwarm stored) throws IOException, InterruptedException {
+        resumesAStoredSwarm(stored);
+    }
+
+    @ParameterizedTest
+    @MethodSource("between")
+    void readsTheBackupsBetween(StoredSwarm stored) throws IOException {
+        copy(stored);
+        ClusterState backup = Backup.read(directory.resolve(BACKUP)).state();
+        assertThat(backup.nodes()).map(node -> node.name()).contains(MANAGER, WORKER);
+        assertThat(extensions(backup)).isSubsetOf(Files.readAllLines(stored.contents()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("oldestAndNewest")
     void resumesAStoredSwarm(StoredSwarm stored) throws IOException, InterruptedException {
         copy(stored);
         var found = new ArrayList<String>();
