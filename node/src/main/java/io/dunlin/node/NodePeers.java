@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import io.dunlin.node.assembly.NodeAssembly;
 import io.dunlin.node.managers.PeerListener;
 import io.dunlin.node.managers.SignsOfLife;
 import io.dunlin.node.nat.PeerStatuses;
@@ -19,9 +20,9 @@ public final class NodePeers {
     private final NodeMembership membership;
     private final PeerStatuses peers;
 
-    NodePeers(NodeMembership membership, PeerStatuses peers) {
-        this.membership = membership;
-        this.peers = peers;
+    NodePeers(NodeAssembly node) {
+        this.membership = node.membership;
+        this.peers = node.peerStatuses;
     }
 
     /**

@@ -378,7 +378,7 @@ public final class OverlayNode implements AutoCloseable {
 
     /** Returns a view of the other nodes in the cluster. Use it to list them or to wait for one to join. */
     public NodePeers peers() {
-        return new NodePeers(node.membership, node.peerStatuses);
+        return new NodePeers(node);
     }
 
     /** Returns a view of the paths to the other nodes, and of whether they can dial this node. */

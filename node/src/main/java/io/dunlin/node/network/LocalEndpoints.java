@@ -150,7 +150,7 @@ public final class LocalEndpoints {
             try {
                 return attachAllocated(request.withAddresses(allocated));
             } catch (IOException | RuntimeException e) {
-                addresses.detach(network.name(), endpoint.name());
+                addresses.abandon(network.name(), endpoint.name());
                 throw e;
             }
         } finally {

@@ -114,6 +114,11 @@ public interface AddressAuthority {
     /** Releases the addresses of an endpoint that has been removed. */
     void detach(String network, String endpoint);
 
+    /** Releases the addresses of an attach that failed before any workload or peer could see them. */
+    default void abandon(String network, String endpoint) {
+        detach(network, endpoint);
+    }
+
     /**
      * Releases the addresses allocated to a node that has permanently left the cluster.
      *
