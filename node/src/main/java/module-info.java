@@ -41,6 +41,8 @@ module io.dunlin.node {
             io.dunlin.overlay,
             io.dunlin.runners,
             io.dunlin.swarm;
+    exports io.dunlin.node.syntax.files to
+            io.dunlin.overlay;
     exports io.dunlin.node.state.join to
             io.dunlin.overlay;
     exports io.dunlin.node.state.records to

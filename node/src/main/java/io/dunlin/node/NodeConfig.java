@@ -1,18 +1,25 @@
 package io.dunlin.node;
 
+import static java.util.Objects.requireNonNull;
+
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.log.DefaultListener;
+import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.lb.FlowTable;
 import io.dunlin.lb.LegalName;
+import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.VxlanHeader;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of a node. Immutable; each setter returns a modified copy:
- * <pre>{@code NodeConfig.named("node-01").dataPath("192.168.39.1").port(4789)}</pre>
+ * <pre>{@code NodeConfig.named("node-01").dataPath("192.168.39.1").keyFile(Path.of("cluster.key")).join("host2")}</pre>
  *
  * @param name the node's name: 1 to 63 letters, digits, dots, underscores and hyphens
  * @param dataPath the node's IPv4 or IPv6 address on the underlay, which other VTEPs send to and see as the source
@@ -122,6 +129,11 @@ public record NodeConfig(
      */
     public NodeConfig {
         LegalName.check("node", name);
+        requireNonNull(socket, "socket");
+        requireNonNull(aead, "aead");
+        requireNonNull(keys, "keys");
+        requireNonNull(pools, "pools");
+        requireNonNull(names, "names");
         if (port < 1 || port > 65_535) {
             throw new IllegalArgumentException(
                     "node \"" + name + "\": invalid data-path port " + port + ": expected 1 to 65535");
@@ -203,13 +215,43 @@ public record NodeConfig(
      * others to join it. Use {@link #gossip} for more settings.
      */
     public NodeConfig join(String... members) {
-        GossipConfig before = gossip == null ? GossipConfig.named(name) : gossip;
-        return gossip(before.join(members));
+        return with(builder -> builder.gossip = gossipOrDefault().join(members));
     }
 
-    /** Enables discovery of other nodes and their endpoints through gossip. */
+    /**
+     * Enables gossip, and encrypts it with the cluster's key. Only nodes with that key can join, and the keys of
+     * {@linkplain NetworkSpec#encrypted encrypted networks} are derived from it. This replaces any key set before.
+     *
+     * <p>The file is read once, by this call. It has the format that {@code overlay-node keys create} writes: one
+     * base64-encoded key of 16, 24 or 32 bytes per line, with the primary key first. It must be private, unless another
+     * user owns it or it is mounted read-only, as a platform's secrets are. To change the keys of a running node, use
+     * the {@linkplain GossipConfig#keyRing key ring} of {@link #gossip()}.
+     *
+     * @throws IllegalArgumentException if the file cannot be read, is malformed or is accessible to other users
+     * @since 0.7.0
+     */
+    public NodeConfig keyFile(Path file) {
+        KeyRing ring = KeyFileReader.read(requireNonNull(file, "file"), DefaultListener.of(name));
+        return with(builder -> builder.gossip = gossipOrDefault().encrypted(ring));
+    }
+
+    /**
+     * Enables discovery of other nodes and their endpoints through gossip, with the given settings. The order of the
+     * setters does not matter: seeds that were set before are kept, and so is the key, unless these settings have one.
+     */
     public NodeConfig gossip(GossipConfig gossip) {
-        return with(builder -> builder.gossip = gossip);
+        requireNonNull(gossip, "gossip is null: pass its settings, or omit gossip() for a node without gossip");
+        GossipConfig before = gossipOrDefault();
+        KeyRing ring = before.keyRing();
+        GossipConfig keyed = ring == null || gossip.keyRing() != null ? gossip : gossip.encrypted(ring);
+        var seeds = new ArrayList<>(before.seeds());
+        seeds.removeAll(gossip.seeds());
+        seeds.addAll(gossip.seeds());
+        return with(builder -> builder.gossip = keyed.seeds(seeds));
+    }
+
+    private GossipConfig gossipOrDefault() {
+        return gossip == null ? GossipConfig.named(name) : gossip;
     }
 
     /** Sets the key rotation settings for encrypted networks. */

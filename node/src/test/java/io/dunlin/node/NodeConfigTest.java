@@ -1,16 +1,25 @@
 package io.dunlin.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.wire.KeyRing;
+import java.io.IOException;
 import java.lang.reflect.RecordComponent;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class NodeConfigTest {
     private static final NodeConfig CONFIG = NodeConfig.named("a");
@@ -41,6 +50,53 @@ class NodeConfigTest {
         assertThat(differences(CONFIG, all)).containsExactlyInAnyOrderElementsOf(SETTINGS.keySet());
         assertThat(differences(CONFIG, NodeConfig.named("b"))).containsExactly("name");
         assertThat(NodeConfig.class.getRecordComponents()).hasSize(1 + SETTINGS.size());
+    }
+
+    @Test
+    void noOrderOfSettersDropsTheKeyOrASeed(@TempDir Path directory) throws IOException {
+        byte[] key = "k".repeat(32).getBytes(UTF_8);
+        Path file = privateFile(directory, Base64.getEncoder().encodeToString(key) + "\r\n");
+        List<UnaryOperator<NodeConfig>> setters = List.of(
+                config -> config.keyFile(file),
+                config -> config.join("one"),
+                config -> config.gossip(GossipConfig.named("a").label("shop").join("two")));
+
+        for (String order : List.of("012", "021", "102", "120", "201", "210")) {
+            NodeConfig config = CONFIG;
+            for (char index : order.toCharArray()) {
+                config = setters.get(index - '0').apply(config);
+            }
+            GossipConfig gossip = Objects.requireNonNull(config.gossip());
+            assertThat(gossip.label()).as(order).isEqualTo("shop");
+            assertThat(gossip.seeds()).as(order).extracting(HostPort::host).containsExactlyInAnyOrder("one", "two");
+            assertThat(Objects.requireNonNull(gossip.keyRing(), order).primary().getEncoded())
+                    .isEqualTo(key);
+        }
+    }
+
+    @Test
+    void changedGossipSettingsRepeatNoSeedAndMayReplaceTheKey() {
+        KeyRing second = KeyRing.of("2".repeat(16).getBytes(UTF_8));
+        GossipConfig first = GossipConfig.named("a")
+                .join("one")
+                .encrypted(KeyRing.of("1".repeat(16).getBytes(UTF_8)));
+
+        assertThat(CONFIG.gossip(first).gossip(first.encrypted(second)).gossip())
+                .isEqualTo(first.encrypted(second));
+    }
+
+    @Test
+    void aKeyFileWithoutAKeyIsRefusedAtOnce(@TempDir Path directory) throws IOException {
+        Path file = privateFile(directory, "# none\n");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> CONFIG.keyFile(file))
+                .withMessageStartingWith("key file " + file + " contains no key");
+    }
+
+    /** A temporary file is private on every operating system. */
+    private static Path privateFile(Path directory, String text) throws IOException {
+        return Files.writeString(Files.createTempFile(directory, "cluster", ".key"), text);
     }
 
     private static List<String> differences(NodeConfig one, NodeConfig other) throws ReflectiveOperationException {

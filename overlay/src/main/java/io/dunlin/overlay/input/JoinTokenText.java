@@ -1,6 +1,8 @@
 package io.dunlin.overlay.input;
 
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.syntax.files.SecretAccess;
+import io.dunlin.node.syntax.files.SecretFileReader;
 import io.dunlin.swarm.assembly.SwarmMembership;
 import java.io.IOException;
 import java.io.InputStream;
@@ -99,7 +101,7 @@ public final class JoinTokenText {
         try (InputStream in = file.equals(STANDARD_INPUT) ? System.in : Files.newInputStream(file)) {
             return in.readNBytes(MAX_BYTES + 1);
         } catch (IOException e) {
-            String reason = e instanceof NoSuchFileException ? "no such file" : SecretFile.whyUnreadable(e);
+            String reason = e instanceof NoSuchFileException ? "no such file" : SecretFileReader.whyUnreadable(e);
             throw new BadInput("cannot read the token from " + file + ": " + reason, e);
         }
     }

@@ -1,94 +1,23 @@
 package io.dunlin.overlay.input;
 
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.node.syntax.files.KeyFileReader;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.List;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
-/**
- * Reads a gossip key file: one base64-encoded key of 16, 24 or 32 bytes per line, with the primary key first. Blank
- * lines and lines that start with {@code #} are ignored. {@link SecretAccess} says who may have access. Its contents are
- * never printed.
- */
+/** Reports the errors of {@link KeyFileReader} as {@link BadInput}. */
 public final class KeyFile {
-    private static final int MAX_BYTES = 4096;
-
-    /** A complete key of 16, 32 or 24 bytes, and anything after it. The last kind has no padding that would mark its end. */
-    private static final Pattern KEY_AND_MORE =
-            Pattern.compile("([A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{43}=|[A-Za-z0-9+/]{32}(?![A-Za-z0-9+/=])).+");
-
     private KeyFile() {}
 
-    /** Returns the keys in the file, and warns if the file is exposed to other users. */
     public static KeyRing read(Path file, Consumer<String> log) {
-        KeyRing keys = read(file);
-        SecretFile.warning(file)
-                .ifPresent(line -> PrintableLog.of(KeyFile.class).warn(log, line));
-        return keys;
+        return BadInput.validated(() -> KeyFileReader.read(file, log));
     }
 
-    /**
-     * Returns the keys in the file.
-     *
-     * @throws BadInput if the file cannot be read, is accessible to other users, or is malformed
-     */
     public static KeyRing read(Path file) {
-        byte[] bytes = SecretFile.read(file, MAX_BYTES, "create it with \"overlay-node keys create FILE\"");
-        if (bytes.length > MAX_BYTES) {
-            throw new BadInput("key file " + file + " is too long: the limit is " + MAX_BYTES
-                    + " bytes, and one key needs at most 44");
-        }
-        List<String> lines = PlainText.decode(bytes, line -> "key file " + file + ", line " + line + ": ")
-                .toString()
-                .lines()
-                .toList();
-        var keys = new ArrayList<byte[]>();
-        for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i).strip();
-            if (!line.isEmpty() && !line.startsWith("#")) {
-                keys.add(onlyKey("key file " + file + ", line " + (i + 1), line));
-            }
-        }
-        if (keys.isEmpty()) {
-            throw new BadInput("key file " + file
-                    + " contains no key: add base64-encoded keys of 16, 24 or 32 bytes, one per line");
-        }
-        SecretFile.checkPermissions(file);
-        try {
-            return KeyRing.of(keys.getFirst(), keys.subList(1, keys.size()).toArray(byte[][]::new));
-        } catch (IllegalArgumentException e) {
-            throw new BadInput("key file " + file + ": " + e.getMessage(), e);
-        }
+        return BadInput.validated(() -> KeyFileReader.read(file));
     }
 
-    private static byte[] onlyKey(String what, String line) {
-        if (KEY_AND_MORE.matcher(line).matches()) {
-            throw new BadInput(what + ": a second key or other text follows the key: put each key on a line of its own,"
-                    + " and end each file with a newline before you concatenate it");
-        }
-        return key(what, line);
-    }
-
-    /**
-     * Decodes a base64-encoded key.
-     *
-     * @param what the origin of the key, which error messages show instead of the key itself
-     */
     public static byte[] key(String what, String base64) {
-        byte[] key;
-        try {
-            key = Base64.getDecoder().decode(base64);
-        } catch (IllegalArgumentException e) {
-            // The cause is omitted because it would reveal part of the key.
-            throw new BadInput(what + ": invalid base64: expected a base64-encoded key of 16, 24 or 32 bytes");
-        }
-        if (!KeyRing.isKeyLength(key.length)) {
-            throw new BadInput(what + ": invalid key length of " + key.length + " bytes: expected 16, 24 or 32");
-        }
-        return key;
+        return BadInput.validated(() -> KeyFileReader.key(what, base64));
     }
 }

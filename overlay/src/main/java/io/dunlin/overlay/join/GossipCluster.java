@@ -2,6 +2,7 @@ package io.dunlin.overlay.join;
 
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.node.NodeConfig;
@@ -34,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A cluster without managers, which the node joins through its seeds or founds. */
 final class GossipCluster implements Cluster {
+    private static final PrintableLog LOG = PrintableLog.of(GossipCluster.class);
+
     private static final String DEFAULT_NETWORK = "overlay";
 
     /**
@@ -143,8 +146,30 @@ final class GossipCluster implements Cluster {
         } else {
             node = node.pools(DefaultPools.ofHost());
         }
-        return new NodeSetup(
-                settings.tuning().config().apply(node).dataPath(address).gossip(gossip), options);
+        return new NodeSetup(tuned(node).dataPath(address).gossip(gossip), options);
+    }
+
+    /** Applies the program's changes, except for gossip settings, because the seed search has run without them. */
+    private NodeConfig tuned(NodeConfig node) {
+        NodeConfig tuned = settings.tuning().config().apply(node);
+        if (tuned.gossip() == null) {
+            return tuned;
+        }
+        LOG.warn(settings.log(), "the gossip settings of nodeConfig are ignored: use the builder's keyFile and join");
+        return new NodeConfig(
+                tuned.name(),
+                tuned.dataPath(),
+                tuned.port(),
+                tuned.underlayMtu(),
+                tuned.socket(),
+                tuned.workers(),
+                tuned.offloads(),
+                tuned.aead(),
+                null,
+                tuned.keys(),
+                tuned.pools(),
+                tuned.names(),
+                tuned.maxFlows());
     }
 
     private GossipConfig gossip() throws IOException {

@@ -1,4 +1,4 @@
-package io.dunlin.overlay.input;
+package io.dunlin.node.syntax.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
-class KeyFileTest {
+class KeyFileReaderTest {
     private static final String KEY_16 =
             Base64.getEncoder().encodeToString("k".repeat(16).getBytes(UTF_8));
     private static final String KEY_32 =
@@ -40,7 +40,7 @@ class KeyFileTest {
 
     @Test
     void theFirstKeyIsThePrimary() throws IOException {
-        KeyRing ring = KeyFile.read(file("# ours\n\n" + KEY_32 + "\n  " + KEY_16 + "  \n", "rw-------"));
+        KeyRing ring = KeyFileReader.read(file("# ours\n\n" + KEY_32 + "\n  " + KEY_16 + "  \n", "rw-------"));
 
         assertThat(ring.keys()).hasSize(2);
         assertThat(ring.primary().getEncoded()).isEqualTo("k".repeat(32).getBytes(UTF_8));
@@ -51,8 +51,8 @@ class KeyFileTest {
     void aFileAccessibleToOthersIsRejected(String permissions) throws IOException {
         Path file = file(KEY_32, permissions);
 
-        assertThatThrownBy(() -> KeyFile.read(file))
-                .isInstanceOf(BadInput.class)
+        assertThatThrownBy(() -> KeyFileReader.read(file))
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(permissions)
                 .hasMessageContaining("chmod 600 " + file);
     }
@@ -62,12 +62,12 @@ class KeyFileTest {
     void chmodIsNotAdvisedForAFileWithoutAKey() throws IOException {
         Path text = file("root:x:0:0\n", "rw-r--r--");
         for (Path file : List.of(directory, text, Path.of("/dev/null"))) {
-            assertThatThrownBy(() -> KeyFile.read(file))
-                    .isInstanceOf(BadInput.class)
+            assertThatThrownBy(() -> KeyFileReader.read(file))
+                    .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageStartingWith("key file " + file)
                     .hasMessageNotContaining("chmod");
         }
-        assertThatThrownBy(() -> KeyFile.read(directory))
+        assertThatThrownBy(() -> KeyFileReader.read(directory))
                 .hasMessage("key file " + directory + " is a directory: specify the file that contains the key");
     }
 
@@ -78,7 +78,7 @@ class KeyFileTest {
         for (String mark : List.of("", "\uFEFF")) {
             Files.writeString(file, mark + KEY_32 + "\r\n\r\n" + KEY_16 + "\r\n", Charset.forName(charset));
 
-            KeyRing ring = KeyFile.read(file);
+            KeyRing ring = KeyFileReader.read(file);
             assertThat(ring.keys()).hasSize(2);
             assertThat(ring.primary().getEncoded()).isEqualTo("k".repeat(32).getBytes(UTF_8));
         }
@@ -87,7 +87,7 @@ class KeyFileTest {
     @ParameterizedTest
     @ValueSource(strings = {"r--------", "rw-------"})
     void anOwnerOnlyFileIsRead(String permissions) throws IOException {
-        assertThat(KeyFile.read(file(KEY_32, permissions)).keys()).hasSize(1);
+        assertThat(KeyFileReader.read(file(KEY_32, permissions)).keys()).hasSize(1);
     }
 
     @ParameterizedTest
@@ -102,8 +102,8 @@ class KeyFileTest {
     void anInvalidKeyIsReportedWithoutBeingShown(String text, String why) throws IOException {
         Path file = file(text, "rw-------");
 
-        assertThatThrownBy(() -> KeyFile.read(file))
-                .isInstanceOf(BadInput.class)
+        assertThatThrownBy(() -> KeyFileReader.read(file))
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(file.toString())
                 .hasMessageContaining(why)
                 .hasNoCause()
@@ -117,8 +117,8 @@ class KeyFileTest {
         String key = Base64.getEncoder().encodeToString("k".repeat(length).getBytes(StandardCharsets.UTF_8));
         Path file = file("# keys\n" + key + separator + key, "rw-------");
 
-        assertThatThrownBy(() -> KeyFile.read(file))
-                .isInstanceOf(BadInput.class)
+        assertThatThrownBy(() -> KeyFileReader.read(file))
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("line 2: a second key", "put each key on a line of its own")
                 .hasMessageNotContaining(key.substring(0, 4))
                 .hasNoCause();
@@ -126,9 +126,9 @@ class KeyFileTest {
 
     @Test
     void aMissingOrOversizedFileIsReported() throws IOException {
-        assertThatThrownBy(() -> KeyFile.read(directory.resolve("none"))).hasMessageContaining("does not exist");
+        assertThatThrownBy(() -> KeyFileReader.read(directory.resolve("none"))).hasMessageContaining("does not exist");
         Path file = file(("#" + "x".repeat(80) + "\n").repeat(80), "rw-------");
-        assertThatThrownBy(() -> KeyFile.read(file)).hasMessageContaining("the limit is 4096");
+        assertThatThrownBy(() -> KeyFileReader.read(file)).hasMessageContaining("the limit is 4096");
     }
 
     /** This happens when the node runs as root and an administrator created the file under their own account. */
@@ -136,14 +136,14 @@ class KeyFileTest {
     @EnabledOnOs(value = OS.LINUX, disabledReason = "reads the user from /proc")
     void aFileOfAnotherUserIsReadWithAWarning() throws IOException {
         Path file = file(KEY_32, "rw-------");
-        assertThat(SecretFile.warning(file)).isEmpty();
+        assertThat(SecretFileReader.warning(file)).isEmpty();
         try {
             Files.setAttribute(file, "unix:uid", 54_321);
         } catch (IOException e) {
             assumeThat(e).as("only root gives files away").isNull();
         }
-        assertThat(KeyFile.read(file).keys()).hasSize(1);
-        assertThat(SecretFile.warning(file))
+        assertThat(KeyFileReader.read(file).keys()).hasSize(1);
+        assertThat(SecretFileReader.warning(file))
                 .hasValueSatisfying(warning -> assertThat(warning)
                         .startsWith("key file " + file + " belongs to user 54321, who can read and change the key"));
     }

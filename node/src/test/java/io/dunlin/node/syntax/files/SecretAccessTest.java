@@ -1,4 +1,4 @@
-package io.dunlin.overlay.input;
+package io.dunlin.node.syntax.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

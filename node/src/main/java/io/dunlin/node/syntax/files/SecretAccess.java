@@ -1,4 +1,4 @@
-package io.dunlin.overlay.input;
+package io.dunlin.node.syntax.files;
 
 import io.dunlin.vxlan.io.FileOwner;
 import java.io.IOException;
@@ -18,11 +18,11 @@ import java.util.Set;
  *
  * @param isProvided whether the file belongs to another user
  */
-record SecretAccess(Path file, Set<PosixFilePermission> permissions, boolean isProvided, Mount mount) {
+public record SecretAccess(Path file, Set<PosixFilePermission> permissions, boolean isProvided, Mount mount) {
     private static final Set<PosixFilePermission> OWNER_ONLY =
             EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
 
-    enum Mount {
+    public enum Mount {
         WRITABLE,
         /** Possibly a view of a host's file, whose mode matters there. */
         READ_ONLY,
@@ -31,7 +31,7 @@ record SecretAccess(Path file, Set<PosixFilePermission> permissions, boolean isP
     }
 
     /** Inspects a file. The owner and the mount of a private file do not matter, so the start does not wait for them. */
-    static SecretAccess of(Path file) throws IOException {
+    public static SecretAccess of(Path file) throws IOException {
         Set<PosixFilePermission> permissions;
         try {
             permissions = Files.getPosixFilePermissions(file);
@@ -75,7 +75,7 @@ record SecretAccess(Path file, Set<PosixFilePermission> permissions, boolean isP
     }
 
     /** Returns what to do if all users of a host may be able to read the file. */
-    Optional<String> remedyIfPublic() {
+    public Optional<String> remedyIfPublic() {
         if (!permissions.contains(PosixFilePermission.OTHERS_READ) || mount == Mount.SECRET_VOLUME) {
             return Optional.empty();
         }
