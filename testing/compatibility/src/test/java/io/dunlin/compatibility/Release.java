@@ -16,6 +16,7 @@ import java.util.List;
  * class-path-api.txt  the same for the artifacts that are not modules, since 0.3.0
  * state/              the state files of nodes without a swarm; state.txt and policies.txt list their contents
  * state/swarm/        the state files and backup of a swarm; swarm.txt lists their contents
+ * state/pod/view      the view of its cluster that a pod saves, in the release that introduced its format
  * typed.txt           the commands, options, keys and output fields that this release introduced
  * SHA256SUMS          the checksums of all other files
  * </pre>

@@ -29,7 +29,7 @@ class ReleaseTest {
 
     @Test
     void keepsEveryRelease() {
-        assertThat(Release.all()).map(Release::name).contains("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0");
+        assertThat(Release.all()).map(Release::name).contains("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0");
     }
 
     @Test

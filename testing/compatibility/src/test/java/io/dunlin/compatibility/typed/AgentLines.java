@@ -11,7 +11,7 @@ import java.util.TreeSet;
 /** Lists the agent's options and their environment variables. */
 final class AgentLines {
     /** The agent's jar hides its classes from the class path, so they are loaded from here. */
-    private static final Path CLASSES = Path.of("../../agent/target/classes");
+    static final Path CLASSES = Path.of("../../agent/target/classes");
 
     private AgentLines() {}
 
@@ -31,7 +31,8 @@ final class AgentLines {
         return lines;
     }
 
-    private static Object call(Object option, String name) throws ReflectiveOperationException {
+    /** Calls a method without parameters, whether or not it is public. */
+    static Object call(Object option, String name) throws ReflectiveOperationException {
         Method method = option.getClass().getDeclaredMethod(name);
         method.setAccessible(true);
         return method.invoke(option);

@@ -55,6 +55,8 @@ class TypedTest {
         today.addAll(NodeFileLines.current(nodeFile));
         today.addAll(AgentLines.current());
         today.addAll(KustomizeLines.current());
+        today.addAll(ChartLines.current());
+        today.addAll(PodLines.current());
         try (var node = ExampleNode.start(directory)) {
             today.addAll(ControlLines.current(node, lists.all()));
             today.addAll(PrintedLines.current(node, lists.all(), directory));
