@@ -19,7 +19,7 @@ public final class EndpointOptions {
      * configures itself.
      */
     public static final EndpointOptions DEFAULT =
-            new EndpointOptions(Gateway.NONE, null, null, false, false, Map.of(), false);
+            new EndpointOptions(Gateway.NONE, null, null, false, false, Map.of(), Lifetime.NODE);
 
     private final Gateway gateway;
     private final @Nullable String looseDevice;
@@ -27,12 +27,18 @@ public final class EndpointOptions {
     private final boolean isAnsweredAnywhere;
     private final boolean isIsolated;
     private final Map<String, String> labels;
-    private final boolean outlivesNode;
+    private final Lifetime lifetime;
 
     private enum Gateway {
         NONE,
         UNLESS_ROUTED,
         ALWAYS
+    }
+
+    private enum Lifetime {
+        NODE,
+        OUTLIVING,
+        PERSISTENT
     }
 
     private EndpointOptions(
@@ -42,14 +48,14 @@ public final class EndpointOptions {
             boolean isAnsweredAnywhere,
             boolean isIsolated,
             Map<String, String> labels,
-            boolean outlivesNode) {
+            Lifetime lifetime) {
         this.gateway = gateway;
         this.looseDevice = looseDevice;
         this.reservation = reservation;
         this.isAnsweredAnywhere = isAnsweredAnywhere;
         this.isIsolated = isIsolated;
         this.labels = labels;
-        this.outlivesNode = outlivesNode;
+        this.lifetime = lifetime;
     }
 
     /**
@@ -60,13 +66,13 @@ public final class EndpointOptions {
      */
     public EndpointOptions gateway() {
         return new EndpointOptions(
-                Gateway.ALWAYS, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, outlivesNode);
+                Gateway.ALWAYS, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, lifetime);
     }
 
     /** Like {@link #gateway}, but a workload that already has a default route keeps using that route. */
     public EndpointOptions gatewayUnlessRouted() {
         return new EndpointOptions(
-                Gateway.UNLESS_ROUTED, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, outlivesNode);
+                Gateway.UNLESS_ROUTED, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, lifetime);
     }
 
     /**
@@ -78,13 +84,7 @@ public final class EndpointOptions {
      */
     public EndpointOptions looseDevice(String name) {
         return new EndpointOptions(
-                gateway,
-                Objects.requireNonNull(name),
-                reservation,
-                isAnsweredAnywhere,
-                isIsolated,
-                labels,
-                outlivesNode);
+                gateway, Objects.requireNonNull(name), reservation, isAnsweredAnywhere, isIsolated, labels, lifetime);
     }
 
     /**
@@ -93,7 +93,7 @@ public final class EndpointOptions {
      */
     public EndpointOptions reservation(String name) {
         LegalName.check("reservation", name);
-        return new EndpointOptions(gateway, looseDevice, name, isAnsweredAnywhere, isIsolated, labels, outlivesNode);
+        return new EndpointOptions(gateway, looseDevice, name, isAnsweredAnywhere, isIsolated, labels, lifetime);
     }
 
     /**
@@ -103,7 +103,7 @@ public final class EndpointOptions {
      * default route is added if the workload has none.
      */
     public EndpointOptions answeredAnywhere() {
-        return new EndpointOptions(gateway, looseDevice, reservation, true, isIsolated, labels, outlivesNode);
+        return new EndpointOptions(gateway, looseDevice, reservation, true, isIsolated, labels, lifetime);
     }
 
     /**
@@ -111,21 +111,58 @@ public final class EndpointOptions {
      * they do not reach it. Published ports, the egress gateway and the workload's other networks keep working.
      */
     public EndpointOptions isolated() {
-        return new EndpointOptions(gateway, looseDevice, reservation, isAnsweredAnywhere, true, labels, outlivesNode);
+        return new EndpointOptions(gateway, looseDevice, reservation, isAnsweredAnywhere, true, labels, lifetime);
     }
 
     /**
      * Declares that the workload keeps running while its node restarts. In a multicast network, its device then stays
      * in its namespace when the node is closed or killed, because Linux ties group memberships to a device. The next
      * node takes the device over when it attaches the workload with the same addresses. Closing the endpoint or its
-     * network still deletes the device. This has no effect in the node's own network namespace.
+     * network still deletes the device. This has no effect in the node's own network namespace. To keep the
+     * device in any network, use {@link #persistent}.
      */
     public EndpointOptions outlivingNode() {
-        return new EndpointOptions(gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, true);
+        return new EndpointOptions(
+                gateway,
+                looseDevice,
+                reservation,
+                isAnsweredAnywhere,
+                isIsolated,
+                labels,
+                isPersistent() ? lifetime : Lifetime.OUTLIVING);
     }
 
     boolean outlivesNode() {
-        return outlivesNode;
+        return lifetime != Lifetime.NODE;
+    }
+
+    /**
+     * Keeps the workload's device, addresses, routes and resolv.conf in place when the node is closed or killed, in any
+     * network. Its packets are lost until the next node attaches the endpoint again and adopts the device, but its
+     * sockets see no error. Closing the endpoint or its network still deletes the device, so close only the node before
+     * a restart. Afterwards, call {@link OverlayNode#removeLeftovers}.
+     *
+     * <p>Such an endpoint is also attached several times faster, because its device is created inside the workload's
+     * namespace. In return, it keeps that namespace alive until it is closed. The device is deleted within two seconds
+     * after the namespace's path or process has gone, even if other processes remain in the namespace.
+     *
+     * <p>The endpoint needs a {@linkplain EndpointSpec#namespace namespace} or a {@linkplain EndpointSpec#pid process},
+     * and cannot have a {@linkplain #looseDevice loose device}. This option implies {@link #outlivingNode}.
+     *
+     * @since 0.7.0
+     */
+    public EndpointOptions persistent() {
+        return new EndpointOptions(
+                gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, Lifetime.PERSISTENT);
+    }
+
+    /**
+     * Returns whether the workload's device stays in place while the node restarts.
+     *
+     * @since 0.7.0
+     */
+    public boolean isPersistent() {
+        return lifetime == Lifetime.PERSISTENT;
     }
 
     /**
@@ -156,7 +193,7 @@ public final class EndpointOptions {
                 isAnsweredAnywhere,
                 isIsolated,
                 EndpointLabels.checked(labels),
-                outlivesNode);
+                lifetime);
     }
 
     /** Returns the endpoint's labels, as an immutable map. */
@@ -208,13 +245,13 @@ public final class EndpointOptions {
                 && Objects.equals(reservation, that.reservation)
                 && isAnsweredAnywhere == that.isAnsweredAnywhere
                 && isIsolated == that.isIsolated
-                && outlivesNode == that.outlivesNode
+                && lifetime == that.lifetime
                 && labels.equals(that.labels);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, outlivesNode);
+        return Objects.hash(gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, lifetime);
     }
 
     @Override
@@ -229,7 +266,8 @@ public final class EndpointOptions {
                 + (reservation == null ? "" : ", reservation " + reservation)
                 + (isAnsweredAnywhere ? ", answered anywhere" : "")
                 + (isIsolated ? ", isolated" : "")
-                + (outlivesNode ? ", outliving its node" : "")
+                + (lifetime == Lifetime.OUTLIVING ? ", outliving its node" : "")
+                + (isPersistent() ? ", persistent" : "")
                 + (labels.isEmpty() ? "" : ", labels " + new TreeMap<>(labels));
     }
 }

@@ -348,6 +348,20 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
+     * Removes the devices, routes and resolv.conf files that earlier runs of this node have left for {@linkplain
+     * EndpointOptions#persistent persistent} endpoints that are not attached now. Call this after a restart, once all
+     * surviving workloads have been attached again. An earlier run is one with the same name, cluster name and
+     * {@linkplain PoolsConfig#stateFile state file}. The leftovers of other nodes are not touched.
+     *
+     * @return the number of deleted devices
+     * @throws IllegalStateException if the node is closed
+     * @since 0.7.0
+     */
+    public int removeLeftovers() throws IOException {
+        return node.removeLeftovers();
+    }
+
+    /**
      * Releases the addresses allocated to a node that has permanently left the cluster. Affects only the networks whose
      * addresses this node allocates.
      *

@@ -46,6 +46,9 @@ final class NamespaceFile {
     private final WritingProcess process;
     private final Map<String, byte[]> written = new HashMap<>();
 
+    /** The owners of the files that outlive this process, by namespace. */
+    private final Map<String, String> owners = new HashMap<>();
+
     /**
      * Creates a manager for one configuration file, such as resolv.conf, across all network namespaces.
      *
@@ -81,7 +84,7 @@ final class NamespaceFile {
      * parent directory must exist.
      */
     Outcome write(String namespace, boolean isOwnDirectory, String text) throws IOException {
-        byte[] content = content(isOwnDirectory, text);
+        byte[] content = content(namespace, isOwnDirectory, text);
         Path target = target(namespace);
         // Create the temporary file outside the namespace's directory, because ip netns exec bind-mounts every file in
         // that directory.
@@ -99,9 +102,22 @@ final class NamespaceFile {
         }
     }
 
-    private byte[] content(boolean isOwnDirectory, String text) {
+    /** Makes the file outlive this process once it has next been written or changed. */
+    void persist(String namespace, String owner) {
+        owners.put(namespace, owner);
+    }
+
+    /** Returns whether an earlier process has left the file for this owner, and this instance has not taken it over. */
+    boolean isLeftover(String namespace, String owner) throws IOException {
+        List<String> lines = markerOf(target(namespace));
+        return !isWritten(namespace) && lines.size() == MARKER_LINES && WritingProcess.isFor(lines.getLast(), owner);
+    }
+
+    private byte[] content(String namespace, boolean isOwnDirectory, String text) {
         String directory = isOwnDirectory ? IN_OWN_DIRECTORY : IN_EXISTING_DIRECTORY;
-        return (marker + directory + process.line() + text).getBytes(StandardCharsets.ISO_8859_1);
+        String owner = owners.get(namespace);
+        String writer = owner == null ? process.line() : process.lineFor(owner);
+        return (marker + directory + writer + text).getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /**
@@ -129,7 +145,7 @@ final class NamespaceFile {
         if (!isUnchanged(namespace)) {
             return false;
         }
-        byte[] content = content(isOwnDirectory, text);
+        byte[] content = content(namespace, isOwnDirectory, text);
         InPlaceWriter.write(target(namespace), content);
         written.put(namespace, content);
         return true;
@@ -144,6 +160,7 @@ final class NamespaceFile {
     void remove(String namespace) throws IOException {
         boolean isOurs = isUnchanged(namespace);
         written.remove(namespace);
+        owners.remove(namespace);
         if (isOurs) {
             Files.deleteIfExists(target(namespace));
         }

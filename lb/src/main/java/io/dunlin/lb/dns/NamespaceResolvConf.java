@@ -123,6 +123,42 @@ public final class NamespaceResolvConf {
         return outcome;
     }
 
+    /**
+     * Makes a namespace's files outlive this process, from the next {@link #write} or {@link #change} until {@link
+     * #remove}. They do not count as abandoned before the host reboots.
+     *
+     * @param owner any text by which {@link #removeLeftovers} can find the files
+     * @since 0.7.0
+     */
+    public synchronized void persist(String namespace, String owner) {
+        servers.persist(Objects.requireNonNull(namespace, "namespace"), Objects.requireNonNull(owner, "owner"));
+        lookup.persist(namespace, owner);
+    }
+
+    /**
+     * Removes the files that earlier processes have made {@linkplain #persist persistent} for this owner, except those
+     * that have since been written again.
+     *
+     * @throws IOException if a file cannot be removed; the other files are still removed
+     * @since 0.7.0
+     */
+    public synchronized void removeLeftovers(String owner) throws IOException {
+        Objects.requireNonNull(owner, "owner");
+        forEachEntry(entry -> {
+            String namespace = String.valueOf(entry.getFileName());
+            boolean isOwnDirectory = false;
+            for (NamespaceFile file : List.of(lookup, servers)) {
+                if (file.isLeftover(namespace, owner)) {
+                    isOwnDirectory |= NamespaceFile.isInOwnDirectory(file.target(namespace));
+                    Files.deleteIfExists(file.target(namespace));
+                }
+            }
+            if (isOwnDirectory) {
+                removeDirectory(entry);
+            }
+        });
+    }
+
     private void writeLookup(String namespace, boolean isOwnDirectory) throws IOException {
         String hostFile;
         try {
@@ -200,15 +236,21 @@ public final class NamespaceResolvConf {
     }
 
     private void forEachAbandoned(FileAction action) throws IOException {
+        forEachEntry(entry -> {
+            if (NamespaceFile.isHidden(entry)) {
+                applyIfAbandoned(entry, action);
+            } else {
+                applyToAbandonedIn(entry, action);
+            }
+        });
+    }
+
+    private void forEachEntry(FileAction action) throws IOException {
         IOException failure = null;
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(root)) {
             for (Path entry : entries) {
                 try {
-                    if (NamespaceFile.isHidden(entry)) {
-                        applyIfAbandoned(entry, action);
-                    } else {
-                        applyToAbandonedIn(entry, action);
-                    }
+                    action.apply(entry);
                 } catch (IOException e) {
                     failure = e;
                 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 record WritingProcess(Path proc) {
     private static final String PREFIX = "# written by process ";
+    private static final String BOOT = " of boot ";
 
     /**
      * Returns the comment line that identifies the current process, or an empty string if the PID namespace or boot ID
@@ -24,6 +26,25 @@ record WritingProcess(Path proc) {
     String line() {
         String pidScope = pidScope();
         return pidScope == null ? "" : PREFIX + ProcessHandle.current().pid() + pidScope + "\n";
+    }
+
+    /**
+     * Returns the comment line for a file that outlives the current process. It names an owner in place of the PID
+     * namespace, so every version of {@link #hasExited} takes the writer to be running until the host reboots.
+     */
+    String lineFor(String owner) {
+        String pidScope = pidScope();
+        String boot = pidScope == null ? "" : pidScope.substring(pidScope.lastIndexOf(BOOT));
+        return PREFIX + ProcessHandle.current().pid() + markOf(owner) + boot + "\n";
+    }
+
+    /** Returns whether a comment line is from {@link #lineFor} with this owner. */
+    static boolean isFor(String line, String owner) {
+        return line.startsWith(PREFIX) && line.contains(markOf(owner));
+    }
+
+    private static String markOf(String owner) {
+        return " for owner " + UUID.nameUUIDFromBytes(owner.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns whether the process identified by the given comment line has exited. */
@@ -49,7 +70,7 @@ record WritingProcess(Path proc) {
         try {
             Path namespace = Files.readSymbolicLink(proc.resolve("self/ns/pid"));
             String boot = Files.readString(proc.resolve("sys/kernel/random/boot_id"), StandardCharsets.US_ASCII);
-            return " in " + namespace + " of boot " + boot.strip();
+            return " in " + namespace + BOOT + boot.strip();
         } catch (IOException | UnsupportedOperationException e) {
             return null;
         }

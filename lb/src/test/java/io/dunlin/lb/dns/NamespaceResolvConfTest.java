@@ -219,6 +219,29 @@ class NamespaceResolvConfTest {
         new NamespaceResolvConf(temporary.resolve("none"), "node-01", later, temporary).removeAbandoned();
     }
 
+    @Test
+    void aPersistentFileOutlivesItsProcessUntilItsOwnerRemovesItOrTheHostReboots() throws IOException {
+        WritingProcess exited = processIn("1", "monday");
+        var killed = files("node-01", exited);
+        for (String namespace : List.of("adopted", "left", "foreign")) {
+            killed.persist(namespace, namespace.equals("foreign") ? "another cluster" : "this cluster");
+            write(killed, namespace);
+        }
+
+        var next = files("node-01", exited);
+        next.setAsideAbandoned();
+        next.removeAbandoned();
+        assertThat(names(root)).containsExactlyInAnyOrder("adopted", "left", "foreign");
+
+        next.persist("adopted", "this cluster");
+        assertThat(write(next, "adopted")).isEqualTo(Outcome.TAKEN_OVER);
+        next.removeLeftovers("this cluster");
+        assertThat(names(root)).containsExactlyInAnyOrder("adopted", "foreign");
+
+        files("node-02", processIn("1", "tuesday")).removeAbandoned();
+        assertThat(names(root)).isEmpty();
+    }
+
     /** However often the node is killed, the file that it takes over keeps its marker about the directory. */
     @Test
     void takingOverAFileDoesNotClaimAForeignDirectory() throws IOException {

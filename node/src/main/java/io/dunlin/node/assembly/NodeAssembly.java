@@ -60,6 +60,7 @@ import io.dunlin.node.packet.policy.Guards;
 import io.dunlin.node.packet.workers.DataPaths;
 import io.dunlin.node.packet.workers.Devices;
 import io.dunlin.node.packet.workers.HostLoops;
+import io.dunlin.node.platform.NodeOwner;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.node.platform.PortSearch;
 import io.dunlin.node.runtime.FacadeSlot;
@@ -219,7 +220,7 @@ public final class NodeAssembly {
             this.routes = new NodeRoutes(table, peers, identityUpdates, services, standIns, dataPaths);
             services.onHandover(this::handOver);
             var captures = new Captures(dataPaths.all(), nanoClock, env.wallClock());
-            this.devices = new Devices(platform, dataPaths.all(), config.offloads(), captures);
+            this.devices = new Devices(platform, dataPaths.all(), config.offloads(), captures, NodeOwner.of(config));
             var gateway = new NodeGateway(
                     gatewayRules(config, options), this::isFreePortInUse, platform::ping, nanoClock, entropy);
             this.gateway = gateway;
@@ -241,7 +242,7 @@ public final class NodeAssembly {
             var registry = new NetworkRegistry(
                     peers, identityUpdates, services, names, gateway, multicast, routes, captures, recent, callers);
             this.networks = new NodeNetworks(
-                    name, lock, shutdown, membership, encryption, sockets, multicast, registry, health, this::assemble);
+                    name, lock, shutdown, membership, encryption, sockets, registry, health, this::assemble);
 
             // NAT traversal and diagnosis.
             var traversal = new NodeTraversal(
@@ -447,6 +448,15 @@ public final class NodeAssembly {
     private boolean hasEncryptedNetwork() {
         return networks.all().stream()
                 .anyMatch(network -> network.state().spec().isEncrypted());
+    }
+
+    /** Implements {@link io.dunlin.node.OverlayNode#removeLeftovers}. */
+    public int removeLeftovers() throws IOException {
+        synchronized (lock) {
+            shutdown.requireOpen();
+            names.removeLeftovers();
+        }
+        return devices.deleteLeftovers();
     }
 
     /** Stops the node. The steps that wait for other threads come first, without the lock. Idempotent. */

@@ -4,13 +4,14 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.CaptureOptions;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.RefusedException;
 import io.dunlin.node.background.RareEvents;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.edge.dns.NodeDns;
 import io.dunlin.node.network.endpoints.Attachment;
+import io.dunlin.node.network.endpoints.ConnectionProbes;
+import io.dunlin.node.network.endpoints.DeviceTeardown;
 import io.dunlin.node.network.endpoints.EndpointGroups;
 import io.dunlin.node.network.endpoints.EndpointRequest;
-import io.dunlin.node.network.endpoints.InheritedConnections;
 import io.dunlin.node.network.endpoints.IsolatedEndpoints;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.endpoints.NodeMulticast;
@@ -29,20 +30,19 @@ import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.ServiceRole;
-import io.dunlin.node.state.services.KernelSocket;
 import io.dunlin.node.state.services.KnownServices;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Traffic;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * Attaches and detaches the endpoints of one network on this node. Thread-safe. An endpoint is attached in these steps,
@@ -70,6 +70,7 @@ public final class LocalEndpoints {
     private final ServicePolicies policies;
     private final NetworkSockets stacks;
     private final NodeSockets sockets;
+    private final ConnectionProbes probes;
 
     @GuardedBy("lock")
     private final ExternalClients clients;
@@ -85,6 +86,9 @@ public final class LocalEndpoints {
 
     @GuardedBy("lock")
     private final Set<String> attaching = new HashSet<>();
+
+    /** The detached endpoints whose devices may still exist. They are closed without the lock, because that is slow. */
+    private final Set<Attachment> detached = ConcurrentHashMap.newKeySet();
 
     /** The accumulated traffic counters of endpoints that have been detached. */
     @GuardedBy("lock")
@@ -121,6 +125,7 @@ public final class LocalEndpoints {
         this.policies = policies;
         this.stacks = stacks;
         this.sockets = sockets;
+        this.probes = new ConnectionProbes(env);
         this.clients = clients;
         this.names = names;
         this.services = services;
@@ -128,6 +133,15 @@ public final class LocalEndpoints {
     }
 
     public Attachment attach(EndpointRequest request) throws IOException {
+        Attachment attached = allocateAndAttach(request);
+        probes.start(
+                attached,
+                this::isTranslated,
+                packet -> devices.inject(attached.device(), network.vni().value(), packet));
+        return attached;
+    }
+
+    private Attachment allocateAndAttach(EndpointRequest request) throws IOException {
         EndpointSpec endpoint = request.spec();
         EndpointOptions options = request.options();
         String service = endpoint.service();
@@ -135,18 +149,22 @@ public final class LocalEndpoints {
         synchronized (lock) {
             network.requireFree(endpoint.name(), endpoint.addresses());
             if (!attaching.add(endpoint.name())) {
-                throw new IllegalStateException("network \"" + network.name() + "\": endpoint \"" + endpoint.name()
-                        + "\" is already being attached");
+                throw new RefusedException(
+                        RefusedException.Reason.NAME_IN_USE,
+                        "network \"" + network.name() + "\": endpoint \"" + endpoint.name()
+                                + "\" is already being attached");
             }
         }
         try {
+            closeDevices(other ->
+                    other.name().equals(endpoint.name()) || other.spec().place().equals(endpoint.place()));
             if (options.reservation().isPresent()) {
                 String reservation = options.reservation().get();
                 List<IpAddress> reserved = reservations.reserveAddresses(reservation, endpoint.addresses());
                 return attachAllocated(request.withAddresses(reserved));
             }
             AddressAuthority addresses = membership.addresses();
-            List<IpAddress> allocated = reservations.assignment().allocate(endpoint.name(), endpoint.addresses());
+            List<IpAddress> allocated = reservations.assignment().allocate(endpoint.name(), wantedAddresses(request));
             try {
                 return attachAllocated(request.withAddresses(allocated));
             } catch (IOException | RuntimeException e) {
@@ -158,6 +176,20 @@ public final class LocalEndpoints {
                 attaching.remove(endpoint.name());
             }
         }
+    }
+
+    /** Returns the specified addresses, or else those of the device to adopt, if they are still free. */
+    private List<IpAddress> wantedAddresses(EndpointRequest request) throws IOException {
+        if (!request.isDynamic()
+                || !request.options().isPersistent()
+                || membership.managers().isPresent()) {
+            return request.spec().addresses();
+        }
+        List<IpAddress> previous = devices.leftoverAddresses(request.spec());
+        return previous.size() == network.spec().subnets().size()
+                        && previous.stream().allMatch(network::isUnassigned)
+                ? previous
+                : List.of();
     }
 
     private Attachment attachAllocated(EndpointRequest request) throws IOException {
@@ -179,41 +211,12 @@ public final class LocalEndpoints {
             if (request.outlivesNode()) {
                 multicast.persist(network, endpoint, options, device);
             }
-            InheritedConnections inherited = inheritedConnections(request, device);
-            Attachment attached = register(request, device, multicast.addRoutes(network, endpoint, options));
-            if (!inherited.isEmpty()) {
-                Consumer<byte[]> toWorkload =
-                        packet -> devices.inject(device, network.vni().value(), packet);
-                BlockingThreads.builder()
-                        .name("dunlin-inherited-connections-" + endpoint.name())
-                        .start(RestartingLoop.of(
-                                () -> inherited.probe(attached::staysAttachedFor, this::isTranslated, toWorkload)));
-            }
-            return attached;
+            return register(request, device, multicast.addRoutes(network, endpoint, options));
         } catch (IOException | RuntimeException e) {
+            devices.keepIfAdopted(device, options);
             devices.release(device);
             throw e;
         }
-    }
-
-    private InheritedConnections inheritedConnections(EndpointRequest request, PacketDevice device) {
-        EndpointSpec endpoint = request.spec();
-        List<KernelSocket> found = List.of();
-        // A loose device is for a container that has not started yet.
-        if (!(device instanceof MemoryDevice) && request.options().looseDevice().isEmpty()) {
-            try {
-                found = env.platform()
-                        .callInNamespace(
-                                endpoint.place(),
-                                () -> KernelSocket.read(
-                                        "tcp",
-                                        socket -> socket.state() == KernelSocket.LISTEN
-                                                || endpoint.addresses().contains(socket.address())));
-            } catch (IOException e) {
-                env.errors().record("cannot list the connections of a new endpoint", e);
-            }
-        }
-        return new InheritedConnections(found, endpoint.addresses());
     }
 
     private boolean isTranslated(IpAddress peer) {
@@ -277,6 +280,9 @@ public final class LocalEndpoints {
                 spec.addresses(),
                 network.spec().subnets());
         List<IpAddress> gateways = network.plan().gatewaysOf(spec);
+        if (endpoint.options().isPersistent()) {
+            names.persist(spec);
+        }
         names.attached(network.vni(), network.spec(), spec, endpoint.options().isAnsweredAnywhere(), gateways);
         isolated.attached(network, endpoint);
     }
@@ -348,9 +354,27 @@ public final class LocalEndpoints {
     public void close(Attachment endpoint) throws IOException {
         endpoint.stopBackgroundWork();
         sockets.shutDown(List.of(endpoint));
-        detach(endpoint);
+        try {
+            detach(endpoint);
+        } finally {
+            closeDevices(endpoint::equals);
+        }
     }
 
+    /** Closes the devices of all endpoints that have been passed to {@link #detach}. */
+    void closeDetachedDevices() {
+        closeDevices(_ -> true);
+    }
+
+    private void closeDevices(Predicate<Attachment> filter) {
+        List<Attachment> selected = detached.stream().filter(filter).toList();
+        if (!selected.isEmpty()) {
+            DeviceTeardown.run(selected);
+            selected.forEach(detached::remove);
+        }
+    }
+
+    /** Detaches an endpoint, but leaves its device to {@link #closeDetachedDevices}. */
     void detach(Attachment endpoint) throws IOException {
         synchronized (lock) {
             try (var _ = lock.change()) {
@@ -361,7 +385,9 @@ public final class LocalEndpoints {
                 RareEvents.endpoint(env.name(), network.name(), name, "detached");
                 membership.member().ifPresent(member -> member.withdraw(network.vni(), name));
                 multicast.detached(endpoint);
-                names.detached(network.vni(), network.spec(), endpoint.spec());
+                if (!endpoint.isKept()) {
+                    names.detached(network.vni(), network.spec(), endpoint.spec());
+                }
                 services.detached(env.name(), name, endpoint.record());
                 // Publish the backend's removal before removing its routes, so that no new flow is sent to an
                 // unreachable backend.
@@ -382,12 +408,13 @@ public final class LocalEndpoints {
     @GuardedBy("lock")
     private void release(Attachment endpoint) throws IOException {
         try {
-            devices.release(endpoint.device());
+            devices.unregister(endpoint.device());
         } finally {
+            detached.add(endpoint);
             isolated.detached(network, endpoint);
             policies.detached(endpoint);
             detachedTraffic = detachedTraffic.plus(endpoint.traffic());
-            endpoint.cleanUp();
+            endpoint.stopBackgroundWork();
             if (endpoint.options().reservation().isEmpty()) {
                 membership.addresses().detach(network.name(), endpoint.name());
             }

@@ -6,7 +6,6 @@ import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.NetworkState;
-import io.dunlin.node.network.endpoints.NodeMulticast;
 import io.dunlin.node.network.endpoints.StaticRemotes;
 import io.dunlin.node.network.sockets.NodeSockets;
 import io.dunlin.node.packet.NodeEncryption;
@@ -34,7 +33,6 @@ public final class NodeNetworks {
     private final NodeMembership membership;
     private final NodeEncryption encryption;
     private final NodeSockets sockets;
-    private final NodeMulticast multicast;
     private final Function<NetworkSpec, AttachedNetwork> assemble;
 
     @GuardedBy("lock")
@@ -55,7 +53,6 @@ public final class NodeNetworks {
             NodeMembership membership,
             NodeEncryption encryption,
             NodeSockets sockets,
-            NodeMulticast multicast,
             NetworkRegistry registry,
             HealthChecks health,
             Function<NetworkSpec, AttachedNetwork> assemble) {
@@ -65,7 +62,6 @@ public final class NodeNetworks {
         this.membership = membership;
         this.encryption = encryption;
         this.sockets = sockets;
-        this.multicast = multicast;
         this.registry = registry;
         this.health = health;
         this.assemble = assemble;
@@ -202,6 +198,14 @@ public final class NodeNetworks {
     }
 
     private void closeWithoutDraining(AttachedNetwork network) throws IOException {
+        try {
+            remove(network);
+        } finally {
+            network.endpoints().closeDetachedDevices();
+        }
+    }
+
+    private void remove(AttachedNetwork network) throws IOException {
         NetworkState state = network.state();
         synchronized (lock) {
             try (var _ = lock.change()) {
@@ -235,7 +239,7 @@ public final class NodeNetworks {
     public void closeAll() throws IOException {
         IOException failure = null;
         for (AttachedNetwork network : all().reversed()) {
-            network.state().endpoints().forEach(multicast::keepDevice);
+            network.state().endpoints().forEach(Attachment::keep);
             try {
                 closeWithoutDraining(network);
             } catch (IOException e) {

@@ -7,6 +7,7 @@ import io.dunlin.vxlan.EspRoom;
 import io.dunlin.vxlan.VxlanEncap;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.linux.InterfaceRoutes;
+import io.dunlin.vxlan.io.linux.LeftoverTuns;
 import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
 import io.dunlin.vxlan.io.linux.Ping;
@@ -49,9 +50,30 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
     @Override
     public PacketDevice openDevice(NetworkSpec network, EndpointSpec endpoint, int mtu, int workers, boolean offloads)
             throws IOException {
-        TunBuilder tun = tun(endpoint.device(), network, mtu, workers, offloads)
-                .namespace(namespace(endpoint.place()))
-                .resume(identity(network, endpoint));
+        TunBuilder tun = tun(endpoint.device(), network, mtu, workers, offloads);
+        return open(tun.resume(identity(network, endpoint)), network, endpoint);
+    }
+
+    @Override
+    public PacketDevice openPersistentDevice(
+            NetworkSpec network, EndpointSpec endpoint, int mtu, int workers, boolean offloads, String owner)
+            throws IOException {
+        TunBuilder tun = tun(endpoint.device(), network, mtu, workers, offloads);
+        return open(tun.persistent(identity(network, endpoint), owner), network, endpoint);
+    }
+
+    @Override
+    public List<IpAddress> leftoverAddresses(EndpointSpec endpoint, String owner) throws IOException {
+        return new LeftoverTuns(owner).addressesOf(namespace(endpoint.place()), endpoint.device());
+    }
+
+    @Override
+    public int deleteLeftoverDevices(String owner) throws IOException {
+        return new LeftoverTuns(owner).deleteAll();
+    }
+
+    private TunDevice open(TunBuilder tun, NetworkSpec network, EndpointSpec endpoint) throws IOException {
+        tun.namespace(namespace(endpoint.place()));
         for (IpAddress address : endpoint.addresses()) {
             tun.address(address, network.subnetOf(address).orElseThrow().prefix());
         }

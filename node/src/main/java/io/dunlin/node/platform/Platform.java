@@ -80,6 +80,27 @@ public interface Platform {
             throws IOException;
 
     /**
+     * Like {@link #openDevice}, but the device outlives this process, and needs {@link #deleteIfOrphaned}.
+     *
+     * @param owner the {@link NodeOwner}
+     */
+    default PacketDevice openPersistentDevice(
+            NetworkSpec network, EndpointSpec endpoint, int mtu, int workers, boolean offloads, String owner)
+            throws IOException {
+        return openDevice(network, endpoint, mtu, workers, offloads);
+    }
+
+    /** Returns the addresses of the persistent device that an owner has left for an endpoint, or an empty list. */
+    default List<IpAddress> leftoverAddresses(EndpointSpec endpoint, String owner) throws IOException {
+        return List.of();
+    }
+
+    /** Deletes an owner's persistent devices that no process has open, and returns their number. */
+    default int deleteLeftoverDevices(String owner) throws IOException {
+        return 0;
+    }
+
+    /**
      * Creates an unconfigured TUN device in the node's own network namespace. Another program is expected to move the
      * device to the workload's namespace and configure it.
      *

@@ -40,6 +40,7 @@ final class NamespaceFiles {
     private record Content(List<IpAddress> nameservers, List<String> search) {}
 
     private final NamespaceResolvConf files;
+    private final String owner;
     private final ErrorLog errors;
     private final Map<String, SequencedMap<Name, Content>> byNamespace = new HashMap<>();
 
@@ -51,9 +52,11 @@ final class NamespaceFiles {
     /**
      * Creates an instance with no endpoints.
      *
+     * @param owner identifies the node in the files of persistent endpoints
      * @param retries the executor that retries failed writes; it is shut down by {@link #close}
      */
-    NamespaceFiles(NamespaceResolvConf files, ErrorLog errors, ScheduledExecutorService retries) {
+    NamespaceFiles(NamespaceResolvConf files, String owner, ErrorLog errors, ScheduledExecutorService retries) {
+        this.owner = owner;
         this.retries = retries;
         this.files = files;
         this.errors = errors;
@@ -82,6 +85,23 @@ final class NamespaceFiles {
         } catch (IOException e) {
             errors.record("cannot clean up a resolv.conf left by a killed node", e);
         }
+    }
+
+    /** Makes the file of an endpoint's namespace outlive the node. Call this before {@link #attached}. */
+    synchronized void persist(EndpointSpec endpoint) {
+        String namespace = namespaceOf(endpoint);
+        if (namespace != null) {
+            files.persist(namespace, owner);
+            var endpoints = byNamespace.get(namespace);
+            if (endpoints != null) {
+                change(namespace, endpoints.firstEntry().getValue());
+            }
+        }
+    }
+
+    /** Removes the files that earlier runs have left for persistent endpoints that are not attached. */
+    synchronized void removeLeftovers() throws IOException {
+        files.removeLeftovers(owner);
     }
 
     /**

@@ -13,9 +13,11 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.platform.NodeOwner;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +88,7 @@ public final class NodeDns implements AutoCloseable {
                 ? null
                 : new NamespaceFiles(
                         new NamespaceResolvConf(root, node.name()),
+                        NodeOwner.of(node),
                         errors,
                         Agent.thread("dunlin-resolv-conf-" + node.name()));
         if (files != null) {
@@ -128,6 +131,20 @@ public final class NodeDns implements AutoCloseable {
         interception.add(network.name(), vni, endpoint, interceptsDns);
         if (files != null) {
             files.attached(vni, endpoint, reachable, network.isInternal() ? List.of() : search.get());
+        }
+    }
+
+    /** Makes the resolv.conf of an endpoint's namespace outlive the node. Call this before {@link #attached}. */
+    public void persist(EndpointSpec endpoint) {
+        if (files != null) {
+            files.persist(endpoint);
+        }
+    }
+
+    /** Removes the resolv.conf files that earlier runs have left for persistent endpoints that are not attached. */
+    public void removeLeftovers() throws IOException {
+        if (files != null) {
+            files.removeLeftovers();
         }
     }
 

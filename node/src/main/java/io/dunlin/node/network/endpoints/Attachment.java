@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -45,6 +46,14 @@ public final class Attachment {
 
     /** Whether the workload's namespace has policy routing rules for this endpoint's replies. */
     private final AtomicBoolean hasReplyRoutes = new AtomicBoolean();
+
+    /** Held while the device is closed, so that a second caller waits for the first. */
+    private final ReentrantLock closing = new ReentrantLock();
+
+    @GuardedBy("closing")
+    private boolean isDeviceClosed;
+
+    private volatile boolean isKept;
 
     /** Replaced under the node's lock if the endpoint moves to other addresses. */
     private volatile EndpointSpec spec;
@@ -84,8 +93,8 @@ public final class Attachment {
         this.openSockets = openSockets;
         this.record = record;
         this.health = new EndpointHealth(platform, spec, () -> onHealthChanged.accept(this));
-        boolean isResumed = platform.isResumed(device);
-        this.routes = spec.routes().isEmpty() && !hasMulticastRoutes && !isResumed || device instanceof MemoryDevice
+        boolean pinsNamespace = platform.isResumed(device) || request.options().isPersistent();
+        this.routes = spec.routes().isEmpty() && !hasMulticastRoutes && !pinsNamespace || device instanceof MemoryDevice
                 ? Optional.empty()
                 : Optional.of(RouteMonitor.start(spec.name(), () -> restoreRoutes(hasMulticastRoutes)));
         if (request.isForSockets() && device instanceof MemoryDevice memory) {
@@ -167,11 +176,36 @@ public final class Attachment {
         routes.ifPresent(RouteMonitor::close);
     }
 
-    /** Reverts the changes to the workload's namespace that do not disappear with the device. */
-    public void cleanUp() {
-        stopBackgroundWork();
-        if (hasReplyRoutes()) {
-            platform.removeReplyRoutes(spec);
+    /** Leaves the device to the next node, if it outlives this one. Call this only when the node is being closed. */
+    public void keep() {
+        if (outlivesNode()) {
+            platform.keep(device);
+            isKept = options().isPersistent();
+        }
+    }
+
+    /** Returns whether the workload's namespace is to stay as it is, with its routing rules and its resolv.conf. */
+    public boolean isKept() {
+        return isKept;
+    }
+
+    /**
+     * Closes the device of a detached endpoint, and reverts the changes to the workload's namespace that do not
+     * disappear with it. Blocks, but does not need the node's lock. Idempotent.
+     */
+    public void closeDevice() {
+        closing.lock();
+        try {
+            if (!isDeviceClosed) {
+                isDeviceClosed = true;
+                device.close();
+                // A persistent device may have the rules of an earlier run.
+                if (!isKept && (hasReplyRoutes() || options().isPersistent())) {
+                    platform.removeReplyRoutes(spec);
+                }
+            }
+        } finally {
+            closing.unlock();
         }
     }
 

@@ -20,6 +20,17 @@ import java.util.zip.CRC32;
  */
 public record EndpointRequest(
         EndpointSpec spec, EndpointOptions options, boolean isForSockets, boolean outlivesNode, boolean isDynamic) {
+    public EndpointRequest {
+        boolean hasNamespace = spec.place() instanceof EndpointSpec.Place.NamespacePath
+                || spec.place() instanceof EndpointSpec.Place.NamespacePid;
+        if (options.isPersistent() && (!hasNamespace || options.looseDevice().isPresent())) {
+            throw new IllegalArgumentException("endpoint \"" + spec.name() + "\" cannot be persistent: "
+                    + (hasNamespace
+                            ? "it has a loose device, so use outlivingNode()"
+                            : "specify its namespace(...) or pid(...)"));
+        }
+    }
+
     public EndpointRequest(EndpointSpec spec, EndpointOptions options, boolean isForSockets, boolean outlivesNode) {
         this(spec, options, isForSockets, outlivesNode, spec.addresses().isEmpty());
     }

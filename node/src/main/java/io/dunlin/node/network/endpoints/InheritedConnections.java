@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -20,8 +21,15 @@ import java.util.stream.Collectors;
  * which is answered with a RST exactly if the connection is lost (RFC 9293 section 3.5.1).
  */
 public final class InheritedConnections {
-    /** The pauses before the probes of translated connections. A service may still be unknown at the first. */
-    private static final List<Duration> EARLY_PAUSES = List.of(Duration.ofSeconds(2), Duration.ofSeconds(13));
+    /** The pause before the first probes of translated connections. */
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
+
+    /** The pause before they are probed again, because a service may still have been unknown. */
+    private static final Duration SECOND_PAUSE = Duration.ofSeconds(13);
+
+    /** The states that need no probe. A handshake has its own retransmissions, and would answer a probe with a RST. */
+    private static final Set<Integer> UNPROBED =
+            Set.of(KernelSocket.SYN_SENT, KernelSocket.SYN_RECEIVED, KernelSocket.TIME_WAIT);
 
     /**
      * The further pause before all connections are probed. One from another node's published port survives only if that
@@ -43,7 +51,7 @@ public final class InheritedConnections {
     /** Selects the connections of an endpoint's addresses among the TCP sockets of its namespace. */
     public InheritedConnections(List<KernelSocket> sockets, List<IpAddress> addresses) {
         connections = sockets.stream()
-                .filter(socket -> socket.peerPort() != 0 && socket.state() != KernelSocket.TIME_WAIT)
+                .filter(socket -> socket.peerPort() != 0 && !UNPROBED.contains(socket.state()))
                 .filter(socket -> addresses.contains(socket.address()) && !addresses.contains(socket.peer()))
                 .toList();
         listeningPorts = sockets.stream()
@@ -52,36 +60,44 @@ public final class InheritedConnections {
                 .collect(Collectors.toSet());
     }
 
-    public boolean isEmpty() {
-        return connections.isEmpty();
-    }
-
     /**
      * Sends the probes, and returns after the last.
      *
+     * @param listing is called after the first pause. A connection that has been opened since the attach is not harmed
      * @param isTranslated tests whether an address is a virtual IP, or is reached through the gateway
      */
-    public void probe(Pause pause, Predicate<IpAddress> isTranslated, Consumer<byte[]> toWorkload) {
+    public static void probe(
+            Supplier<InheritedConnections> listing,
+            Pause pause,
+            Predicate<IpAddress> isTranslated,
+            Consumer<byte[]> toWorkload) {
         try {
-            for (Duration time : EARLY_PAUSES) {
-                if (!pause.await(time)) {
-                    return;
-                }
-                Set<IpAddress> translated = connections.stream()
-                        .map(KernelSocket::peer)
-                        .distinct()
-                        .filter(isTranslated)
-                        .collect(Collectors.toSet());
-                connections.stream()
-                        .filter(socket -> !listeningPorts.contains(socket.port()) && translated.contains(socket.peer()))
-                        .forEach(socket -> toWorkload.accept(probeOf(socket)));
+            if (!pause.await(FIRST_PAUSE)) {
+                return;
             }
+            InheritedConnections found = listing.get();
+            found.probeTranslated(isTranslated, toWorkload);
+            if (found.connections.isEmpty() || !pause.await(SECOND_PAUSE)) {
+                return;
+            }
+            found.probeTranslated(isTranslated, toWorkload);
             if (pause.await(LAST_PAUSE)) {
-                connections.forEach(socket -> toWorkload.accept(probeOf(socket)));
+                found.connections.forEach(socket -> toWorkload.accept(probeOf(socket)));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void probeTranslated(Predicate<IpAddress> isTranslated, Consumer<byte[]> toWorkload) {
+        Set<IpAddress> translated = connections.stream()
+                .map(KernelSocket::peer)
+                .distinct()
+                .filter(isTranslated)
+                .collect(Collectors.toSet());
+        connections.stream()
+                .filter(socket -> !listeningPorts.contains(socket.port()) && translated.contains(socket.peer()))
+                .forEach(socket -> toWorkload.accept(probeOf(socket)));
     }
 
     /** Builds an ACK from the peer. Its numbers are zero, and so almost certainly outside the windows. */

@@ -118,7 +118,7 @@ public final class NodeMulticast {
     /** Makes the new device of a workload that outlives its node persistent, if it can have memberships. */
     public void persist(NetworkState network, EndpointSpec spec, EndpointOptions options, PacketDevice device)
             throws IOException {
-        if (!network.options().hasMulticast() || device instanceof MemoryDevice) {
+        if (!network.options().hasMulticast() || device instanceof MemoryDevice || options.isPersistent()) {
             return;
         }
         if (options.looseDevice().isPresent() || !isInOwnNamespace(spec)) {
@@ -128,13 +128,6 @@ public final class NodeMulticast {
 
     private boolean isInOwnNamespace(EndpointSpec spec) throws IOException {
         return devices.isOwnNamespace(env.platform().namespaceInfo(spec.place()).namespace());
-    }
-
-    /** Leaves an endpoint's persistent device to the next node. Call this only when the node is being closed. */
-    public void keepDevice(Attachment endpoint) {
-        if (endpoint.outlivesNode()) {
-            env.platform().keep(endpoint.device());
-        }
     }
 
     /** Returns the groups of a new endpoint. An ingress endpoint takes no part in multicast. */

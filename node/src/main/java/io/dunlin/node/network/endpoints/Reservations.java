@@ -1,6 +1,7 @@
 package io.dunlin.node.network.endpoints;
 
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.RefusedException;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -37,8 +38,10 @@ public record Reservations(NodeLock lock, NodeMembership membership, NetworkStat
             network.requireFree(reservation, wanted);
             for (IpAddress address : wanted) {
                 if (network.isTaken(address)) {
-                    throw new IllegalStateException("network \"" + network.name() + "\": address " + address
-                            + " is already used by an endpoint on another node");
+                    throw new RefusedException(
+                            RefusedException.Reason.ADDRESS_IN_USE,
+                            "network \"" + network.name() + "\": address " + address
+                                    + " is already used by an endpoint on another node");
                 }
             }
         }

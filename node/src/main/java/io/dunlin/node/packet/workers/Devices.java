@@ -8,14 +8,19 @@ import io.dunlin.node.platform.NamespaceInfo;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Opens the devices of a node's endpoints and registers them with the workers. */
-public record Devices(Platform platform, List<DataPath> dataPaths, boolean offloads, Captures captures) {
+/**
+ * Opens the devices of a node's endpoints and registers them with the workers.
+ *
+ * @param owner the {@link io.dunlin.node.platform.NodeOwner} of persistent devices
+ */
+public record Devices(Platform platform, List<DataPath> dataPaths, boolean offloads, Captures captures, String owner) {
     /** Returns whether an identifier from {@link NamespaceInfo} is that of the node's own network namespace. */
     public boolean isOwnNamespace(String namespace) throws IOException {
         return dataPaths
@@ -32,21 +37,43 @@ public record Devices(Platform platform, List<DataPath> dataPaths, boolean offlo
      */
     public PacketDevice open(NetworkSpec network, EndpointSpec endpoint, EndpointOptions options, int mtu)
             throws IOException {
-        PacketDevice device = create(network, endpoint, options.looseDevice(), mtu);
+        PacketDevice device = create(network, endpoint, options, mtu);
         try {
             serve(device, endpoint.name(), Objects.requireNonNull(network.vni()).value());
             return device;
         } catch (IOException | RuntimeException e) {
+            keepIfAdopted(device, options);
             device.close();
             throw e;
         }
     }
 
-    private PacketDevice create(NetworkSpec network, EndpointSpec endpoint, Optional<String> looseDevice, int mtu)
+    /** Keeps a failed attach from deleting a device that its workload is still using. */
+    public void keepIfAdopted(PacketDevice device, EndpointOptions options) {
+        if (options.isPersistent() && platform.isResumed(device)) {
+            platform.keep(device);
+        }
+    }
+
+    /** Returns the addresses of the persistent device that an earlier run has left for an endpoint, or an empty list. */
+    public List<IpAddress> leftoverAddresses(EndpointSpec endpoint) throws IOException {
+        return platform.leftoverAddresses(endpoint, owner);
+    }
+
+    /** Deletes the persistent devices of earlier runs that no endpoint has adopted, and returns their number. */
+    public int deleteLeftovers() throws IOException {
+        return platform.deleteLeftoverDevices(owner);
+    }
+
+    private PacketDevice create(NetworkSpec network, EndpointSpec endpoint, EndpointOptions options, int mtu)
             throws IOException {
         if (endpoint.place() instanceof EndpointSpec.Place.InMemory) {
             return new MemoryDevice(endpoint.name(), mtu);
         }
+        if (options.isPersistent()) {
+            return platform.openPersistentDevice(network, endpoint, mtu, dataPaths.size(), offloads, owner);
+        }
+        Optional<String> looseDevice = options.looseDevice();
         return looseDevice.isPresent()
                 ? platform.openLooseDevice(network, looseDevice.get(), mtu, dataPaths.size(), offloads)
                 : platform.openDevice(network, endpoint, mtu, dataPaths.size(), offloads);
@@ -81,13 +108,18 @@ public record Devices(Platform platform, List<DataPath> dataPaths, boolean offlo
     /** Unregisters and closes a device whose routes have been removed. */
     public void release(PacketDevice device) throws IOException {
         try {
-            for (DataPath path : dataPaths) {
-                path.unregister(device); // This also waits for any packet batch that is still using the old routes.
-            }
-            captures.detached(device);
+            unregister(device);
         } finally {
             device.close();
         }
+    }
+
+    /** Takes a device whose routes have been removed from the workers. The caller must close it. */
+    public void unregister(PacketDevice device) throws IOException {
+        for (DataPath path : dataPaths) {
+            path.unregister(device); // This also waits for any packet batch that is still using the old routes.
+        }
+        captures.detached(device);
     }
 
     /**

@@ -25,6 +25,8 @@ import java.util.stream.Stream;
  * @param state a state from the kernel's tcp_states.h, which UDP uses too
  */
 public record KernelSocket(IpAddress address, int port, IpAddress peer, int peerPort, int state) {
+    public static final int SYN_SENT = 2;
+    public static final int SYN_RECEIVED = 3;
     public static final int TIME_WAIT = 6;
     /** The state of a UDP socket that is not connected. */
     public static final int CLOSE = 7;
@@ -61,6 +63,20 @@ public record KernelSocket(IpAddress address, int port, IpAddress peer, int peer
             }
         }
         return sockets;
+    }
+
+    /** Returns whether a TCP connection has ever been opened in the calling thread's network namespace. This is cheap. */
+    public static boolean hasHadTcpConnections() throws IOException {
+        List<List<String>> rows = Files.readAllLines(TABLES.resolve("snmp")).stream()
+                .filter(line -> line.startsWith("Tcp: "))
+                .map(line -> List.of(line.split(" ", -1)))
+                .toList();
+        // The first row has the names of RFC 4022's counters, and the second their values.
+        return rows.size() != 2
+                || Stream.of("ActiveOpens", "PassiveOpens")
+                        .map(rows.getFirst()::indexOf)
+                        .anyMatch(column ->
+                                column < 0 || !rows.getLast().get(column).equals("0"));
     }
 
     /** Parses a line, or returns empty for the heading. */

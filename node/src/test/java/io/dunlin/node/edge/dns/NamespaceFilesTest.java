@@ -20,7 +20,8 @@ class NamespaceFilesTest {
     @Test
     void aFileThatCannotBeWrittenIsReportedAndWrittenLater(@TempDir Path root) throws IOException {
         var errors = new ErrorLog("host1");
-        var files = new NamespaceFiles(new NamespaceResolvConf(root, "host1"), errors, Agent.thread("retries"));
+        var files =
+                new NamespaceFiles(new NamespaceResolvConf(root, "host1"), "owner", errors, Agent.thread("retries"));
         Path obstacle = Files.createFile(root.resolve("web"));
         try {
             EndpointSpec endpoint = EndpointSpec.named("web").namespace("/run/netns/web");

@@ -26,19 +26,18 @@ class InheritedConnectionsTest {
                 new KernelSocket(OWN, 1001, OUTSIDE, 443, ESTABLISHED),
                 new KernelSocket(OWN, 1002, NEIGHBOR, 443, ESTABLISHED),
                 new KernelSocket(OWN, 1003, OUTSIDE, 443, KernelSocket.TIME_WAIT),
+                new KernelSocket(OWN, 1005, OUTSIDE, 443, KernelSocket.SYN_SENT),
                 new KernelSocket(IpAddress.parse("10.1.0.2"), 1004, OUTSIDE, 443, ESTABLISHED));
         var probes = new ArrayList<String>();
-        new InheritedConnections(sockets, List.of(OWN))
-                .probe(
-                        time -> {
-                            seconds += time.toSeconds();
-                            return seconds < detachedAt;
-                        },
-                        OUTSIDE::equals,
-                        packet -> probes.add(seconds + " s: "
-                                + IpPacket.read(ByteBuffer.wrap(packet))
-                                        .payload()
-                                        .getShort(2)));
+        InheritedConnections.probe(
+                () -> new InheritedConnections(sockets, List.of(OWN)),
+                time -> {
+                    seconds += time.toSeconds();
+                    return seconds < detachedAt;
+                },
+                OUTSIDE::equals,
+                packet -> probes.add(seconds + " s: "
+                        + IpPacket.read(ByteBuffer.wrap(packet)).payload().getShort(2)));
         return probes;
     }
 

@@ -5,9 +5,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.UUID;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Finds the {@linkplain TunDevice#persist persistent} devices that no process has open. Their alias marks them as
@@ -15,29 +16,36 @@ import java.util.UUID;
  * drivers/net/tun.c). The methods act on the calling thread's network namespace.
  */
 final class AbandonedTuns {
-    private static final String MARK = "dunlin:";
-
     /** The number of heading lines in /proc/net/dev. */
     private static final int HEADINGS = 2;
 
     private AbandonedTuns() {}
 
-    /** Returns the alias of a device. A multi-queue device cannot be opened as a single-queue one, or vice versa. */
-    static String alias(String identity, int queues) {
-        return MARK + UUID.nameUUIDFromBytes((identity + " " + (queues > 1)).getBytes(StandardCharsets.UTF_8));
+    /** Returns the alias of the abandoned device with this name, or empty if there is no such device. */
+    static Optional<TunAlias> aliasOf(NetlinkSocket netlink, String name) throws LinuxException {
+        return TunAlias.parse(Link.aliasWithoutCarrier(netlink, name));
     }
 
-    /** Returns whether an abandoned device has the name and the alias. One with another alias is deleted. */
-    static boolean claim(String name, String alias) throws LinuxException {
+    /**
+     * Looks for an abandoned device that has the name and the identity, and can have this many queues. Any other
+     * abandoned device with the name is deleted.
+     *
+     * @return whether the device is a multi-queue device, or empty if there is none to resume
+     */
+    static Optional<Boolean> claim(String name, String identity, int queues) throws LinuxException {
         try (var netlink = NetlinkSocket.open()) {
-            String found = Link.aliasWithoutCarrier(netlink, name);
-            if (!found.startsWith(MARK)) {
-                return false;
+            Optional<String> found = aliasOf(netlink, name).map(TunAlias::identity);
+            if (found.isEmpty()) {
+                return Optional.empty();
             }
-            if (!found.equals(alias)) {
-                Link.named(netlink, name).delete();
+            if (found.get().equals(TunAlias.of(identity, true).identity())) {
+                return Optional.of(true);
             }
-            return found.equals(alias);
+            if (queues == 1 && found.get().equals(TunAlias.of(identity, false).identity())) {
+                return Optional.of(false);
+            }
+            Link.named(netlink, name).delete();
+            return Optional.empty();
         }
     }
 
@@ -47,7 +55,7 @@ final class AbandonedTuns {
      */
     static void deleteAll() throws IOException {
         try (var netlink = NetlinkSocket.open()) {
-            for (String name : names(netlink)) {
+            for (String name : find(netlink).keySet()) {
                 Link.deleteIfDown(netlink, name);
             }
         }
@@ -56,7 +64,7 @@ final class AbandonedTuns {
     /** Deletes the default routes of all abandoned devices but one, and returns the names of all of them. */
     static List<String> deleteDefaultRoutes(String except) throws IOException {
         try (var netlink = NetlinkSocket.open()) {
-            List<String> names = names(netlink);
+            List<String> names = List.copyOf(find(netlink).keySet());
             for (String name : names) {
                 if (!name.equals(except)) {
                     Link link = Link.named(netlink, name);
@@ -68,15 +76,14 @@ final class AbandonedTuns {
         }
     }
 
-    private static List<String> names(NetlinkSocket netlink) throws IOException {
+    /** Returns the aliases of the abandoned devices, by name. */
+    static Map<String, TunAlias> find(NetlinkSocket netlink) throws IOException {
         List<String> lines = Files.readAllLines(Path.of("/proc/thread-self/net/dev"), StandardCharsets.ISO_8859_1);
-        var names = new ArrayList<String>();
+        var found = new LinkedHashMap<String, TunAlias>();
         for (String line : lines.subList(HEADINGS, lines.size())) {
             String name = line.substring(0, line.indexOf(':')).strip();
-            if (Link.aliasWithoutCarrier(netlink, name).startsWith(MARK)) {
-                names.add(name);
-            }
+            aliasOf(netlink, name).ifPresent(alias -> found.put(name, alias));
         }
-        return names;
+        return found;
     }
 }

@@ -118,6 +118,21 @@ public final class NetworkNamespace {
         throw asIOException(task.exceptionNow());
     }
 
+    boolean canEnter() {
+        try {
+            return call(() -> true);
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns the calling thread's namespace, in a form whose {@link #call} never blocks the carrier of a virtual thread.
+     */
+    static NetworkNamespace currentOffCarrier() {
+        return Thread.currentThread().isVirtual() ? of(THREAD_NAMESPACE) : CURRENT;
+    }
+
     /**
      * Opens a descriptor for the namespace, which the caller must close. Not supported for the {@link #current}
      * namespace, which has no path.

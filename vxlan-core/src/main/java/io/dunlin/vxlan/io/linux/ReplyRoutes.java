@@ -122,6 +122,21 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
         });
     }
 
+    /** Removes the rules that lead to one interface, but not those of another interface with the same addresses. */
+    static void removeRulesOf(NetlinkSocket netlink, Link link, List<IpAddress> addresses) throws LinuxException {
+        int table = FIRST_TABLE + link.index();
+        for (IpAddress address : addresses) {
+            removeAll(
+                    netlink,
+                    address,
+                    () -> rule(netlink, RTM_DELRULE, 0, address).attribute(FRA_TABLE, table));
+            removeAll(
+                    netlink,
+                    address,
+                    () -> serversRule(netlink, RTM_DELRULE, 0, address).attribute(FRA_TABLE, table));
+        }
+    }
+
     private static void removeRules(NetlinkSocket netlink, IpAddress address) throws LinuxException {
         removeAll(netlink, address, () -> rule(netlink, RTM_DELRULE, 0, address));
         removeAll(netlink, address, () -> serversRule(netlink, RTM_DELRULE, 0, address));

@@ -59,6 +59,7 @@ public final class TunBuilder {
     private TunDevice.Offloads offloads = TunDevice.Offloads.TCP_AND_UDP;
     private boolean isDown;
     private @Nullable String identity;
+    private @Nullable String owner;
 
     TunBuilder(String name) {
         boolean isValid = !name.isEmpty() && name.length() <= MAX_NAME && !name.equals(".") && !name.equals("..");
@@ -138,6 +139,21 @@ public final class TunBuilder {
         return this;
     }
 
+    /**
+     * Like {@link #resume}, but the device is also {@linkplain TunDevice#persist persistent} from the start, and can be
+     * resumed with any number of queues. A new device is created inside its namespace, which is much faster than moving
+     * it there, but keeps the namespace alive: see {@link TunDevice#deleteIfOrphaned}. The namespace must not be
+     * {@link NetworkNamespace#current}.
+     *
+     * @param owner any text by which {@link LeftoverTuns} can find the device if nobody resumes it
+     * @since 0.7.0
+     */
+    public TunBuilder persistent(String identity, String owner) {
+        this.identity = Objects.requireNonNull(identity, "identity");
+        this.owner = Objects.requireNonNull(owner, "owner");
+        return this;
+    }
+
     /** Leaves the device down, so that another program can move and configure it. Routes are not added in that case. */
     public TunBuilder down() {
         this.isDown = true;
@@ -188,8 +204,8 @@ public final class TunBuilder {
     /**
      * Creates and configures the device, and brings it up unless {@link #down} was called.
      *
-     * @throws IllegalArgumentException if the MTU is too small for IPv6
-     * @throws LinuxException if a step fails; the device is then removed
+     * @throws IllegalArgumentException if the MTU is too small for IPv6, or a persistent device has no namespace
+     * @throws LinuxException if a step fails; the device is then removed, unless it is persistent and has existed before
      */
     public TunDevice open() throws IOException {
         for (var address : addresses) {
@@ -199,31 +215,62 @@ public final class TunBuilder {
             }
         }
         if (namespace.equals(NetworkNamespace.current())) {
+            if (owner != null) {
+                throw new IllegalArgumentException("persistent device " + name + ": specify its network namespace");
+            }
             return configured(
                     TunDevice.create(name, name, namespace, offloads, queues), device -> configure(device, false));
+        }
+        if (identity != null && owner != null) {
+            String ownIdentity = identity;
+            String ownOwner = owner;
+            return namespace.call(() -> openPersistent(ownIdentity, ownOwner));
         }
         // This also fails early, before creating the device, if the network namespace cannot be entered.
         Optional<TunDevice> resumed = namespace.call(this::reopen);
         if (resumed.isPresent()) {
             return resumed.get();
         }
+        // The kernel blocks a move for an RCU barrier of some 20 ms.
+        TunDevice moved = NetworkNamespace.currentOffCarrier().call(this::createAndMove);
+        return configured(
+                moved,
+                device -> namespace.call(() -> {
+                    configure(device, false);
+                    return true;
+                }));
+    }
+
+    private TunDevice createAndMove() throws IOException {
         return configured(TunDevice.create(TEMPORARY_NAME, name, namespace, offloads, queues), device -> {
             try (var netlink = NetlinkSocket.open()) {
                 Link.named(netlink, device.createdAs()).moveTo(namespace, name);
             }
-            namespace.call(() -> {
-                configure(device, false);
-                return true;
-            });
+        });
+    }
+
+    private TunDevice openPersistent(String identity, String owner) throws IOException {
+        Optional<TunDevice> resumed = reopen();
+        TunDevice opened = resumed.isPresent()
+                ? resumed.get()
+                : configured(
+                        TunDevice.createPinned(name, namespace, offloads, queues), device -> configure(device, false));
+        return configured(opened, device -> {
+            // The alias comes first, so that a process that is killed here leaves no device that nobody can find.
+            device.setAlias(device.aliasFor(identity)
+                    .ownedBy(owner, addresses.stream().map(Address::address).toList()));
+            device.makePersistent();
         });
     }
 
     private Optional<TunDevice> reopen() throws IOException {
-        if (identity == null || !AbandonedTuns.claim(name, AbandonedTuns.alias(identity, queues))) {
+        Optional<Boolean> isMultiQueue =
+                identity == null ? Optional.empty() : AbandonedTuns.claim(name, identity, queues);
+        if (isMultiQueue.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(
-                configured(TunDevice.reopen(name, namespace, offloads, queues), device -> configure(device, true)));
+        TunDevice reopened = TunDevice.reopen(name, namespace, offloads, queues, isMultiQueue.get());
+        return Optional.of(configured(reopened, device -> configure(device, true)));
     }
 
     private interface Addition {
@@ -244,11 +291,14 @@ public final class TunBuilder {
         void apply(TunDevice device) throws IOException;
     }
 
-    private static TunDevice configured(TunDevice device, Step step) throws IOException {
+    private TunDevice configured(TunDevice device, Step step) throws IOException {
         try {
             step.apply(device);
             return device;
         } catch (Throwable t) {
+            if (owner != null && device.isResumed()) {
+                device.keep(); // Its workload is still using it.
+            }
             // the kernel deletes a TUN device when its last descriptor is closed, even if it was moved to another
             // namespace
             device.close();

@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The device is created in the caller's namespace under a kernel-assigned name, and then moved to the target
  * namespace. The reason is that an open descriptor pins the namespace in which it was opened, and the workload's
  * namespace must remain deletable (docs/adr/0006). When that namespace is deleted, the kernel destroys the device and
- * {@link #receive} fails. A {@linkplain TunBuilder#resume resumed} device can only be opened inside its namespace, so
- * its owner must call {@link #deleteIfOrphaned} periodically to get the same result.
+ * {@link #receive} fails. A {@linkplain TunBuilder#resume resumed} or {@linkplain TunBuilder#persistent persistent}
+ * device is opened inside its namespace, so its owner must call {@link #deleteIfOrphaned} periodically to get the same
+ * result.
  *
  * <p><b>Offloads.</b> If the kernel supports them ({@link Offloads}), TCP and UDP GSO packets and partial checksums are
  * passed in both directions. They occur only if the device reports that it {@linkplain #takesSuperPackets accepts}
@@ -116,8 +117,10 @@ public final class TunDevice implements PacketDevice {
     // Guarded by this.
     private boolean isPersistent;
     private boolean isKept;
+    private boolean isMultiQueue;
+    private boolean isResumed;
 
-    /** The namespace of a resumed device, or null for any other. Guarded by this. */
+    /** The namespace of a device that was opened inside it, or null for any other. Guarded by this. */
     private @Nullable PinnedNamespace pinned;
 
     /**
@@ -164,32 +167,46 @@ public final class TunDevice implements PacketDevice {
      */
     static TunDevice create(String createAs, String name, NetworkNamespace namespace, Offloads requested, int queues)
             throws LinuxException {
-        return open(createAs, IFF_TUN_EXCL, name, namespace, requested, queues);
+        return open(createAs, IFF_TUN_EXCL | (queues > 1 ? IFF_MULTI_QUEUE : 0), name, namespace, requested, queues);
+    }
+
+    /**
+     * Creates a device in the calling thread's namespace, which then exists until the device is closed. It is a
+     * multi-queue device even if it has one queue, so that it can be resumed with any number.
+     */
+    static TunDevice createPinned(String name, NetworkNamespace namespace, Offloads requested, int queues)
+            throws LinuxException {
+        return open(name, IFF_TUN_EXCL | IFF_MULTI_QUEUE, name, namespace, requested, queues)
+                .pin(false);
     }
 
     /** Opens a persistent device in the calling thread's namespace, which then exists until the device is closed. */
-    static TunDevice reopen(String name, NetworkNamespace namespace, Offloads requested, int queues)
+    static TunDevice reopen(
+            String name, NetworkNamespace namespace, Offloads requested, int queues, boolean isMultiQueue)
             throws LinuxException {
-        TunDevice device = open(name, 0, name, namespace, requested, queues);
-        synchronized (device) {
-            device.isPersistent = true;
-            try {
-                device.pinned = new PinnedNamespace(namespace);
-            } catch (LinuxException e) {
-                device.close();
-                throw e;
-            }
+        return open(name, isMultiQueue ? IFF_MULTI_QUEUE : 0, name, namespace, requested, queues)
+                .pin(true);
+    }
+
+    private synchronized TunDevice pin(boolean hasExisted) throws LinuxException {
+        try {
+            pinned = new PinnedNamespace(namespace);
+        } catch (LinuxException e) {
+            close();
+            throw e;
         }
-        return device;
+        isPersistent = hasExisted;
+        isResumed = hasExisted;
+        return this;
     }
 
     private static TunDevice open(
-            String createAs, int exclusive, String name, NetworkNamespace namespace, Offloads requested, int queues)
+            String createAs, int flags, String name, NetworkNamespace namespace, Offloads requested, int queues)
             throws LinuxException {
-        int kind = IFF_TUN | IFF_NO_PI | (queues > 1 ? IFF_MULTI_QUEUE : 0);
+        int kind = IFF_TUN | IFF_NO_PI | (flags & IFF_MULTI_QUEUE);
         var all = new ArrayList<TunDevice>(queues);
         try {
-            all.add(openQueue(createAs, kind | exclusive, name, namespace, requested));
+            all.add(openQueue(createAs, kind | flags, name, namespace, requested));
             while (all.size() < queues) {
                 all.add(openQueue(all.getFirst().createdAs, kind, name, namespace, requested));
             }
@@ -198,6 +215,7 @@ public final class TunDevice implements PacketDevice {
             throw t;
         }
         all.getFirst().queues = all.toArray(TunDevice[]::new);
+        all.getFirst().isMultiQueue = (flags & IFF_MULTI_QUEUE) != 0;
         return all.getFirst();
     }
 
@@ -446,12 +464,26 @@ public final class TunDevice implements PacketDevice {
      */
     public synchronized void persist(String identity) throws IOException {
         Objects.requireNonNull(identity, "identity");
+        TunAlias alias = aliasFor(identity);
         namespace.call(() -> {
-            try (var netlink = NetlinkSocket.open()) {
-                Link.named(netlink, name).setAlias(AbandonedTuns.alias(identity, queues.length));
-            }
+            setAlias(alias);
             return true;
         });
+        makePersistent();
+    }
+
+    synchronized TunAlias aliasFor(String identity) {
+        return TunAlias.of(identity, isMultiQueue);
+    }
+
+    /** Must run in the device's namespace. */
+    void setAlias(TunAlias alias) throws LinuxException {
+        try (var netlink = NetlinkSocket.open()) {
+            Link.named(netlink, name).setAlias(alias.toString());
+        }
+    }
+
+    synchronized void makePersistent() throws LinuxException {
         LinuxException.check(setPersistent(true), "TUNSETPERSIST", toString());
         isPersistent = true;
     }
@@ -463,11 +495,11 @@ public final class TunDevice implements PacketDevice {
 
     /** Returns whether the device is open, and was {@linkplain TunBuilder#resume resumed}. Thread-safe. */
     public synchronized boolean isResumed() {
-        return pinned != null;
+        return pinned != null && isResumed;
     }
 
     /**
-     * Deletes a resumed device if its namespace's path has gone, or leads to another namespace. The kernel does not,
+     * Deletes a resumed or {@linkplain TunBuilder#persistent persistent} device if its namespace's path has gone, or leads to another namespace. The kernel does not,
      * because the device's descriptor keeps the namespace alive. Does nothing for other devices. Thread-safe.
      *
      * @throws LinuxException with EBADFD if an orphaned device no longer exists
