@@ -4,6 +4,7 @@ import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.state.NodeMembership;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** A view of a network's endpoints on other nodes. Obtained from {@link OverlayNetwork#peers}. Thread-safe. */
@@ -43,8 +44,18 @@ public final class NetworkPeers {
      *
      * @return the endpoint, or empty if the timeout elapsed
      * @throws IllegalStateException if gossip is not configured, in which case no endpoint can ever appear
+     * @throws RefusedException if the network or its node is closed before or during the wait
+     * @throws InterruptedException if the thread is interrupted, and would have to wait
      */
     public Optional<PeerEndpoint> await(String name, Duration timeout) throws InterruptedException {
-        return membership.await(() -> find(name), timeout);
+        Objects.requireNonNull(name, "name");
+        return membership.await(() -> findWhileOpen(name), timeout.isNegative() ? Duration.ZERO : timeout);
+    }
+
+    private Optional<PeerEndpoint> findWhileOpen(String name) {
+        if (network.isClosed()) {
+            throw new RefusedException(RefusedException.Reason.CLOSED, "network \"" + network.name() + "\" is closed");
+        }
+        return find(name);
     }
 }

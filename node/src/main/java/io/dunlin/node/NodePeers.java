@@ -9,30 +9,47 @@ import io.dunlin.node.state.join.LargeCluster;
 import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.peers.HostTable;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.io.Closeable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 
 /** A view of the other nodes in the cluster. Obtained from {@link OverlayNode#peers}. Thread-safe. */
 public final class NodePeers {
+    private final NodeAssembly node;
     private final NodeMembership membership;
     private final PeerStatuses peers;
 
     NodePeers(NodeAssembly node) {
+        this.node = node;
         this.membership = node.membership;
         this.peers = node.peerStatuses;
     }
 
     /**
-     * Adds a listener of the swarm module. Applications cannot call this method.
+     * Reports the other nodes and their endpoints to a listener: first the current state, and then each change. The calls
+     * are made on a new thread, and may begin before this method returns. Without gossip, the state is always empty.
+     *
+     * @return a handle that ends the subscription, as closing the node also does. Closing it discards the queued events,
+     *     neither waits for a call in progress nor interrupts it, and throws nothing
+     * @throws RefusedException if the node is closed
+     * @since 0.7.0
+     */
+    public Closeable subscribe(ClusterListener listener) {
+        return node.subscribe(Objects.requireNonNull(listener, "listener"));
+    }
+
+    /**
+     * Adds a listener of the swarm module. Applications cannot call this method, and use {@link #subscribe} instead.
      *
      * @return an action that removes the listener
      */
     @SuppressWarnings("exports")
     public Runnable watch(PeerListener listener) {
-        return membership.watch(listener);
+        return membership.watch(Objects.requireNonNull(listener, "listener"));
     }
 
     /**
@@ -86,9 +103,22 @@ public final class NodePeers {
      *
      * @return the node, or empty if the timeout elapsed
      * @throws IllegalStateException if gossip is not configured, so that no node could ever appear
+     * @throws RefusedException if the node is closed before or during the wait
+     * @throws InterruptedException if the thread is interrupted, and would have to wait
      */
     public Optional<PeerStatus> await(String name, Duration timeout) throws InterruptedException {
-        return peers.await(name, timeout);
+        Objects.requireNonNull(name, "name");
+        return membership.await(() -> findAlive(name), timeout.isNegative() ? Duration.ZERO : timeout);
+    }
+
+    private Optional<PeerStatus> findAlive(String name) {
+        synchronized (node.lock) {
+            node.requireOpen();
+            // Waiting threads run this after every change, and these two checks are much cheaper than find.
+            return membership.isAlive(name) && node.peers.vtepOf(name) != null
+                    ? find(name).filter(peer -> peer.state() == PeerStatus.State.ALIVE)
+                    : Optional.empty();
+        }
     }
 
     /**

@@ -3,6 +3,7 @@ package io.dunlin.node;
 import static io.dunlin.testkit.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.vxlan.wire.IpAddress;
@@ -10,6 +11,8 @@ import io.dunlin.vxlan.wire.IpPacket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.condition.OS;
 class NodePeersTest {
     private static final NetworkSpec BACKEND = NetworkSpec.named("backend");
     private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
 
     private final LoopbackNodes loopback = new LoopbackNodes();
 
@@ -73,6 +77,71 @@ class NodePeersTest {
             OverlayNetwork network = a.network(BACKEND);
             assertThat(a.peers().await("b", Duration.ofMillis(1))).isEmpty();
             assertThat(network.peers().await("web", Duration.ZERO)).isEmpty();
+            assertThat(a.peers().await("b", FOREVER.negated())).isEmpty();
+            assertThat(network.peers().await("web", FOREVER.negated())).isEmpty();
+        }
+    }
+
+    /** A thread that waits for something that never appears. */
+    private record Waiter(Thread thread, FutureTask<?> result) {
+        static Waiter start(Callable<?> wait) {
+            var result = new FutureTask<>(wait);
+            Thread thread = Thread.ofPlatform().daemon().start(result);
+            await(() -> thread.getState() == Thread.State.TIMED_WAITING);
+            return new Waiter(thread, result);
+        }
+
+        void assertRefused(String message) {
+            assertThatThrownBy(result::get)
+                    .cause()
+                    .hasMessage(message)
+                    .isInstanceOfSatisfying(
+                            RefusedException.class,
+                            e -> assertThat(e.reason()).isEqualTo(RefusedException.Reason.CLOSED));
+        }
+    }
+
+    @Test
+    void closingANetworkOrItsNodeEndsTheWaits() throws Exception {
+        Waiter forNode;
+        Waiter forEndpoint;
+        try (var a = OverlayNode.start(loopback.config("a", "127.0.17.1").join())) {
+            OverlayNetwork backend = a.network(BACKEND);
+            OverlayNetwork other = a.network(NetworkSpec.named("other"));
+            forNode = Waiter.start(() -> a.peers().await("b", FOREVER));
+            forEndpoint = Waiter.start(() -> backend.peers().await("web", FOREVER));
+            Waiter inOther = Waiter.start(() -> other.peers().await("web", FOREVER));
+
+            other.close();
+
+            inOther.assertRefused("network \"other\" is closed");
+            assertThat(forEndpoint.result()).isNotDone();
+        }
+        forNode.assertRefused("node \"a\" is closed");
+        forEndpoint.assertRefused("network \"backend\" is closed");
+    }
+
+    @Test
+    void anInterruptEndsAWait() throws Exception {
+        try (var a = OverlayNode.start(loopback.config("a", "127.0.17.1").join())) {
+            OverlayNetwork network = a.network(BACKEND);
+            for (Waiter waiter : List.of(
+                    Waiter.start(() -> a.peers().await("b", FOREVER)),
+                    Waiter.start(() -> network.peers().await("web", FOREVER)))) {
+                waiter.thread().interrupt();
+                assertThatThrownBy(waiter.result()::get).hasCauseInstanceOf(InterruptedException.class);
+            }
+        }
+    }
+
+    @Test
+    @SuppressWarnings({"NullAway", "deprecation"})
+    void nullIsRejected() throws Exception {
+        try (var a = OverlayNode.start(loopback.config("a", "127.0.17.1").join())) {
+            NetworkPeers endpoints = a.network(BACKEND).peers();
+            assertThatNullPointerException().isThrownBy(() -> a.peers().watch(null));
+            assertThatNullPointerException().isThrownBy(() -> a.peers().await(null, LONG));
+            assertThatNullPointerException().isThrownBy(() -> endpoints.await(null, LONG));
         }
     }
 

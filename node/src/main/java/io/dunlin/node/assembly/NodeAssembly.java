@@ -5,12 +5,14 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.lb.FlowTable;
 import io.dunlin.lb.dns.ServiceDirectory;
+import io.dunlin.node.ClusterListener;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.PortPolicy;
 import io.dunlin.node.Problem;
+import io.dunlin.node.RefusedException;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.diagnosis.AddressProblems;
@@ -40,6 +42,7 @@ import io.dunlin.node.network.endpoints.NodeMulticast;
 import io.dunlin.node.network.endpoints.Reservations;
 import io.dunlin.node.network.endpoints.SelfAssignment;
 import io.dunlin.node.network.endpoints.StaticRemotes;
+import io.dunlin.node.network.events.ClusterEvents;
 import io.dunlin.node.network.services.LocalBackends;
 import io.dunlin.node.network.services.LocalServices;
 import io.dunlin.node.network.services.ServiceCatalog;
@@ -86,9 +89,12 @@ import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
+import java.io.Closeable;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
@@ -155,6 +161,10 @@ public final class NodeAssembly {
 
     @GuardedBy("lock")
     private final NodeGateway gateway;
+
+    /** Null until the first subscription, so that a node without listeners loads none of their classes. */
+    @GuardedBy("lock")
+    private @Nullable ClusterEvents events;
 
     /**
      * Starts a node. If that fails, the parts that have been started are stopped.
@@ -408,11 +418,40 @@ public final class NodeAssembly {
         }
     }
 
-    /** Publishes a change. The services come last, because their watchers may call back into the node. */
+    /** Publishes a change. The services follow the routes, because their watchers may call back into the node. */
     private void publish() {
         synchronized (lock) {
             routes.publish();
             services.publishAndNotify();
+            if (events != null) {
+                events.publish();
+            }
+        }
+    }
+
+    /** Implements {@link io.dunlin.node.NodePeers#subscribe}. */
+    public Closeable subscribe(ClusterListener listener) {
+        synchronized (lock) {
+            requireOpen();
+            if (events == null) {
+                events = new ClusterEvents(env.name(), lock, peers, this::networkNames, env.errors());
+            }
+            return events.subscribe(listener);
+        }
+    }
+
+    private Map<Vni, String> networkNames() {
+        var attached = new HashMap<Vni, String>();
+        for (AttachedNetwork network : networks.snapshot()) {
+            attached.put(network.state().vni(), network.state().name());
+        }
+        return attached;
+    }
+
+    /** Throws a {@link RefusedException} if the node has been closed. */
+    public void requireOpen() {
+        if (shutdown.isClosed()) {
+            throw new RefusedException(RefusedException.Reason.CLOSED, "node \"" + env.name() + "\" is closed");
         }
     }
 
@@ -469,6 +508,9 @@ public final class NodeAssembly {
                 return;
             }
             shutdown.markClosed();
+            if (events != null) {
+                events.close();
+            }
             try {
                 networks.closeAll();
             } finally {

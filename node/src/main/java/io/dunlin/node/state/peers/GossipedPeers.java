@@ -13,6 +13,7 @@ import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -53,6 +54,7 @@ public final class GossipedPeers implements RowConsumer {
     private final LogOnce warned = new LogOnce();
     private final RejectionLog rejections;
     private final MembershipLog membershipLog;
+    private @Nullable Set<String> changedNodes;
     private long conflicts;
 
     /** Reports which addresses of a network are assignable, and which are in use on this node. */
@@ -86,6 +88,9 @@ public final class GossipedPeers implements RowConsumer {
          */
         boolean hasFailed;
 
+        /** The gossip generation of the node record. */
+        long generation;
+
         final PeerClaims endpoints = new PeerClaims();
     }
 
@@ -117,6 +122,7 @@ public final class GossipedPeers implements RowConsumer {
                 boolean wasHeld = peer.hasFailed;
                 boolean wasKnown = peer.vtep != null;
                 peer.hasFailed = false;
+                peer.generation = row.generation();
                 setVtep(peer, vteps.announced(row));
                 if (peer.vtep != null && (wasHeld || !wasKnown)) {
                     membershipLog.add(wasHeld ? MembershipLog.Event.RETURNED : MembershipLog.Event.JOINED, row.owner());
@@ -130,7 +136,7 @@ public final class GossipedPeers implements RowConsumer {
         } else {
             replace(peer, row.key(), claimIn(row));
         }
-        removeIfEmpty(row.owner(), peer);
+        afterChange(row.owner(), peer);
     }
 
     @Override
@@ -153,7 +159,7 @@ public final class GossipedPeers implements RowConsumer {
                 setVtep(peer, null);
             }
         }
-        removeIfEmpty(row.owner(), peer);
+        afterChange(row.owner(), peer);
     }
 
     @Override
@@ -173,7 +179,7 @@ public final class GossipedPeers implements RowConsumer {
             vteps.forget(owner);
             setVtep(peer, null);
         }
-        removeIfEmpty(owner, peer);
+        afterChange(owner, peer);
     }
 
     /** Returns a node's VTEP address, or null if the node has not announced a usable address. */
@@ -196,7 +202,30 @@ public final class GossipedPeers implements RowConsumer {
         return vteps;
     }
 
-    private void removeIfEmpty(String owner, Peer peer) {
+    /** Adds the name of each node whose announcements change from now on to the set. Null stops that. */
+    public void collectChangedNodes(@Nullable Set<String> names) {
+        changedNodes = names;
+    }
+
+    /**
+     * The current run of a node.
+     *
+     * @param endpoints a live view of the node's endpoints in all networks, which may briefly include those of another run
+     */
+    public record Run(long generation, boolean hasFailed, Collection<Claim> endpoints) {}
+
+    /** Returns the run of one of the {@link #nodes}, or null for any other name. */
+    public @Nullable Run runOf(String name) {
+        Peer peer = peers.get(name);
+        return peer == null || peer.vtep == null
+                ? null
+                : new Run(peer.generation, peer.hasFailed, peer.endpoints.values());
+    }
+
+    private void afterChange(String owner, Peer peer) {
+        if (changedNodes != null) {
+            changedNodes.add(owner);
+        }
         if (peer.vtep == null && peer.endpoints.isEmpty()) {
             peers.remove(owner);
         }

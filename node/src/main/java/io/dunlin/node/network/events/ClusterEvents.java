@@ -1,0 +1,103 @@
+package io.dunlin.node.network.events;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.dunlin.node.ClusterListener;
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.wire.Vni;
+import java.io.Closeable;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the other nodes and their endpoints to {@link ClusterListener}s (docs/adr/0098). Thread-safe.
+ *
+ * <ol>
+ *   <li>{@link GossipedPeers} notes which nodes a batch of gossip updates has touched.
+ *   <li>At the end of the change, {@link ClusterView} compares those nodes with what was last published.
+ *   <li>The resulting {@link ClusterDiff} is added to the {@link DiffQueue} of each {@link Subscription}.
+ *   <li>The subscription's thread turns it into calls, without any lock.
+ * </ol>
+ *
+ * <p>A new subscription takes its snapshot of the view under the same lock as steps 2 and 3, so it sees each change exactly
+ * once.
+ */
+public final class ClusterEvents {
+    private final String node;
+    private final NodeLock lock;
+    private final Supplier<Map<Vni, String>> networks;
+    private final ErrorLog errors;
+
+    /** Closing a subscription does not take the node's lock, which an attach can hold for a long time. */
+    private final Set<Subscription> subscriptions = new CopyOnWriteArraySet<>();
+
+    @GuardedBy("lock")
+    private final GossipedPeers peers;
+
+    /** Null while nobody listens. */
+    @GuardedBy("lock")
+    private @Nullable ClusterView view;
+
+    /**
+     * Creates an instance without subscriptions.
+     *
+     * @param networks supplies the names of the networks that the node is attached to
+     */
+    public ClusterEvents(
+            String node, NodeLock lock, GossipedPeers peers, Supplier<Map<Vni, String>> networks, ErrorLog errors) {
+        this.node = node;
+        this.lock = lock;
+        this.peers = peers;
+        this.networks = networks;
+        this.errors = errors;
+    }
+
+    /** Implements {@link io.dunlin.node.NodePeers#subscribe}. */
+    public Closeable subscribe(ClusterListener listener) {
+        synchronized (lock) {
+            if (view == null) {
+                view = new ClusterView(peers);
+            }
+            publish(view);
+            var threads = BlockingThreads.builder().name("dunlin-cluster-listener-" + node);
+            var subscription = new Subscription(listener, view.snapshot(), threads, errors);
+            subscription.start();
+            subscriptions.add(subscription);
+            return () -> {
+                subscription.close();
+                subscriptions.remove(subscription);
+            };
+        }
+    }
+
+    /** Queues all that has changed since the previous call. */
+    public void publish() {
+        synchronized (lock) {
+            if (view != null && subscriptions.isEmpty()) {
+                view.close();
+                view = null;
+            } else if (view != null) {
+                publish(view);
+            }
+        }
+    }
+
+    @GuardedBy("lock")
+    private void publish(ClusterView current) {
+        ClusterDiff diff = current.update(networks.get());
+        if (diff.size() > 0) {
+            subscriptions.forEach(subscription -> subscription.add(diff));
+        }
+    }
+
+    /** Closes all subscriptions. */
+    public void close() {
+        subscriptions.forEach(Subscription::close);
+        subscriptions.clear();
+    }
+}

@@ -1,0 +1,100 @@
+package io.dunlin.node.network.events;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.dunlin.node.ClusterListener;
+import io.dunlin.node.background.ErrorLog;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One listener, with its queue and its thread. Thread-safe. */
+final class Subscription {
+    /** The number of changes that may wait for a listener before further ones are coalesced. */
+    static final int MAX_QUEUED = 4096;
+
+    private final ClusterListener listener;
+    private final ErrorLog errors;
+    private final Thread thread;
+
+    @GuardedBy("this")
+    private final DiffQueue queue = new DiffQueue(MAX_QUEUED);
+
+    /** The state at the time of subscription, until the thread takes it. */
+    @GuardedBy("this")
+    private @Nullable ClusterDiff initial;
+
+    private volatile boolean isClosed;
+
+    Subscription(ClusterListener listener, ClusterDiff initial, Thread.Builder threads, ErrorLog errors) {
+        this.listener = listener;
+        this.initial = initial;
+        this.errors = errors;
+        this.thread = threads.unstarted(this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /** Queues a difference. Never waits for the listener. */
+    synchronized void add(ClusterDiff diff) {
+        if (!isClosed) {
+            queue.add(diff);
+            notifyAll();
+        }
+    }
+
+    private void run() {
+        deliver(takeInitial());
+        call(ClusterListener::initialized);
+        while (!isClosed) {
+            deliver(take());
+        }
+    }
+
+    private synchronized @Nullable ClusterDiff takeInitial() {
+        ClusterDiff state = initial;
+        initial = null;
+        return state;
+    }
+
+    /** Waits for the next difference. Returns null if the subscription has been closed. */
+    private synchronized @Nullable ClusterDiff take() {
+        while (queue.size() == 0 && !isClosed) {
+            try {
+                wait();
+            } catch (InterruptedException _) {
+                // The interrupt was meant for the listener's code. Only close() ends the subscription.
+            }
+        }
+        return queue.poll();
+    }
+
+    private void deliver(@Nullable ClusterDiff diff) {
+        try {
+            if (diff != null) {
+                diff.describe(this::call);
+            }
+        } catch (VirtualMachineError e) {
+            errors.record("cluster events were lost", e);
+        }
+    }
+
+    private void call(Consumer<ClusterListener> event) {
+        if (isClosed) {
+            return;
+        }
+        var _ = Thread.interrupted(); // An interrupt that one call has left behind must not fail the next.
+        try {
+            event.accept(listener);
+        } catch (Throwable e) { // Other JVM languages throw checked exceptions without declaring them.
+            errors.record("a cluster listener failed", e);
+        }
+    }
+
+    /** Discards the queue, and lets the thread exit. Neither waits for a call in progress nor interrupts it. */
+    synchronized void close() {
+        isClosed = true;
+        queue.clear();
+        notifyAll();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.network.events;
+
+import org.jspecify.annotations.NullMarked;
