@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.node.network.events;
-
-import org.jspecify.annotations.NullMarked;
