@@ -1,19 +1,15 @@
 package io.dunlin.interop.lifecycle;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
+import io.dunlin.interop.lab.ReleasedJars;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.testkit.Program;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -47,20 +43,6 @@ class FleetNamespaceTest {
     }
 
     private record Pod(String name, String service, Host host, Child process) {}
-
-    /** The modules of a release. JUnit converts a version with {@link #build} before it starts the test's timeout. */
-    record ReleasedLibrary(List<Path> jars) {
-        static ReleasedLibrary build(String version) throws IOException {
-            String output = Program.run(Duration.ofMinutes(30), List.of("../compatibility/build-release", version))
-                    .orFail()
-                    .output();
-            // Program returns one character for each byte.
-            String directory = new String(output.lines().toList().getLast().getBytes(ISO_8859_1), UTF_8);
-            try (Stream<Path> jars = Files.list(Path.of(directory, "jars"))) {
-                return new ReleasedLibrary(jars.toList());
-            }
-        }
-    }
 
     @BeforeEach
     void createHosts() {
@@ -107,7 +89,7 @@ class FleetNamespaceTest {
     @ParameterizedTest
     @ValueSource(strings = "0.4.0")
     @Tag("older-releases")
-    void aClusterOfRelease040KeepsItsSubnetWhileItIsReplaced(ReleasedLibrary release) throws Exception {
+    void aClusterOfRelease040KeepsItsSubnetWhileItIsReplaced(ReleasedJars release) throws Exception {
         aClusterOfAReleaseIsReplacedOneJvmAtATime(release);
 
         assertThat(running).allMatch(pod -> pod.process().output().contains("started at 10.0.0."));
@@ -115,8 +97,8 @@ class FleetNamespaceTest {
 
     @ParameterizedTest
     @ValueSource(strings = "newest")
-    void aClusterOfAReleaseIsReplacedOneJvmAtATime(ReleasedLibrary release) throws Exception {
-        releasedJars = release.jars();
+    void aClusterOfAReleaseIsReplacedOneJvmAtATime(ReleasedJars release) throws Exception {
+        releasedJars = release.library();
         for (String service : SERVICES) {
             start(service, Kind.RELEASED_LIBRARY).process().awaitLine("ready");
         }

@@ -1,12 +1,14 @@
 package io.dunlin.interop.pods;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
+import io.dunlin.interop.lab.ReleasedJars;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,6 +144,23 @@ class PodNamespaceTest {
         var _ = server.awaitLine("holding a call");
         server.kill();
         assertThat(caller.awaitValue("/forever -> ")).contains("Connection reset");
+    }
+
+    /** The pods are strict, so that a failure to pair cannot hide behind the kernel's path. */
+    @ParameterizedTest
+    @CsvSource({"newest, true", "newest, false"})
+    void aPodOfAReleasePairsWithACurrentOne(ReleasedJars release, boolean isServerReleased) throws IOException {
+        prepare("strict");
+        Files.copy(lab.readableCopy(release.agent()), jarOf(isServerReleased ? web : client), REPLACE_EXISTING);
+        Child server = member(web, "strict,allow-from=client:8080").start();
+        Child caller = member(client, "strict").start();
+        listenWithAll(server, "0.0.0.0");
+
+        assertThat(ask(caller, "call socket " + SERVICE + " /")).endsWith("202 client at " + CLIENT);
+        assertThat(ask(caller, "call socket " + WEB + ":8081 /")).contains("Connection refused");
+        assertThat(ask(caller, "call socket " + WEB + ":8083 /"))
+                .contains("pod web is strict, and its JVM does not listen");
+        assertThat(status(web)).contains("paired with: client");
     }
 
     @Test
