@@ -82,6 +82,9 @@
           <execution>
             <id>default-compile</id>
             <configuration>
+              <excludes>
+                <exclude>io/dunlin/benchmarks/Launch.java</exclude>
+              </excludes>
               <compilerArgs combine.children="append">
                 <!-- JMH's processor does not claim other annotations, which javac would warn about. -->
                 <arg>-Xlint:-processing</arg>
@@ -93,6 +96,22 @@
                   <version>${jmh.version}</version>
                 </path>
               </annotationProcessorPaths>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- As in cli, an old JVM can run the entry point, which prints the version that is required. -->
+            <id>launch</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <configuration>
+              <release>9</release>
+              <proc>none</proc>
+              <useIncrementalCompilation>false</useIncrementalCompilation>
+              <includes>
+                <include>io/dunlin/benchmarks/Launch.java</include>
+              </includes>
             </configuration>
           </execution>
         </executions>
@@ -143,7 +162,7 @@
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <manifestEntries>
-                    <Main-Class>io.dunlin.benchmarks.Suite</Main-Class>
+                    <Main-Class>io.dunlin.benchmarks.Launch</Main-Class>
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                   </manifestEntries>
                 </transformer>

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
+import org.openjdk.jmh.runner.options.CommandLineOptionException;
+import org.openjdk.jmh.runner.options.CommandLineOptions;
 
 /**
  * The command-line arguments of {@code benchmarks/run}.
@@ -15,20 +17,30 @@ import org.jspecify.annotations.Nullable;
  * @param json the file for JMH's JSON results, or null to write none
  * @param jvm additional arguments for the forked JVMs
  * @param benchmarks regular expressions that select benchmarks by name; if empty, all are run
+ * @param jmh JMH's own options, which then also select the benchmarks, or null if there are none
  * @param showsHelp whether to print only the help text
  */
 record Arguments(
-        RunLength runLength, @Nullable Path json, List<String> jvm, List<String> benchmarks, boolean showsHelp) {
+        RunLength runLength,
+        @Nullable Path json,
+        List<String> jvm,
+        List<String> benchmarks,
+        @Nullable CommandLineOptions jmh,
+        boolean showsHelp) {
     static final String HELP = """
-            benchmarks/run [--short | --long] [--json FILE] [--jvm ARGUMENT]... [REGEX]...
+            benchmarks/run [--short | --long] [--json FILE] [--jvm ARGUMENT]... [JMH OPTION]... [REGEX]...
             Run the JMH benchmarks of the data path. Fails if a benchmark fails or allocates unexpectedly, or if the
             hot loop is much slower than at the commit that last changed benchmarks/baseline.txt.
 
               --short            one fork and a few short iterations, as in CI (default)
               --long             five forks and longer iterations, for reliable times, without the baseline
-              --json FILE        write JMH's results to FILE (default: benchmarks/target/results.json)
+              --json FILE        write JMH's results to FILE (benchmarks/run writes benchmarks/target/results.json)
               --jvm ARGUMENT     pass ARGUMENT to the forked JVMs, such as --jvm -XX:+UseParallelGC
               REGEX              run only benchmarks whose name matches, such as HotLoop or Path.*outbound
+              JMH OPTION         such as -l, -f 3 or -prof gc. JMH then prints its own report, and neither allocation
+                                 nor slowdown is checked. -h adds JMH's options to this text
+
+            java -jar benchmarks.jar takes the same arguments.
             """;
 
     /** The length of each benchmark run. Each fork is a separate JVM, because JIT compilation varies between JVMs. */
@@ -66,7 +78,7 @@ record Arguments(
         RunLength runLength = RunLength.SHORT;
         Path json = null;
         var jvm = new ArrayList<String>();
-        var benchmarks = new ArrayList<String>();
+        var others = new ArrayList<String>();
         boolean showsHelp = false;
         for (int i = 0; i < args.length; i++) {
             switch (args[i]) {
@@ -74,11 +86,22 @@ record Arguments(
                 case "--long" -> runLength = RunLength.LONG;
                 case "--json" -> json = writable(valueOf(args, i++));
                 case "--jvm" -> jvm.add(valueOf(args, i++));
-                case "--help", "-h" -> showsHelp = true;
-                default -> benchmarks.add(regex(args[i]));
+                case "--help" -> showsHelp = true;
+                default -> others.add(args[i]);
             }
         }
-        return new Arguments(runLength, json, List.copyOf(jvm), List.copyOf(benchmarks), showsHelp);
+        CommandLineOptions jmh = others.stream().anyMatch(word -> word.matches("-[^-].*")) ? jmhOptions(others) : null;
+        List<String> benchmarks = (jmh == null ? others : jmh.getIncludes())
+                .stream().map(Arguments::regex).toList();
+        return new Arguments(runLength, json, List.copyOf(jvm), benchmarks, jmh, showsHelp);
+    }
+
+    private static CommandLineOptions jmhOptions(List<String> words) {
+        try {
+            return new CommandLineOptions(words.toArray(String[]::new));
+        } catch (CommandLineOptionException e) {
+            throw new IllegalArgumentException("invalid JMH option: " + e.getMessage() + " (see -h)", e);
+        }
     }
 
     private static String valueOf(String[] args, int option) {

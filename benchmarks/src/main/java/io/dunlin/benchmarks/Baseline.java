@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -17,11 +18,15 @@ final class Baseline {
     /**
      * Builds the baseline, unless it is cached.
      *
-     * @return its jar, or empty if this checkout has no Git history, which the script then explains
+     * @return its jar, or empty if this jar is not in a checkout with Git history, which has then been reported
      */
     static Optional<Path> build() throws IOException, InterruptedException {
         URL ownJar = Baseline.class.getProtectionDomain().getCodeSource().getLocation();
         Path script = Path.of(URI.create(ownJar.toString())).resolveSibling("../build-baseline");
+        if (!Files.exists(script)) {
+            Suite.report("the baseline is built from a checkout, but there is no " + script.normalize());
+            return Optional.empty();
+        }
         Process process = new ProcessBuilder(script.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

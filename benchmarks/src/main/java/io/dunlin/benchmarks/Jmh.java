@@ -57,14 +57,20 @@ final class Jmh {
         return cases;
     }
 
-    /** Returns the values that replace those in the benchmarks' annotations. */
-    private Map<String, String[]> chosenParameters() {
+    /** Returns the values of the parameters that name a cipher engine, as far as this machine has the engines. */
+    static Map<String, String[]> availableEngines() {
         String[] engines = EspBenchmark.engines();
         var chosen = new HashMap<String, String[]>();
         chosen.put(EspBenchmark.ENGINE, engines);
         if (!List.of(engines).contains("openssl")) {
             chosen.put("cipher", new String[] {engines[0]});
         }
+        return chosen;
+    }
+
+    /** Returns the values that replace those in the benchmarks' annotations. */
+    private Map<String, String[]> chosenParameters() {
+        var chosen = new HashMap<>(availableEngines());
         if (arguments.runLength() == RunLength.SHORT && arguments.benchmarks().isEmpty()) {
             // The pools may allocate, so their other combinations would add two minutes and no check.
             chosen.put("percent", new String[] {"99"});

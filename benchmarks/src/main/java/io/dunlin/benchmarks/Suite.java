@@ -15,6 +15,7 @@ import java.util.Optional;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.results.format.ResultFormatFactory;
 import org.openjdk.jmh.results.format.ResultFormatType;
+import org.openjdk.jmh.runner.NoBenchmarksException;
 import org.openjdk.jmh.runner.RunnerException;
 
 /**
@@ -25,6 +26,8 @@ import org.openjdk.jmh.runner.RunnerException;
  *   <li>{@link Slowdown} repeats both steps while this build seems much slower.
  *   <li>{@link Allocation} checks that the case allocates nothing, unless it {@link MayAllocate}.
  * </ol>
+ *
+ * <p>A command line with JMH's own options goes to {@link PlainJmh} instead.
  */
 public final class Suite {
     private static final int FAILED = 1;
@@ -34,6 +37,7 @@ public final class Suite {
     private final ResultTable table;
     private final Map<Case, Measurement> latest = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
+    private boolean lacksBaseline;
 
     private Suite(Jmh jmh, ResultTable table) {
         this.jmh = jmh;
@@ -56,6 +60,9 @@ public final class Suite {
             System.out.print(Arguments.HELP);
             return 0;
         }
+        if (arguments.jmh() != null) {
+            return runPlain(new PlainJmh(arguments, arguments.jmh()));
+        }
         var jmh = new Jmh(arguments);
         List<Case> cases = jmh.cases();
         if (cases.isEmpty()) {
@@ -73,8 +80,36 @@ public final class Suite {
             suite.write(arguments.json());
         }
         suite.failures.forEach(Suite::report);
-        report(suite.failures.isEmpty() ? "passed" : "FAILED");
+        report(suite.verdict());
         return suite.failures.isEmpty() ? 0 : FAILED;
+    }
+
+    private static int runPlain(PlainJmh jmh) {
+        try {
+            if (jmh.given().shouldHelp()) {
+                System.out.println(Arguments.HELP);
+                jmh.given().showHelp();
+            } else if (!jmh.list()) {
+                jmh.measure();
+                report("with JMH's options, the checks for allocation and slowdown are skipped");
+            }
+            return 0;
+        } catch (NoBenchmarksException e) {
+            report("no benchmark matches " + String.join(" or ", jmh.given().getIncludes()) + ": -l lists them");
+            return BAD_ARGUMENTS;
+        } catch (RunnerException | IOException e) {
+            report(e.getMessage() + (e.getCause() == null ? "" : ": " + e.getCause()));
+            return FAILED;
+        }
+    }
+
+    private String verdict() {
+        if (!failures.isEmpty()) {
+            return "FAILED";
+        }
+        return lacksBaseline
+                ? "no check failed, but the one for a slowdown was skipped: there is no baseline"
+                : "passed";
     }
 
     private void measure(List<Case> cases, boolean mayCompare)
@@ -93,9 +128,7 @@ public final class Suite {
                 table.printRow(each, measurement);
             }
         }
-        if (!compared.isEmpty() && baseline.isEmpty()) {
-            report("there is no baseline, so the run has not checked for a slowdown");
-        }
+        lacksBaseline = !compared.isEmpty() && baseline.isEmpty();
     }
 
     private void compareAll(List<Case> cases, Path baseline) throws IOException {
@@ -146,7 +179,7 @@ public final class Suite {
         }
     }
 
-    private static void report(String message) {
+    static void report(String message) {
         System.err.println("benchmarks/run: " + message);
     }
 }
