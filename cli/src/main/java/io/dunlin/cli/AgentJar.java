@@ -31,7 +31,8 @@ final class AgentJar {
         if (Files.isRegularFile(built)) {
             return built;
         }
-        throw new BadInput("the Java agent was not found at " + packaged
-                + ": reinstall the package, or in a checkout, run ./overlay-node, which builds it");
+        throw new BadInput(
+                "the Java agent is a separate jar, which was not found at " + packaged
+                        + ": copy it there from agent/target of a checkout, where ./overlay-node builds it, or reinstall the package");
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.cli;
 
+import io.dunlin.cli.demo.Tools;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.EndpointsReply;
 import io.dunlin.daemon.api.request.EndpointRequests.AttachEndpoint;
@@ -75,7 +76,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
                     throw new BadInput("cannot attach the program to the network: " + pendingReason);
                 }
             }
-            var commandLine = new ArrayList<>(List.of("ip", "netns", "exec", name));
+            var commandLine = new ArrayList<>(List.of(Tools.locate("ip"), "netns", "exec", name));
             commandLine.addAll(command);
             return new ProcessBuilder(commandLine).inheritIO().start().waitFor();
         } finally {
@@ -97,7 +98,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     }
 
     private static void ip(String... arguments) throws IOException {
-        var commandLine = new ArrayList<>(List.of("ip"));
+        var commandLine = new ArrayList<>(List.of(Tools.locate("ip")));
         commandLine.addAll(List.of(arguments));
         Process program;
         try {

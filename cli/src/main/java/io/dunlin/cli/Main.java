@@ -47,6 +47,10 @@ public final class Main {
     }
 
     private static int run(PrintWriter out, PrintWriter err, Supplier<Terminal> terminal, String... arguments) {
+        if (arguments.length == 0) {
+            RootCommand.INTRODUCTION.lines().forEach(err::println);
+            return ExitCode.BAD_INPUT;
+        }
         var divided = DockerArguments.of(List.of(arguments));
         if (divided.hasTemplate()) {
             var command = new DockerCommand.Template(divided.docker());

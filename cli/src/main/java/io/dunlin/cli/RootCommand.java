@@ -37,6 +37,16 @@ import picocli.CommandLine.ScopeType;
             "  overlay-node help COMMAND              # help for a command"
         })
 class RootCommand extends CommandGroup {
+    /** What an empty command line prints. Its commands have no program name, which may be {@code java -jar} and a file. */
+    static final String INTRODUCTION = """
+            overlay-node runs and manages the nodes of Dunlin, an overlay network in user space.
+            It needs a command. Try the first one:
+
+              demo      Start a swarm of five hosts on this machine, check it, and remove it. Takes about a minute.
+              run       Run a node, which waits for "swarm init" or "swarm join".
+              --help    List all commands.
+            """;
+
     // Setting "order" makes picocli list this inherited option last in every subcommand's help.
     @Option(names = "--debug", order = 1, scope = ScopeType.INHERIT, description = "Print a stack trace on failure.")
     private boolean debug;

@@ -31,6 +31,6 @@ class AgentJarTest {
         assertThatThrownBy(() -> AgentJar.of(home.resolve("lib/dunlin/overlay-node.jar")))
                 .isInstanceOf(BadInput.class)
                 .hasMessageContainingAll(
-                        home.resolve("lib/dunlin/dunlin-agent.jar").toString(), "reinstall");
+                        home.resolve("lib/dunlin/dunlin-agent.jar").toString(), "separate jar", "reinstall");
     }
 }

@@ -114,10 +114,17 @@ class CommandLineTest {
                         "overlay-node unpackaged");
     }
 
+    @Test
+    void withoutArgumentsItSaysWhatItIsAndWhatToTry() {
+        assertThat(run()).isEqualTo(2);
+
+        assertThat(err.toString()).contains("an overlay network", "\n  demo ", "\n  --help ");
+        assertThat(out.toString()).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "",
                 "fly",
                 "help fly",
                 "help run fly",

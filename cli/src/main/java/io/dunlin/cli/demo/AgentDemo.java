@@ -7,6 +7,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** Runs only the part of the demo that needs no root, no namespaces and no Linux: {@link AgentCheck}. */
@@ -24,8 +25,20 @@ final class AgentDemo {
 
     /** Runs the demo, and returns whether its check passed. */
     boolean run() throws IOException {
-        long start = System.nanoTime();
+        return run(options.agent().get());
+    }
+
+    /** Runs the demo like {@link #run()}, and reports the swarm as skipped for the given reasons. */
+    boolean runInsteadOfSwarm(List<String> reasons) throws IOException {
         Path agent = options.agent().get();
+        out.println("This machine cannot run the demo's swarm, so only the part with the Java agent runs.");
+        report.add(new DemoReport.Result(
+                "swarm", "all", "all", "overlay-node", DemoReport.Verdict.SKIPPED, String.join("; ", reasons)));
+        return run(agent);
+    }
+
+    private boolean run(Path agent) throws IOException {
+        long start = System.nanoTime();
         Path directory = Files.createTempDirectory("dlna");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(directory)));
         try {

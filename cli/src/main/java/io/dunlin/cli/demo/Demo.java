@@ -51,7 +51,7 @@ public final class Demo {
     /**
      * Runs the demo.
      *
-     * @return whether all checks passed
+     * @return whether no check failed
      * @throws BadInput if this machine does not meet a requirement
      */
     public boolean run() throws IOException, InterruptedException {

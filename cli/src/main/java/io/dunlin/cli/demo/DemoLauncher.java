@@ -33,14 +33,13 @@ public record DemoLauncher(Demo.Options options, OverlayNodeProgram program, Pri
                 if (options.keep()) {
                     return ExitCode.BAD_INPUT; // There would be no swarm to keep.
                 }
-                out.println("This machine cannot run the demo's swarm, so only the part with the Java agent runs.");
-                return runAgentOnly();
+                return exitCode(new AgentDemo(options, out, System.out.charset()).runInsteadOfSwarm(missing));
             }
         }
         if (!root) {
             return UserNamespace.run(arguments());
         }
-        return new Demo(options, program, out, System.out.charset()).run() ? ExitCode.OK : ExitCode.FAILED;
+        return exitCode(new Demo(options, program, out, System.out.charset()).run());
     }
 
     /**
@@ -49,7 +48,11 @@ public record DemoLauncher(Demo.Options options, OverlayNodeProgram program, Pri
      * @return the exit code
      */
     public int runAgentOnly() throws IOException {
-        return new AgentDemo(options, out, System.out.charset()).run() ? ExitCode.OK : ExitCode.FAILED;
+        return exitCode(new AgentDemo(options, out, System.out.charset()).run());
+    }
+
+    private static int exitCode(boolean hasNoFailure) {
+        return hasNoFailure ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private List<String> arguments() {

@@ -41,7 +41,13 @@ final class DemoReport {
      */
     record Result(String check, String from, String to, String program, Verdict verdict, String seen) {}
 
-    private record File(boolean held, String version, String java, String kernel, List<Result> results) {}
+    /**
+     * The contents of the JSON file.
+     *
+     * @param held whether no check failed
+     * @param skipped the number of checks that did not run
+     */
+    private record File(boolean held, int skipped, String version, String java, String kernel, List<Result> results) {}
 
     DemoReport(PrintWriter out, Charset terminal) {
         this.out = out;
@@ -106,11 +112,27 @@ final class DemoReport {
      */
     void conclude(long start, Demo.Options options) throws IOException {
         table();
-        heading((held() ? "All checks passed" : "SOME CHECKS FAILED") + ", "
-                + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s.");
+        heading(verdict() + ", " + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s.");
         if (options.json().isPresent()) {
             write(options.json().get(), options.version());
         }
+    }
+
+    /** Sums up the results. Only a run that has skipped nothing has passed. */
+    String verdict() {
+        List<String> skipped = skipped();
+        if (skipped.isEmpty()) {
+            return held() ? "All checks passed" : "SOME CHECKS FAILED";
+        }
+        return (held() ? "No check failed, but " : "SOME CHECKS FAILED, and ") + skipped.size()
+                + (skipped.size() == 1 ? " was" : " were") + " SKIPPED (" + String.join("; ", skipped) + ")";
+    }
+
+    private List<String> skipped() {
+        return results.stream()
+                .filter(result -> result.verdict() == Verdict.SKIPPED)
+                .map(Result::check)
+                .toList();
     }
 
     void table() {
@@ -156,6 +178,7 @@ final class DemoReport {
                 file,
                 mapper.writeValueAsString(new File(
                                 held(),
+                                skipped().size(),
                                 version,
                                 System.getProperty("java.runtime.version", ""),
                                 System.getProperty("os.version", ""),

@@ -26,18 +26,17 @@ final class FetchCheck {
     }
 
     String hint() {
-        return curl ? "" : "curl is not installed; using the JDK's HTTP client instead (apt-get install curl)";
+        return curl ? "" : Tools.notFound("curl") + "; using the JDK's HTTP client instead (apt-get install curl)";
     }
 
     /** Starts the JDK's web server in a workload's network namespace, serving the files in {@code directory}. */
     ServerProcess serve(Topology.Workload at, int port, Path directory, Path errors) throws IOException {
-        var command = Jvm.withC1Only(
-                Jvm.module("jdk.httpserver", "-b", "::", "-p", Integer.toString(port), "-d", directory.toString()));
+        var command = Jvm.withC1Only(Jvm.program(JdkServe.class, Integer.toString(port), directory.toString()));
         return ServerProcess.start(
                 programs,
                 "web server on " + at.name(),
                 namespaces.inside(at.namespace(), command),
-                "port " + port,
+                JdkServe.READY,
                 errors);
     }
 

@@ -18,7 +18,12 @@ record IperfCheck(Programs programs, Namespaces namespaces) {
         var to = server.workload();
         if (!Tools.has("iperf3")) {
             report.add(new Result(
-                    CHECK, from.name(), to.name(), "iperf3", Verdict.SKIPPED, "not installed: apt-get install iperf3"));
+                    CHECK,
+                    from.name(),
+                    to.name(),
+                    "iperf3",
+                    Verdict.SKIPPED,
+                    Tools.notFound("iperf3") + ": apt-get install iperf3"));
             return;
         }
         var serving = ServerProcess.start(

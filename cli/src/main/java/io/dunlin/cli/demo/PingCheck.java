@@ -65,7 +65,9 @@ final class PingCheck {
 
     /** Returns an installation hint if ping is missing, otherwise an empty string. */
     String hint() {
-        return ping ? "" : "ping is not installed; using the JDK's ICMP echo instead (apt-get install iputils-ping)";
+        return ping
+                ? ""
+                : Tools.notFound("ping") + "; using the JDK's ICMP echo instead (apt-get install iputils-ping)";
     }
 
     /** Pings every endpoint from every other one. */
@@ -122,8 +124,8 @@ final class PingCheck {
             var toItself = Tools.has("taskset")
                     ? List.of("sh", "-c", PING_LOOPBACK_PER_CPU)
                     : List.of(PING_LOOPBACK.split(" "));
-            answersIpv4 = programs.run(TIMEOUT, namespaces.inside(workload.namespace(), toItself))
-                    .succeeded();
+            var outcome = programs.run(TIMEOUT, namespaces.inside(workload.namespace(), toItself));
+            answersIpv4 = outcome.succeeded();
             if (!answersIpv4) {
                 report.add(new Result(
                         "ping, IPv4",
@@ -131,7 +133,7 @@ final class PingCheck {
                         "all",
                         "ping",
                         Verdict.SKIPPED,
-                        "this machine's kernel answers no IPv4 echo requests, not even to 127.0.0.1: reboot it"));
+                        "even a ping to 127.0.0.1, which does not use the overlay, fails here: " + outcome.lastLine()));
             }
         }
         return answersIpv4;

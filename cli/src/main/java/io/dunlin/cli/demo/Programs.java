@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -100,10 +101,25 @@ final class Programs implements AutoCloseable {
                 throw new StoppedException();
             }
             running.removeIf(process -> !process.isAlive());
-            var process = program.start();
+            var process = inPlainLocale(Tools.searchingEverywhere(program)).start();
             running.add(process);
             return process;
         }
+    }
+
+    /**
+     * Makes a program print English messages and decimal points, because the demo parses its output. It keeps the user's
+     * charset, which file names need.
+     */
+    private static ProcessBuilder inPlainLocale(ProcessBuilder program) {
+        Map<String, String> environment = program.environment();
+        String all = environment.remove("LC_ALL");
+        if (all != null && !all.isEmpty()) {
+            environment.put("LC_CTYPE", all);
+        }
+        environment.put("LC_MESSAGES", "C");
+        environment.put("LC_NUMERIC", "C");
+        return program;
     }
 
     /** Sends SIGTERM to a process and its descendants, and SIGKILL after a grace period. */

@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Checks the demo's prerequisites, such as TUN and namespace support, before anything is set up. */
 final class Requirements {
@@ -25,14 +26,14 @@ final class Requirements {
             return List.of("the demo's swarm requires Linux network namespaces, but this system is "
                     + System.getProperty("os.name") + ": run it in a virtual machine, or docker run --privileged");
         }
-        if (!Tools.has("ip") || !Tools.has("bridge")) {
-            missing.add("iproute2 (the programs ip and bridge) is not installed: "
-                    + asRoot("apt-get install iproute2", root));
-        }
+        Stream.of("ip", "bridge")
+                .filter(program -> !Tools.has(program))
+                .findFirst()
+                .ifPresent(program ->
+                        missing.add(Tools.notFound(program) + ": " + asRoot("apt-get install iproute2", root)));
         tun(missing, root);
         if (!Tools.has("unshare")) {
-            missing.add(
-                    "util-linux (the program unshare) is not installed: " + asRoot("apt-get install util-linux", root));
+            missing.add(Tools.notFound("unshare") + ": " + asRoot("apt-get install util-linux", root));
         } else {
             namespaces(programs, missing, root);
         }
@@ -93,7 +94,7 @@ final class Requirements {
                 // this kernel does not have this sysctl
             }
         }
-        return "a container or a security module forbids it";
+        return "check whether a container or a security module forbids them";
     }
 
     private static String asRoot(String command, boolean root) {

@@ -26,6 +26,9 @@ final class ServerProcess {
     /** The lines printed after the process became ready. Lines that do not fit are dropped. */
     private final BlockingQueue<String> lines = new ArrayBlockingQueue<>(64);
 
+    /** Some programs, such as the JDK's file server, report a failed start on standard output. */
+    private volatile String lastBeforeReady = "no error output";
+
     private ServerProcess(String name, Process process, Path errors) {
         this.name = name;
         this.process = process;
@@ -59,6 +62,8 @@ final class ServerProcess {
                     lines.offer(line);
                 } else if (line.contains(readyMarker)) {
                     ready.complete(true);
+                } else if (!line.isBlank()) {
+                    lastBeforeReady = line;
                 }
             });
         } catch (IOException | java.io.UncheckedIOException e) {
@@ -124,6 +129,6 @@ final class ServerProcess {
         var lines = Files.readAllLines(errors).stream()
                 .filter(line -> !line.isBlank())
                 .toList();
-        return lines.isEmpty() ? "no error output" : lines.getLast();
+        return lines.isEmpty() ? lastBeforeReady : lines.getLast();
     }
 }

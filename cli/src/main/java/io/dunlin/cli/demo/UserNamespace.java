@@ -49,7 +49,7 @@ final class UserNamespace {
                 "sh"));
         command.addAll(Jvm.overlayNode("demo"));
         command.addAll(demoArguments);
-        var builder = new ProcessBuilder(command).inheritIO();
+        var builder = Tools.searchingEverywhere(new ProcessBuilder(command)).inheritIO();
         Map<String, String> environment = builder.environment();
         environment.put(OUTSIDE, Long.toString(ProcessHandle.current().pid()));
         environment.remove("XDG_RUNTIME_DIR"); // The tmpfs mounted over /run hides this directory.

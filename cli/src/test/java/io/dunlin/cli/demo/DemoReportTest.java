@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -50,5 +51,20 @@ class DemoReportTest {
                 ping("web.2 web.3", Verdict.FAILED),
                 List.of(ping("web.2", Verdict.HELD), ping("web.3", Verdict.FAILED)));
         assertThat(report.held()).isFalse();
+    }
+
+    @Test
+    void aSkippedCheckIsNeverSummedUpAsPassed() throws IOException {
+        report.add(ping("web.2", Verdict.HELD));
+        assertThat(report.verdict()).isEqualTo("All checks passed");
+
+        report.add(ping("web.3", Verdict.SKIPPED));
+        assertThat(report.verdict()).isEqualTo("No check failed, but 1 was SKIPPED (ping)");
+        Path file = directory.resolve("results.json");
+        report.write(file, "1");
+        assertThat(Files.readString(file)).contains("\"skipped\" : 1");
+
+        report.add(ping("web.4", Verdict.FAILED));
+        assertThat(report.verdict()).startsWith("SOME CHECKS FAILED, and 1 was SKIPPED");
     }
 }
