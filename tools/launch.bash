@@ -5,6 +5,9 @@
 
 readonly NEEDED=25 AGENT_JAR=agent/target/dunlin-agent.jar
 
+# In an empty environment, as under "env -i" or systemd, bash takes the home directory from the user's account.
+[ -n "${HOME:-}" ] || { unset HOME && export HOME=~; }
+
 fail() {
     echo "$program: $*" >&2
     exit 2
