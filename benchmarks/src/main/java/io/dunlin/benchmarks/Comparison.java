@@ -42,7 +42,7 @@ final class Comparison implements AutoCloseable {
 
     Outcome measure(Case measured) throws IOException {
         Options turn = jmh.options(measured, Arguments.RunLength.TURN);
-        warmUp(turn);
+        warmUp(turn, List.of(current, baseline));
         var ours = new ArrayList<RunResult>();
         var theirs = new ArrayList<RunResult>();
         var ratios = new ArrayList<Double>();
@@ -58,13 +58,29 @@ final class Comparison implements AutoCloseable {
         return new Outcome(merge(ours), merge(theirs), ratios.get(TURNS / 2));
     }
 
-    /** Warms up both builds at the same time. */
-    private void warmUp(Options turn) throws IOException {
+    /** Measures one build with the same warm-up and the same turns, for a run that has no baseline. */
+    static Measurement measureAlone(BenchmarkJvm build, Options turn) throws IOException {
+        warmUp(turn, List.of(build));
+        var turns = new ArrayList<RunResult>();
+        for (int i = 0; i < TURNS; i++) {
+            build.start(turn);
+            turns.add(build.await());
+        }
+        return merge(turns);
+    }
+
+    /** Warms up the builds at the same time. */
+    private static void warmUp(Options turn, List<BenchmarkJvm> builds) throws IOException {
         long operations = 0;
         for (int i = 0; i < MAX_WARM_UP_TURNS && operations < WARM_UP_OPERATIONS; i++) {
-            current.start(turn);
-            baseline.start(turn);
-            operations += Math.min(operations(current.await()), operations(baseline.await()));
+            for (BenchmarkJvm build : builds) {
+                build.start(turn);
+            }
+            long fewest = Long.MAX_VALUE;
+            for (BenchmarkJvm build : builds) {
+                fewest = Math.min(fewest, operations(build.await()));
+            }
+            operations += fewest;
         }
     }
 

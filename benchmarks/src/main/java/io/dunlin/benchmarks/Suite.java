@@ -120,6 +120,9 @@ public final class Suite {
         table.printHeader();
         if (baseline.isPresent()) {
             compareAll(compared, baseline.get());
+        } else if (!compared.isEmpty()) {
+            lacksBaseline = true;
+            measureAlone(compared);
         }
         for (Case each : cases) {
             if (!latest.containsKey(each)) {
@@ -128,7 +131,17 @@ public final class Suite {
                 table.printRow(each, measurement);
             }
         }
-        lacksBaseline = !compared.isEmpty() && baseline.isEmpty();
+    }
+
+    /** A short fork would not do: on a busy machine it ends before the hot loop is compiled, and reports allocation. */
+    private void measureAlone(List<Case> cases) throws IOException {
+        try (var jvm = new BenchmarkJvm("this build", System.getProperty("java.class.path"), jmh.jvmFlags())) {
+            for (Case each : cases) {
+                Measurement measurement = Comparison.measureAlone(jvm, jmh.options(each, Arguments.RunLength.TURN));
+                latest.put(each, measurement);
+                table.printRow(each, measurement);
+            }
+        }
     }
 
     private void compareAll(List<Case> cases, Path baseline) throws IOException {
