@@ -15,6 +15,8 @@ module io.dunlin.node {
     exports io.dunlin.node;
     exports io.dunlin.node.state.addresses to
             io.dunlin.swarm;
+    exports io.dunlin.node.diagnosis to
+            io.dunlin.overlay;
     exports io.dunlin.node.local to
             io.dunlin.daemon,
             io.dunlin.docker,

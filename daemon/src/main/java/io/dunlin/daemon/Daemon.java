@@ -15,6 +15,7 @@ import io.dunlin.daemon.lifecycle.StateDirectory;
 import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.background.NodeClosing;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -202,10 +203,6 @@ public final class Daemon implements AutoCloseable {
         if (isClosed.getAndSet(true)) {
             return;
         }
-        if (hasLiveRestore) {
-            host.closeKeepingTasks();
-        } else {
-            host.close();
-        }
+        NodeClosing.close("daemon", hasLiveRestore ? host::closeKeepingTasks : host::close);
     }
 }

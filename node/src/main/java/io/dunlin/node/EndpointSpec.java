@@ -7,6 +7,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +70,7 @@ public record EndpointSpec(
      */
     public EndpointSpec {
         LegalName.check("endpoint", name);
+        Objects.requireNonNull(place, "place");
         addresses = List.copyOf(addresses);
         routes = List.copyOf(routes);
         if (!device.matches("[^\\s/:]{1,15}") || device.equals(".") || device.equals("..")) {

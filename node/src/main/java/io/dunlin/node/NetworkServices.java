@@ -83,10 +83,10 @@ public final class NetworkServices {
      * removal of each service.
      *
      * @return a handle that unregisters the watcher when it is closed
-     * @throws IllegalStateException if the network is closed
+     * @throws RefusedException if the network is closed
      */
     public AutoCloseable watch(ServiceWatcher watcher) {
-        return catalog.watch(watcher);
+        return catalog.watch(Objects.requireNonNull(watcher, "watcher"));
     }
 
     /**
@@ -95,7 +95,7 @@ public final class NetworkServices {
      * Aliases are not announced to other nodes; in a swarm, each node gets them from the managers.
      *
      * @throws IllegalArgumentException if a name is invalid
-     * @throws IllegalStateException if the network is closed
+     * @throws RefusedException if the network is closed
      */
     public void setAliases(String service, List<String> aliases) {
         catalog.setAliases(service, aliases);
@@ -108,7 +108,7 @@ public final class NetworkServices {
      * managers.
      *
      * @throws IllegalArgumentException if the name is invalid
-     * @throws IllegalStateException if the network is closed
+     * @throws RefusedException if the network is closed
      */
     public void setLabels(String service, Map<String, String> labels) {
         catalog.setLabels(service, labels);
@@ -153,7 +153,7 @@ public final class NetworkServices {
      * @throws IllegalStateException if this node has no such endpoint
      */
     public void setReadiness(String endpoint, Readiness readiness) {
-        backends.setReadiness(endpoint, readiness);
+        backends.setReadiness(endpoint, Objects.requireNonNull(readiness, "readiness"));
     }
 
     /**
@@ -174,7 +174,7 @@ public final class NetworkServices {
      * @throws IllegalStateException if this node has no such endpoint
      */
     public boolean probe(String endpoint, HealthCheck check) {
-        return backends.probe(endpoint, check);
+        return backends.probe(endpoint, Objects.requireNonNull(check, "check"));
     }
 
     /**

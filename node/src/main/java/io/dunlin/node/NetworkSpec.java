@@ -86,8 +86,9 @@ public record NetworkSpec(
     }
 
     /**
-     * Encrypts all traffic of the network on the underlay. The node needs a security association with each
-     * participating VTEP; see {@link OverlayNode#associate}.
+     * Encrypts all traffic of the network on the underlay. Every node needs the cluster's
+     * {@linkplain NodeConfig#keyFile key}, unless it belongs to a swarm or has {@linkplain OverlayNode#associate static
+     * security associations}. A node without any drops the traffic, and {@linkplain OverlayNode#health reports} that.
      */
     public NetworkSpec encrypted() {
         return new NetworkSpec(name, vni, subnets, true, isInternal, mtu);

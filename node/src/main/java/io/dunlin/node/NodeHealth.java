@@ -3,6 +3,8 @@ package io.dunlin.node;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
@@ -17,12 +19,24 @@ import java.util.function.Supplier;
 public final class NodeHealth {
     private final List<Supplier<List<Problem>>> sources = new CopyOnWriteArrayList<>();
 
+    private volatile Supplier<Optional<Problem>> blockage = Optional::empty;
+
     NodeHealth() {}
+
+    /** Sets the check for a problem that keeps the sources from answering, and is therefore reported alone. */
+    void preempt(Supplier<Optional<Problem>> check) {
+        blockage = check;
+    }
 
     /**
      * Returns the current problems, at most one for each kind and subject. The list is empty if the node is healthy.
+     * If a {@link ServiceWatcher} is blocking the node, this method waits for a second, and then reports only that.
      */
     public List<Problem> problems() {
+        Optional<Problem> blocked = blockage.get();
+        if (blocked.isPresent()) {
+            return List.of(blocked.get());
+        }
         var problems = new ArrayList<Problem>();
         var seen = new HashSet<List<String>>();
         // If several sources report the same problem, prefer the source added last: it belongs to a higher layer and
@@ -45,12 +59,12 @@ public final class NodeHealth {
      *     problem
      */
     public void include(Supplier<List<Problem>> source) {
-        sources.add(source);
+        sources.add(Objects.requireNonNull(source, "source"));
     }
 
     private static List<Problem> query(Supplier<List<Problem>> source) {
         try {
-            return source.get();
+            return List.copyOf(source.get());
         } catch (RuntimeException e) {
             return List.of(new Problem(Problem.ERROR, "health report", "a check failed: " + e));
         }

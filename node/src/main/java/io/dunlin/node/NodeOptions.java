@@ -81,7 +81,7 @@ public final class NodeOptions {
     public NodeOptions gateway(GatewayRules rules) {
         return new NodeOptions(
                 advertise,
-                rules,
+                Objects.requireNonNull(rules, "rules"),
                 drainTimeout,
                 bufferLimit,
                 ports,

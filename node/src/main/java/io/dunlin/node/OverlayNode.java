@@ -1,20 +1,26 @@
 package io.dunlin.node;
 
+import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.rotation.KeyProtection;
+import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.assembly.NodeAssembly;
+import io.dunlin.node.background.NodeClosing;
+import io.dunlin.node.diagnosis.KeyProblems;
 import io.dunlin.node.diagnosis.explain.Explainer;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.network.AttachedNetwork;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.node.state.keys.ClusterKeys;
 import io.dunlin.node.state.peers.ClusterMember;
+import io.dunlin.node.state.services.ServiceWatches;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -39,12 +45,17 @@ public final class OverlayNode implements AutoCloseable {
     private final NodeAssembly node;
     private final NodeFlows flows;
     private final NodeHealth report = new NodeHealth();
+    private volatile boolean isClosed;
+
+    /** Whether the program manages associations itself, even if it has no peer at the moment. */
+    private volatile boolean hasStaticAssociations;
 
     /**
      * Starts a node.
      *
      * @throws IllegalArgumentException if the configuration has no data-path address
-     * @throws IOException if the address does not belong to this host, the port is in use, or another system call fails
+     * @throws IOException if the address does not belong to this host, the port is in use, another system call fails, or
+     *     the thread is interrupted. A failed start leaves nothing running
      */
     public static OverlayNode start(NodeConfig config) throws IOException {
         return start(config, NodeOptions.DEFAULT);
@@ -54,7 +65,8 @@ public final class OverlayNode implements AutoCloseable {
      * Starts a node with additional options.
      *
      * @throws IllegalArgumentException if the data-path address is missing or incompatible with the options
-     * @throws IOException if the address does not belong to this host, the port is in use, or another system call fails
+     * @throws IOException if the address does not belong to this host, the port is in use, another system call fails, or
+     *     the thread is interrupted. A failed start leaves nothing running
      */
     public static OverlayNode start(NodeConfig config, NodeOptions options) throws IOException {
         return new OverlayNode(config, options, null, Platform.choose(config), System::nanoTime);
@@ -109,6 +121,15 @@ public final class OverlayNode implements AutoCloseable {
                 report::problems);
         this.flows = new NodeFlows(node.flows, node.dataPaths);
         node.problemSources.forEach(report::include);
+        GossipConfig gossip = config.gossip();
+        report.include(
+                new KeyProblems(gossip == null ? null : gossip.keyRing(), node.networks, () -> hasStaticAssociations));
+        ServiceWatches watches;
+        synchronized (node.lock) {
+            watches = node.services.watches();
+        }
+        report.preempt(() ->
+                isClosed ? Optional.of(new Problem(Problem.FATAL, "this node", "it is closed")) : watches.blockage());
     }
 
     /**
@@ -204,8 +225,9 @@ public final class OverlayNode implements AutoCloseable {
      *
      * @throws IllegalArgumentException if the MTU is too large for the underlay, or the network is encrypted and the
      *     configured engine is not available on this machine
-     * @throws IllegalStateException if the name or VNI is in use, the existing network differs from the specification,
-     *     the pools are exhausted, or the node is closed
+     * @throws RefusedException if the name or VNI is in use, the existing network differs from the specification, the
+     *     pools are exhausted, no manager answers, the thread is interrupted, or the node is closed
+     * @throws IllegalStateException if the node belongs to a swarm that has no such network
      */
     public OverlayNetwork network(NetworkSpec spec) {
         return network(spec, NetworkOptions.DEFAULT);
@@ -216,7 +238,7 @@ public final class OverlayNode implements AutoCloseable {
      * node inherits its options.
      *
      * @throws IllegalArgumentException as for {@link #network(NetworkSpec)}
-     * @throws IllegalStateException as for {@link #network(NetworkSpec)}, or if the network exists without a requested
+     * @throws RefusedException as for {@link #network(NetworkSpec)}, or if the network exists without a requested
      *     option
      */
     public OverlayNetwork network(NetworkSpec spec, NetworkOptions options) {
@@ -228,7 +250,7 @@ public final class OverlayNode implements AutoCloseable {
      * If any network fails, the node is attached to none of them.
      *
      * @throws IllegalArgumentException as for {@link #network}
-     * @throws IllegalStateException as for {@link #network}
+     * @throws RefusedException as for {@link #network}
      */
     public List<OverlayNetwork> networks(List<NetworkSpec> specs) {
         return networks(specs, Map.of());
@@ -239,23 +261,26 @@ public final class OverlayNode implements AutoCloseable {
      *
      * @param options the options by network name; a network that is absent has {@link NetworkOptions#DEFAULT}
      * @throws IllegalArgumentException as for {@link #network(NetworkSpec, NetworkOptions)}
-     * @throws IllegalStateException as for {@link #network(NetworkSpec, NetworkOptions)}
+     * @throws RefusedException as for {@link #network(NetworkSpec, NetworkOptions)}
      */
     public List<OverlayNetwork> networks(List<NetworkSpec> specs, Map<String, NetworkOptions> options) {
-        return facadesOf(node.networks.open(specs, options));
+        return facadesOf(node.networks.open(List.copyOf(specs), Map.copyOf(options)));
     }
 
     /**
      * Sets the static security associations (SAs) for encrypted networks. They supplement the SAs that are derived from
      * the cluster's keys, and take precedence for the same VTEP. When this method returns, all workers use the new SAs
      * and no longer hold the previous keys, so the caller may wipe those keys. If there is no SA, all traffic on an
-     * encrypted network is dropped.
+     * encrypted network is dropped. On a node without a cluster key, {@link #health} reports that until the first
+     * call of this method.
      *
      * @throws IllegalArgumentException if the configured engine is not available on this machine
-     * @throws IllegalStateException if the node is closed
+     * @throws RefusedException if the node is closed
      */
     public void associate(SecurityAssociations associations) throws IOException {
+        Objects.requireNonNull(associations, "associations");
         node.encryption.setStatic(associations);
+        hasStaticAssociations = true;
     }
 
     /**
@@ -263,7 +288,7 @@ public final class OverlayNode implements AutoCloseable {
      * table. Give them only to someone who is authorized to decrypt the node's traffic. The result is a snapshot: to
      * cover a key rotation, call this method before and after it.
      *
-     * @throws IllegalStateException if the node is closed
+     * @throws RefusedException if the node is closed
      */
     public List<String> revealAssociations() {
         return node.encryption.reveal(node.standIns::addressOf);
@@ -273,9 +298,10 @@ public final class OverlayNode implements AutoCloseable {
      * Rotates the keys of the cluster's encrypted networks as soon as possible, without waiting for the rotation
      * interval.
      *
-     * @throws IllegalStateException if the node does not use encrypted gossip
+     * @throws IllegalStateException if the node does not use encrypted gossip, or is closed
      */
     public void rotateKeys() {
+        requireOpen();
         node.membership
                 .keys()
                 .orElseThrow(() -> new IllegalStateException("node \"" + name()
@@ -313,7 +339,7 @@ public final class OverlayNode implements AutoCloseable {
         return networks.stream().map(each -> OverlayNetwork.of(node, each)).toList();
     }
 
-    /** Returns the node's health report. */
+    /** Returns the node's health report. A closed node has one {@linkplain Problem#FATAL fatal} problem. */
     public NodeHealth health() {
         return report;
     }
@@ -339,6 +365,8 @@ public final class OverlayNode implements AutoCloseable {
      *     quickly, and must not call the node
      */
     public void trace(int packets, Consumer<String> lines) throws IOException {
+        Objects.requireNonNull(lines, "lines");
+        requireOpen();
         var _ = flows.trace(packets, FlowFilter.ALL, lines);
     }
 
@@ -369,6 +397,8 @@ public final class OverlayNode implements AutoCloseable {
      * @throws IllegalStateException if that node is still a live member
      */
     public int reclaimAddresses(String node) {
+        Objects.requireNonNull(node, "node");
+        requireOpen();
         return this.node.membership.addresses().reclaim(node);
     }
 
@@ -428,10 +458,23 @@ public final class OverlayNode implements AutoCloseable {
     /**
      * Closes the node. First drains the sockets of all endpoints as {@link Endpoint#close} does, with a single shared
      * timeout, and then stops the networks, gossip and the workers, in that order. Leaving a gossip cluster takes up to
-     * a second. Idempotent.
+     * a second, also on an interrupted thread. Idempotent. If a {@link ServiceWatcher} calls this method, it returns at once, and another thread closes
+     * the node.
      */
     @Override
     public void close() throws IOException {
-        node.close();
+        NodeClosing.close(name(), () -> {
+            try {
+                node.close();
+            } finally {
+                isClosed = true;
+            }
+        });
+    }
+
+    private void requireOpen() {
+        if (isClosed) {
+            throw new RefusedException(Reason.CLOSED, "node \"" + name() + "\" is closed");
+        }
     }
 }

@@ -28,7 +28,7 @@ public record Problem(String kind, String subject, String detail) {
     /** A configured resource, such as an endpoint or a service, is not ready yet. */
     public static final String WAITING = "waiting";
 
-    /** Traffic is less protected than the configuration suggests. */
+    /** Traffic is less protected than the configuration suggests, or is dropped because a key is missing. */
     public static final String SECURITY = "security";
 
     /** An internal error persists or recurs. */

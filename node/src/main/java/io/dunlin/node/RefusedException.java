@@ -25,7 +25,9 @@ public final class RefusedException extends IllegalStateException {
         /** The node, network or endpoint has been closed. */
         CLOSED,
         /** The calling thread was interrupted while it waited. Its interrupt status is still set. */
-        INTERRUPTED
+        INTERRUPTED,
+        /** A network could not be looked up or created, because the managers or other nodes did not answer in time. */
+        UNAVAILABLE
     }
 
     private final Reason reason;
@@ -36,6 +38,12 @@ public final class RefusedException extends IllegalStateException {
         this.reason = reason;
     }
 
+    /** Creates an exception with the given reason, message and cause. */
+    public RefusedException(Reason reason, String message, Throwable cause) {
+        super(message, cause);
+        this.reason = reason;
+    }
+
     /** Returns why the call was refused. */
     public Reason reason() {
         return reason;
@@ -43,6 +51,6 @@ public final class RefusedException extends IllegalStateException {
 
     /** Returns whether the same call may succeed later, without any change by the caller. */
     public boolean isTemporary() {
-        return reason == Reason.EXHAUSTED;
+        return reason == Reason.EXHAUSTED || reason == Reason.UNAVAILABLE;
     }
 }

@@ -17,6 +17,7 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.background.NodeClosing;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.MemberValues;
@@ -228,11 +229,12 @@ public final class Overlay implements Closeable {
 
     /**
      * Leaves the cluster and stops the node. Closed sockets first deliver their remaining data, for up to the
-     * {@linkplain NodeOptions#drainTimeout(Duration) drain timeout}, and open ones are reset. Idempotent.
+     * {@linkplain NodeOptions#drainTimeout(Duration) drain timeout}, and open ones are reset. Idempotent. If a
+     * {@link io.dunlin.node.ServiceWatcher} calls this method, it returns at once, and another thread closes the overlay.
      */
     @Override
     public void close() throws IOException {
-        member.close();
+        NodeClosing.close(node().name(), member);
     }
 
     @Override
@@ -306,7 +308,10 @@ public final class Overlay implements Closeable {
             return this;
         }
 
-        /** Sets the cluster's key, which is 16, 24 or 32 random bytes. Any host that has it can join. The array is copied. */
+        /**
+         * Sets the cluster's key, which is 16, 24 or 32 random bytes. Any host that has it can join. The array is copied, so
+         * it may be wiped after this call. A key of zeros is a {@linkplain OverlayHealth#problems problem}.
+         */
         public Builder key(byte[] bytes) {
             if (!KeyRing.isKeyLength(bytes.length)) {
                 throw new IllegalArgumentException(

@@ -1,18 +1,25 @@
 package io.dunlin.overlay;
 
+import static io.dunlin.testkit.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeOptions;
+import io.dunlin.node.Problem;
+import io.dunlin.node.ServiceSpec;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,11 +77,13 @@ class OverlayMisuseTest {
         builder.start().close();
         Overlay web = builder.start();
         assertThat(web.network().spec().isEncrypted()).isTrue();
+        assertThat(web.health().problems()).extracting(Problem::kind).doesNotContain(Problem.SECURITY);
 
         web.close();
         web.close();
         web.drain();
 
+        assertThat(web.health().isLive()).isFalse();
         assertThatIOException().isThrownBy(() -> web.resolve("web")).withMessage("web: the overlay is closed");
         assertThatIOException().isThrownBy(() -> web.serverSocketFactory().createServerSocket(80));
         assertThatIOException().isThrownBy(() -> web.socketFactory().createSocket(web.address(), 80));
@@ -92,5 +101,89 @@ class OverlayMisuseTest {
                 })) {
             calls.acquire(2); // The second call reports that the overlay is closed.
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void aKeyThatWasWipedTooEarlyIsAProblemButTheProgramRuns() throws IOException {
+        try (Overlay web = builder.key(new byte[32]).start()) {
+            assertThat(web.health().isReady()).isTrue();
+            assertThat(web.health().problems())
+                    .extracting(Problem::kind, Problem::subject)
+                    .containsExactly(tuple(Problem.SECURITY, "cluster key"));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void theGossipSettingsOfNodeConfigAreReplaced() throws IOException {
+        builder.key(key).nodeConfig(config -> config.join("127.0.0.1:1").maxFlows(2048));
+        try (Overlay web = builder.start()) {
+            assertThat(web.node().config().maxFlows()).isEqualTo(2048);
+            assertThat(web.node().config().gossip().seeds())
+                    .extracting(HostPort::port)
+                    .doesNotContain(1);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void anInterruptedStartKeepsTheStatusAndLeavesNothingRunning() {
+        Thread caller = Thread.currentThread();
+        var never = new Semaphore(0);
+        Overlay.Builder interrupted = Overlay.named("interrupted")
+                .address("127.0.0.1")
+                .key(key)
+                .nodeOptions(NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy()))
+                .readyWhen(
+                        () -> { // The node and its endpoint exist by now.
+                            caller.interrupt();
+                            try {
+                                never.acquire();
+                            } catch (InterruptedException _) {
+                                Thread.currentThread().interrupt();
+                            }
+                            return true;
+                        });
+
+        assertThatThrownBy(interrupted::start).isInstanceOf(InterruptedIOException.class);
+
+        assertThat(Thread.interrupted()).isTrue();
+        awaitNoThreadOf("interrupted");
+    }
+
+    @Test
+    @Tag("slow")
+    void anInterruptedCloseCompletesAndKeepsTheStatus() throws IOException {
+        Overlay web = builder.key(key).service("api").start();
+
+        Thread.currentThread().interrupt();
+        web.drain();
+        web.close();
+
+        assertThat(Thread.interrupted()).isTrue();
+        awaitNoThreadOf("web");
+    }
+
+    @Test
+    @Tag("slow")
+    void aServiceWatcherMayCloseTheOverlay() throws Exception {
+        try (Overlay web = builder.key(key).service("api").start();
+                var _ = web.network()
+                        .services()
+                        .watch((_, _) -> assertThatCode(web::close).doesNotThrowAnyException())) {
+            var _ = web.network().service(ServiceSpec.named("last"));
+
+            awaitNoThreadOf("web");
+            assertThat(web.health().isLive()).isFalse();
+        }
+    }
+
+    private static void awaitNoThreadOf(String node) {
+        Supplier<List<String>> threads = () -> Thread.getAllStackTraces().keySet().stream()
+                .map(Thread::getName)
+                .filter(name -> name.startsWith("dunlin-") && name.contains("-" + node))
+                .toList();
+        await(() -> threads.get() + " are running", () -> threads.get().isEmpty());
     }
 }

@@ -156,6 +156,7 @@ public final class PodMember implements Closeable {
         var followed = new FollowedKeys(files.keyFile(), keys, System::nanoTime, Console::notice);
         resources.add(followed);
         followed.start(node.node().health());
+        node.checkKeys(keys);
         // The rules run on the data path, which must not wait for standard error.
         this.rules = new PodRules(options.policy(), line -> spawn(() -> Console.warn(line)));
         this.dispatcher = new Dispatcher(

@@ -11,6 +11,7 @@ import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.overlay.input.TypedAddress;
 import io.dunlin.swarm.spec.Durations;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -22,6 +23,8 @@ final class GossipReader {
      * detected at startup.
      */
     private static final List<String> UNSPECIFIED = List.of("0.0.0.0", "::");
+
+    private static final Duration MAX_GRACE_PERIOD = Duration.ofHours(1);
 
     private GossipReader() {}
 
@@ -74,7 +77,10 @@ final class GossipReader {
     static NodeOptions apply(MappingReader top, NodeOptions options) {
         return top.has("gossip")
                 ? section(top)
-                        .optional("gracePeriod", "30s", text -> options.gracePeriod(Durations.parse(text)))
+                        .optional(
+                                "gracePeriod",
+                                "30s",
+                                text -> options.gracePeriod(Durations.parse(text, MAX_GRACE_PERIOD)))
                         .orElse(options)
                 : options;
     }

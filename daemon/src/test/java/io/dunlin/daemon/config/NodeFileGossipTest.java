@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -94,6 +95,15 @@ class NodeFileGossipTest {
                 GOOD + "gossip: {seeds: []}\n",
                 "node.yaml:13: unknown key \"gossip.seeds\": allowed here: listen, advertise, join, keyFile, profile, gracePeriod, label,"
                         + " compression");
+    }
+
+    @Test
+    void everyGracePeriodThatIsTooLongNamesTheSameLimit() {
+        for (String period : List.of("61m", "8761h", "99999999999999999999h")) {
+            assertRejected(
+                    GOOD + "gossip: {gracePeriod: " + period + "}\n",
+                    "node.yaml:13: gossip.gracePeriod: " + period + " is too long: the maximum is 1h");
+        }
     }
 
     @Test

@@ -13,6 +13,8 @@ import io.dunlin.node.OpenPort;
 import io.dunlin.node.PeerEndpoint;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.Problem;
+import io.dunlin.node.RefusedException;
+import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.diagnosis.explain.EspCounts;
 import io.dunlin.node.diagnosis.explain.Explainer;
 import io.dunlin.node.diagnosis.explain.LocalEndpoint;
@@ -97,7 +99,7 @@ public record NodeExplainAdapter(
     /** Explains a connection from an endpoint, which must still be attached. */
     public Explanation explain(AttachedNetwork network, Attachment from, String target) throws InterruptedException {
         if (!network.state().endpoints().contains(from)) {
-            throw new IllegalStateException("endpoint \"" + from.name() + "\" is closed");
+            throw new RefusedException(Reason.CLOSED, "endpoint \"" + from.name() + "\" is closed");
         }
         return new Explainer(this).explain(snapshot(network, from), target);
     }

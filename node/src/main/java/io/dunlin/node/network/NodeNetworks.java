@@ -4,6 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.RefusedException;
+import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.endpoints.StaticRemotes;
@@ -132,11 +134,14 @@ public final class NodeNetworks {
         for (AttachedNetwork network : networks.values()) {
             NetworkState other = network.state();
             if (other.name().equals(spec.name())) {
-                throw new IllegalStateException("node \"" + node + "\" already has a network \"" + spec.name() + "\"");
+                throw new RefusedException(
+                        Reason.NAME_IN_USE, "node \"" + node + "\" already has a network \"" + spec.name() + "\"");
             }
             if (other.vni().equals(spec.vni())) {
-                throw new IllegalStateException("network \"" + spec.name() + "\": VNI " + spec.vni()
-                        + " is already used by network \"" + other.name() + "\"");
+                throw new RefusedException(
+                        Reason.ADDRESS_IN_USE,
+                        "network \"" + spec.name() + "\": VNI " + spec.vni() + " is already used by network \""
+                                + other.name() + "\"");
             }
         }
     }
@@ -145,8 +150,10 @@ public final class NodeNetworks {
     private AttachedNetwork add(NetworkSpec spec, NetworkOptions requested) {
         if (requested.hasMulticast()
                 && !membership.addresses().options(spec.name()).hasMulticast()) {
-            throw new IllegalStateException("network \"" + spec.name() + "\" exists without multicast, which cannot be"
-                    + " enabled later: omit the option, or create another network with it");
+            throw new RefusedException(
+                    Reason.MISMATCH,
+                    "network \"" + spec.name() + "\" exists without multicast, which cannot be"
+                            + " enabled later: omit the option, or create another network with it");
         }
         AttachedNetwork network = assemble.apply(spec);
         if (spec.isEncrypted()) {

@@ -1,5 +1,7 @@
 package io.dunlin.node.runtime;
 
+import io.dunlin.node.RefusedException;
+import io.dunlin.node.RefusedException.Reason;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -64,7 +66,7 @@ public final class ShutdownSequence {
 
     public void requireOpen() {
         if (isClosed) {
-            throw new IllegalStateException("node \"" + node + "\" is closed");
+            throw new RefusedException(Reason.CLOSED, "node \"" + node + "\" is closed");
         }
     }
 

@@ -4,6 +4,7 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.background.NodeClosing;
 import io.dunlin.swarm.assembly.EmbeddedNode;
 import io.dunlin.swarm.assembly.SwarmBackup;
 import io.dunlin.swarm.assembly.SwarmMembership;
@@ -313,10 +314,6 @@ public final class SwarmNode implements AutoCloseable {
      */
     @Override
     public void close() throws IOException {
-        if (isLiveRestore) {
-            node.closeWithoutStoppingTasks();
-        } else {
-            node.close();
-        }
+        NodeClosing.close("swarm", isLiveRestore ? node::closeWithoutStoppingTasks : node);
     }
 }

@@ -285,7 +285,8 @@ public final class Member implements Closeable {
             String message = OneLine.of(e);
             boolean isKnownAsPlaintext = node.pools().networks().stream()
                     .anyMatch(each -> each.name().equalsIgnoreCase(name) && !each.isEncrypted());
-            boolean isPlaintext = e instanceof PlaintextNetworkException || (own.isEncrypted() && isKnownAsPlaintext);
+            boolean isPlaintext =
+                    e.getCause() instanceof PlaintextNetworkException || (own.isEncrypted() && isKnownAsPlaintext);
             throw new IOException(message + (isPlaintext ? settings.wording().plaintextRemedy() : ""), e);
         }
     }

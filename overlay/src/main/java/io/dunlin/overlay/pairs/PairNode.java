@@ -1,6 +1,7 @@
 package io.dunlin.overlay.pairs;
 
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
@@ -12,6 +13,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.RemoteEndpoint;
 import io.dunlin.node.RemoteSpec;
 import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.node.diagnosis.KeyProblems;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
@@ -59,6 +61,7 @@ public final class PairNode implements DataPath, Closeable {
     private PairNode(OverlayNode node) throws IOException {
         IpAddress own = node.dataPath();
         this.node = node;
+        node.associate(SecurityAssociations.NONE); // Having no key before the first pairing is not a problem.
         this.network = node.network(NetworkSpec.named("pairs")
                 .vni(NetworkSpec.FIRST_VNI)
                 .subnet(subnetOf(own).toString())
@@ -95,6 +98,11 @@ public final class PairNode implements DataPath, Closeable {
 
     public OverlayNode node() {
         return node;
+    }
+
+    /** Makes the node's health report a key of zeros among the keys that the pairings use. */
+    public void checkKeys(KeyRing keys) {
+        node.health().include(() -> KeyProblems.ofRing(keys));
     }
 
     public OverlayNetwork network() {

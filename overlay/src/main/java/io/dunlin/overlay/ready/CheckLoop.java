@@ -58,7 +58,12 @@ public final class CheckLoop {
 
     /** Runs the first round on this thread, so that an application that is already ready serves from the start. */
     public void start() throws InterruptedException {
-        round();
+        try {
+            round();
+        } catch (InterruptedException | RuntimeException e) {
+            checker.shutdownNow();
+            throw e;
+        }
         BlockingThreads.builder().name("dunlin-readiness-" + name).start(RestartingLoop.of(this::run));
     }
 

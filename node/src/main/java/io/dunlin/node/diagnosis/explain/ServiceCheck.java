@@ -5,6 +5,8 @@ import io.dunlin.node.Explanation.Stage;
 import io.dunlin.node.Explanation.Status;
 import io.dunlin.node.Explanation.Verdict;
 import io.dunlin.node.PeerStatus;
+import io.dunlin.node.RefusedException;
+import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.diagnosis.explain.BackendAnswer.Listener;
 import io.dunlin.node.state.identity.Identity;
 import io.dunlin.vxlan.threads.BlockingThreads;
@@ -179,8 +181,8 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
     /** Returns the flows to a limited number of the addresses, which cover as many nodes as possible. */
     private List<Flow> flowsTo(Stream<IpAddress> addresses, Port port) {
         Identity client = node.identity(source.vni(), source.spec().addresses().getFirst())
-                .orElseThrow(() ->
-                        new IllegalStateException("endpoint \"" + source.spec().name() + "\" is closed"));
+                .orElseThrow(() -> new RefusedException(
+                        Reason.CLOSED, "endpoint \"" + source.spec().name() + "\" is closed"));
         var nodes = new HashSet<String>();
         var first = new ArrayList<Flow>();
         var further = new ArrayList<Flow>();

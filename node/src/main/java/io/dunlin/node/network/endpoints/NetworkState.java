@@ -5,6 +5,8 @@ import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PeerEndpoint;
+import io.dunlin.node.RefusedException;
+import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.packet.NodeRoutes;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
@@ -128,7 +130,7 @@ public final class NetworkState {
 
     public void requireOpen() {
         if (isClosed) {
-            throw new IllegalStateException("network \"" + spec.name() + "\" is closed");
+            throw new RefusedException(Reason.CLOSED, "network \"" + spec.name() + "\" is closed");
         }
     }
 
@@ -203,8 +205,8 @@ public final class NetworkState {
         synchronized (lock) {
             requireOpen();
             if (names.contains(name)) {
-                throw new IllegalStateException(
-                        "network \"" + spec.name() + "\" already has an endpoint \"" + name + "\"");
+                throw new RefusedException(
+                        Reason.NAME_IN_USE, "network \"" + spec.name() + "\" already has an endpoint \"" + name + "\"");
             }
             requireUnowned(name, addresses);
         }
@@ -218,13 +220,16 @@ public final class NetworkState {
                 plan.require(subject, address);
                 String owner = owners.get(address);
                 if (owner != null && !owner.equals(name)) {
-                    throw new IllegalStateException(
+                    throw new RefusedException(
+                            Reason.ADDRESS_IN_USE,
                             subject + ": address " + address + " is already used by endpoint \"" + owner + "\"");
                 }
                 NameInNetwork service = definitions.ownerOf(vni, address);
                 if (service != null) {
-                    throw new IllegalStateException(subject + ": address " + address + " is the VIP of service \""
-                            + service.lowerCase() + "\"");
+                    throw new RefusedException(
+                            Reason.ADDRESS_IN_USE,
+                            subject + ": address " + address + " is the VIP of service \"" + service.lowerCase()
+                                    + "\"");
                 }
             }
         }

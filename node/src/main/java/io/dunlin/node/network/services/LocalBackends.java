@@ -227,6 +227,7 @@ public final class LocalBackends {
     private Attachment require(String name) {
         Attachment endpoint = network.endpoint(name);
         if (endpoint == null) {
+            network.requireOpen();
             throw new IllegalStateException("network \"" + network.name() + "\" has no endpoint \"" + name
                     + "\" on node \"" + env.name() + "\"" + locationHint(name));
         }

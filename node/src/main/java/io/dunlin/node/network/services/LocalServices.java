@@ -4,6 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.Service;
 import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.RefusedException;
+import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.RestrictedServiceSpec;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.background.LogOnce;
@@ -136,8 +138,10 @@ public final class LocalServices {
         synchronized (lock) {
             network.requireOpen();
             if (!creating.add(name)) {
-                throw new IllegalStateException("network \"" + network.name() + "\": service \"" + requested.name()
-                        + "\" is already being created");
+                throw new RefusedException(
+                        Reason.NAME_IN_USE,
+                        "network \"" + network.name() + "\": service \"" + requested.name()
+                                + "\" is already being created");
             }
         }
         try {
@@ -228,10 +232,12 @@ public final class LocalServices {
 
     private void requireMatching(ServiceSpec requested, ServiceRecord existing) {
         if (!ServiceConflicts.matches(requested, existing.spec())) {
-            throw new IllegalStateException("network \"" + network.name() + "\" already has a different service \""
-                    + requested.name() + "\", created by node \"" + existing.creator() + "\": existing: "
-                    + ServiceConflicts.describe(existing.spec())
-                    + "; requested: " + ServiceConflicts.describe(requested));
+            throw new RefusedException(
+                    Reason.MISMATCH,
+                    "network \"" + network.name() + "\" already has a different service \""
+                            + requested.name() + "\", created by node \"" + existing.creator() + "\": existing: "
+                            + ServiceConflicts.describe(existing.spec())
+                            + "; requested: " + ServiceConflicts.describe(requested));
         }
     }
 
@@ -349,19 +355,24 @@ public final class LocalServices {
     private void requireFree(ServiceSpec requested, NameInNetwork name) {
         network.requireOpen();
         if (services.containsKey(name)) {
-            throw new IllegalStateException(
+            throw new RefusedException(
+                    Reason.NAME_IN_USE,
                     "network \"" + network.name() + "\" already has a service \"" + requested.name() + "\"");
         }
         for (IpAddress vip : requested.vips()) {
             network.plan().require("service \"" + requested.name() + "\"", vip);
             NameInNetwork other = known.definitions().ownerOf(network.vni(), vip);
             if (other != null && !other.equals(name)) {
-                throw new IllegalStateException("service \"" + requested.name() + "\": address " + vip
-                        + " is the VIP of service \"" + other.lowerCase() + "\": choose another address");
+                throw new RefusedException(
+                        Reason.ADDRESS_IN_USE,
+                        "service \"" + requested.name() + "\": address " + vip + " is the VIP of service \""
+                                + other.lowerCase() + "\": choose another address");
             }
             if (network.isTaken(vip)) {
-                throw new IllegalStateException("service \"" + requested.name() + "\": address " + vip
-                        + " is in use by an endpoint: choose another address");
+                throw new RefusedException(
+                        Reason.ADDRESS_IN_USE,
+                        "service \"" + requested.name() + "\": address " + vip
+                                + " is in use by an endpoint: choose another address");
             }
         }
     }

@@ -1,9 +1,12 @@
 package io.dunlin.node.state.services;
 
+import io.dunlin.node.Problem;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.ServiceWatcher;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.NodeClosing;
 import io.dunlin.vxlan.wire.Vni;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -11,20 +14,34 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks service watchers and their pending notifications. A watcher may call back into the node and cause further
  * changes. Those changes are delivered after all watchers have received the earlier ones. If a watcher throws, the
  * exception is logged and the other watchers are still notified. Guarded by the node's lock, except that any thread may
- * unregister a watcher.
+ * unregister a watcher or ask for a {@link #blockage}.
  */
 public final class ServiceWatches {
+    /** How long a health report waits for a watcher to return. */
+    private static final Duration BLOCKED_AFTER = Duration.ofSeconds(1);
+
     private final ErrorLog errors;
     private final List<Watch> watches = new CopyOnWriteArrayList<>(); // any thread may remove a watch
     private final Set<NameInNetwork> pending = new LinkedHashSet<>();
     private final List<Watch> closing = new ArrayList<>();
-    private boolean isNotifying;
+
+    /** The delivery in progress, or null if there is none. */
+    private volatile @Nullable Delivery delivery;
+
+    private static final class Delivery {
+        final Thread thread = Thread.currentThread();
+        final CountDownLatch end = new CountDownLatch(1);
+        volatile boolean isOverdue;
+    }
 
     /**
      * A watcher registration. Registrations are compared by identity, because the same watcher may be registered twice.
@@ -69,10 +86,16 @@ public final class ServiceWatches {
      * @param status looks up the current status of a service at the time of each notification
      */
     void notifyWatchers(Function<NameInNetwork, Optional<ServiceStatus>> status) {
-        if (isNotifying) {
+        if (delivery != null) {
             return; // a reentrant call from a watcher; the outer call delivers the new changes
         }
-        isNotifying = true;
+        if (watches.isEmpty()) {
+            pending.clear();
+            closing.clear();
+            return;
+        }
+        var started = new Delivery();
+        delivery = started;
         try {
             while (!pending.isEmpty()) {
                 List<NameInNetwork> batch = List.copyOf(pending);
@@ -82,16 +105,39 @@ public final class ServiceWatches {
             watches.removeAll(closing);
             closing.clear();
         } finally {
-            isNotifying = false;
+            delivery = null;
+            started.end.countDown();
         }
+    }
+
+    /** Waits briefly for a delivery on another thread, and returns a problem if it does not end. */
+    public Optional<Problem> blockage() {
+        Delivery current = delivery;
+        if (current == null || current.thread.equals(Thread.currentThread())) {
+            return Optional.empty();
+        }
+        try {
+            if (!current.isOverdue && current.end.await(BLOCKED_AFTER.toMillis(), TimeUnit.MILLISECONDS)) {
+                return Optional.empty();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+        current.isOverdue = true;
+        return Optional.of(new Problem(
+                Problem.ERROR,
+                "service watcher",
+                "the watchers have kept thread \"" + current.thread.getName() + "\" and the node's lock for more than a"
+                        + " second, so the node applies no changes: hand slow work to another thread"));
     }
 
     private void notifyWatchers(NameInNetwork service, Function<NameInNetwork, Optional<ServiceStatus>> status) {
         for (Watch watch : watches) {
             if (watch.vni.equals(service.vni())) {
                 try {
-                    watch.watcher.changed(service.lowerCase(), status.apply(service));
-                } catch (RuntimeException e) {
+                    NodeClosing.runWatcher(() -> watch.watcher.changed(service.lowerCase(), status.apply(service)));
+                } catch (RuntimeException | AssertionError | LinkageError e) {
                     errors.record("service watcher", e);
                 }
             }

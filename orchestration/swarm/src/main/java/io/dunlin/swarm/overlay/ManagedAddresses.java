@@ -15,6 +15,8 @@ import io.dunlin.ipam.Usage;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PoolsStatus;
+import io.dunlin.node.RefusedException;
+import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.addresses.HolderNames;
@@ -25,6 +27,7 @@ import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -144,14 +147,14 @@ final class ManagedAddresses implements AddressAuthority {
         try {
             return known.isPresent() ? known.get() : membership.network(name);
         } catch (IOException e) {
-            throw new IllegalStateException(e.getMessage(), e);
+            throw ManagerFailures.ofLookup(e);
         }
     }
 
     /**
      * Fills in the requested network specification from the swarm's definition of that network.
      *
-     * @throws IllegalStateException if the requested settings conflict with the swarm's definition
+     * @throws RefusedException if the requested settings conflict with the swarm's definition
      */
     private NetworkSpec complete(NetworkSpec requested, NetworkEntry entry) {
         List<Cidr> subnets = entry.subnets().stream()
@@ -169,7 +172,9 @@ final class ManagedAddresses implements AddressAuthority {
                     + (requested.vni() == null ? "" : "VNI " + requested.vni() + " and ") + requested.subnets()
                     + (requested.isEncrypted() ? ", encrypted" : "")
                     + ": omit these settings, or create another network";
-            throw isPlaintext ? new PlaintextNetworkException(message) : new IllegalStateException(message);
+            throw isPlaintext
+                    ? new RefusedException(Reason.MISMATCH, message, new PlaintextNetworkException(message))
+                    : new RefusedException(Reason.MISMATCH, message);
         }
         int mtu = entry.mtu() == 0 ? requested.mtu() : InnerMtu.of(entry.mtu(), isUnderlayIpv4, entry.isEncrypted());
         return new NetworkSpec(
@@ -211,7 +216,7 @@ final class ManagedAddresses implements AddressAuthority {
     private AddressRequestQueue.Endpoint endpoint(String network, String name) {
         NetworkEntry entry = open.get(network);
         if (entry == null) {
-            throw new IllegalStateException("network \"" + network + "\" is closed");
+            throw new RefusedException(Reason.CLOSED, "network \"" + network + "\" is closed");
         }
         return new AddressRequestQueue.Endpoint(entry.id(), name);
     }
@@ -255,7 +260,7 @@ final class ManagedAddresses implements AddressAuthority {
     /** Records addresses as in use, unless their network has been closed while the managers allocated them. */
     private synchronized void hold(String network, AddressRequestQueue.Endpoint endpoint, List<Address> addresses) {
         if (!endpoint(network, endpoint.name()).equals(endpoint)) {
-            throw new IllegalStateException("network \"" + network + "\" has been replaced");
+            throw new RefusedException(Reason.CLOSED, "network \"" + network + "\" has been replaced");
         }
         var _ = collector.own(endpoint);
         held.put(endpoint, addresses);
@@ -267,14 +272,18 @@ final class ManagedAddresses implements AddressAuthority {
             requests.cancel(endpoint);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("the node is shutting down", e);
+            throw ManagerFailures.ofAllocation(endpoint.name(), new InterruptedIOException("interrupted"));
         }
         if (view().filter(view -> isAllocated(view, endpoint, claimed)).isEmpty()) {
             requestAddresses(endpoint, claimed);
         }
-        Assignments assignments = membership.await(
-                onAssignments -> isAllocated(onAssignments.view(), endpoint, claimed), ASSIGNMENT_TIMEOUT);
-        return allocated(assignments.view(), endpoint);
+        try {
+            Assignments assignments = membership.await(
+                    onAssignments -> isAllocated(onAssignments.view(), endpoint, claimed), ASSIGNMENT_TIMEOUT);
+            return allocated(assignments.view(), endpoint);
+        } catch (IOException e) {
+            throw ManagerFailures.ofAllocation(endpoint.name(), e);
+        }
     }
 
     private void requestAddresses(AddressRequestQueue.Endpoint endpoint, List<Address> claimed) throws IOException {
@@ -283,13 +292,10 @@ final class ManagedAddresses implements AddressAuthority {
             outcome = membership.change(
                     new Command.Attach(endpoint.network(), membership.node(), endpoint.name(), claimed));
         } catch (IOException e) {
-            throw new IOException("endpoint \"" + endpoint.name() + "\" has no address: " + e.getMessage(), e);
+            throw ManagerFailures.ofAllocation(endpoint.name(), e);
         }
         if (outcome instanceof Outcome.Rejected refused) {
-            throw new IllegalStateException(
-                    refused.reason() == Outcome.Reason.EXHAUSTED
-                            ? AddressShortage.describe(refused.message())
-                            : refused.message());
+            throw ManagerFailures.ofRejection(refused);
         }
     }
 

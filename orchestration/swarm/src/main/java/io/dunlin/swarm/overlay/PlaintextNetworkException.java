@@ -1,6 +1,6 @@
 package io.dunlin.swarm.overlay;
 
-/** Thrown if a node requires encryption of a network that the swarm has created without it. */
+/** The cause of the refusal if a node requires encryption of a network that the swarm has created without it. */
 public final class PlaintextNetworkException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 

@@ -33,6 +33,11 @@ public final class Durations {
      * @throws IllegalArgumentException if the text is invalid or the duration is too long
      */
     public static Duration parse(String text) {
+        return parse(text, MAX);
+    }
+
+    /** Works like {@link #parse(String)}, for a setting whose maximum is lower than {@link #MAX}. */
+    public static Duration parse(String text, Duration max) {
         String plain = text.strip().toLowerCase(Locale.ROOT);
         if (plain.equals("0")) {
             return Duration.ZERO;
@@ -48,13 +53,13 @@ public final class Durations {
             nanos = nanos.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(nanosIn(part.group(2)))));
             end = part.end();
         } while (end < plain.length());
-        if (nanos.compareTo(BigDecimal.valueOf(MAX.toNanos())) > 0) {
-            throw new IllegalArgumentException(text + " is too long: the maximum is " + format(MAX));
+        if (nanos.compareTo(BigDecimal.valueOf(max.toNanos())) > 0) {
+            throw new IllegalArgumentException(text + " is too long: the maximum is " + format(max));
         }
         return Duration.ofNanos(nanos.longValue());
     }
 
-    /** Works like {@link #parse}, but also accepts a negative or longer duration in hours, minutes and seconds. */
+    /** Works like {@link #parse(String)}, but also accepts a negative or longer duration in hours, minutes and seconds. */
     public static Duration parseUnbounded(String text) {
         try {
             return Duration.parse("PT" + text);
@@ -72,7 +77,7 @@ public final class Durations {
     }
 
     /**
-     * Formats a duration so that {@link #parse} reads it back.
+     * Formats a duration so that {@link #parse(String)} reads it back.
      *
      * @throws IllegalArgumentException if the duration is negative or longer than {@link #MAX}
      */
