@@ -130,9 +130,9 @@ public final class Gossip implements AutoCloseable {
             @Nullable MemoryNetwork network,
             @Nullable RoutingOptions routing)
             throws IOException {
-        config.checkKeyRing();
         var thread = new ProtocolThread(config.name(), threads, requireNonNull(listener, "listener"));
         try {
+            thread.runAfterStop(config.retainKeyRing());
             GossipAssembly parts = GossipAssembly.of(config, listener, thread, network, routing);
             var gossip = new Gossip(config, thread, parts);
             thread.start(parts.protocol()::start, parts::stop);
@@ -279,7 +279,6 @@ public final class Gossip implements AutoCloseable {
             throw new IllegalArgumentException(
                     "cannot join " + members.size() + " members: expected 1 to " + GossipConfig.MAX_SEEDS);
         }
-        config.checkKeyRing();
         List<InetSocketAddress> seeds = addresses(members);
         return thread.submit(answer ->
                 protocol.join(seeds, result -> answer.accept(new Joined(result.answered(), result.errors()))));
@@ -375,7 +374,6 @@ public final class Gossip implements AutoCloseable {
                     + " bytes does not fit in a packet: the maximum is " + maxLength + "; use sendReliably");
         }
         thread.requireOpen();
-        config.checkKeyRing();
         return Bytes.copyOf(data.array());
     }
 
@@ -389,7 +387,6 @@ public final class Gossip implements AutoCloseable {
                     + " bytes is too long: the maximum is " + StreamCodec.MAX_USER_MESSAGE);
         }
         requireNonNull(name, "name");
-        config.checkKeyRing();
         byte[] copy = data.array().clone();
         return thread.submitUnordered(answer -> {
             Member member = protocol.membership().member(name);

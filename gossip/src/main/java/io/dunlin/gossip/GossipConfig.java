@@ -117,11 +117,18 @@ public record GossipConfig(
         checkMeta(name, keyRing, other);
     }
 
-    /** Throws {@link IllegalStateException} if the key ring has been closed, so that nothing can be encrypted. */
-    void checkKeyRing() {
-        if (keyRing != null && keyRing.keys().isEmpty()) {
+    /**
+     * {@linkplain KeyRing#retain Retains} the key ring, and returns the action that releases it, or null without a ring.
+     *
+     * @throws IllegalStateException if the key ring is closed
+     */
+    @Nullable
+    Runnable retainKeyRing() {
+        try {
+            return keyRing == null ? null : keyRing.retain();
+        } catch (IllegalStateException e) {
             throw new IllegalStateException(
-                    "member \"" + name + "\": the key ring is closed: close it after the member");
+                    "member \"" + name + "\": the key ring is closed: close it after the member has started", e);
         }
     }
 
@@ -196,7 +203,10 @@ public record GossipConfig(
                 name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables);
     }
 
-    /** Returns a copy that encrypts gossip traffic with the given key ring. */
+    /**
+     * Returns a copy that encrypts gossip traffic with the given key ring. The member follows changes to the ring, and
+     * keeps running if the ring is closed after the start.
+     */
     public GossipConfig encrypted(KeyRing keyRing) {
         requireNonNull(keyRing, "keyRing is null: pass a key ring, or omit encrypted() for plaintext");
         return new GossipConfig(

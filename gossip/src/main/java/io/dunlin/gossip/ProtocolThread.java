@@ -26,6 +26,8 @@ final class ProtocolThread {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
 
+    private volatile @Nullable Runnable afterStop;
+
     /** Stops the protocol. Confined to the event loop. */
     private Runnable lastTask = () -> {};
 
@@ -61,6 +63,11 @@ final class ProtocolThread {
             return first.call();
         });
         callbacks.flush();
+    }
+
+    /** Sets an action that {@link #close} runs once the member has stopped, even if it has never started. */
+    void runAfterStop(@Nullable Runnable action) {
+        afterStop = action;
     }
 
     /** Runs a task on the event loop, unless the member is closed before its turn. */
@@ -131,6 +138,10 @@ final class ProtocolThread {
         } else { // The pool is being closed at the same time.
             loop.awaitTermination();
             callbacks.stop();
+        }
+        Runnable action = afterStop;
+        if (action != null) {
+            action.run();
         }
         callbacks.close();
         threads.remove(this);

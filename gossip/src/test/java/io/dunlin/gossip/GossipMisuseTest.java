@@ -116,15 +116,25 @@ class GossipMisuseTest {
     }
 
     @Test
-    void aClosedKeyRingIsReportedToTheCaller() {
+    void aClosedKeyRingServesItsRunningMembersAndIsWipedAfterTheLast() throws InterruptedException {
+        KeyRing.Key key = ring.primary();
+        String inUse = addressOf(a).getFirst().toString();
+        assertThatThrownBy(() -> Gossip.start(config("c").listen(inUse))).isInstanceOf(IOException.class);
+
         ring.close();
 
+        assertThat(a.sendReliably("b", DATA).join()).isEqualTo(Gossip.Delivery.DELIVERED);
+        assertThat(receivedByB.take()).isEqualTo("data");
         allThrow(
                 IllegalStateException.class,
                 () -> Gossip.start(config("c")),
-                () -> a.send("b", DATA),
-                () -> a.sendReliably("b", DATA),
-                () -> a.join(addressOf(b)));
+                () -> ring.install(Bytes.utf8("fedcba9876543210").array()));
+        a.close();
+        a.close();
+        assertThat(key.getEncoded()).isNotNull();
+        threads.close();
+        assertThat(key.getEncoded()).isNull();
+        assertThat(ring.keys()).isEmpty();
     }
 
     @Test

@@ -35,6 +35,10 @@ public final class KeyRing implements Keys, AutoCloseable {
      */
     private volatile List<Key> keys;
 
+    // Both are guarded by this.
+    private int users;
+    private boolean isClosed;
+
     private KeyRing(List<Key> keys) {
         this.keys = keys;
     }
@@ -117,15 +121,11 @@ public final class KeyRing implements Keys, AutoCloseable {
     /** Returns the primary key, which is used for encryption. */
     @Override
     public Key primary() {
-        return openKeys().getFirst();
-    }
-
-    private List<Key> openKeys() {
         List<Key> now = keys;
         if (now.isEmpty()) {
             throw new IllegalStateException("the key ring is closed");
         }
-        return now;
+        return now.getFirst();
     }
 
     /**
@@ -137,12 +137,57 @@ public final class KeyRing implements Keys, AutoCloseable {
         return keys;
     }
 
-    /** Zeroes and removes all keys. Encryption, decryption and changes fail afterwards. */
+    /**
+     * Keeps the keys usable, even after {@link #close}, until the returned action runs. A member does this for as long as
+     * it runs.
+     *
+     * @return an idempotent action that releases the keys
+     * @throws IllegalStateException if the ring is closed
+     * @since 0.7.0
+     */
+    public synchronized Runnable retain() {
+        requireOpen();
+        users++;
+        return new Release();
+    }
+
+    private final class Release implements Runnable {
+        private boolean hasRun; // Guarded by the ring.
+
+        @Override
+        public void run() {
+            synchronized (KeyRing.this) {
+                if (!hasRun) {
+                    hasRun = true;
+                    users--;
+                    wipeIfUnused();
+                }
+            }
+        }
+    }
+
+    /**
+     * Closes the ring, so that it can neither be changed nor start a member. The keys are zeroed and removed at once, or
+     * when the last member that runs with them has stopped. Encryption and decryption fail from then on.
+     */
     @Override
     public synchronized void close() {
-        List<Key> old = keys;
-        keys = List.of();
-        old.forEach(Key::wipe);
+        isClosed = true;
+        wipeIfUnused();
+    }
+
+    private void wipeIfUnused() {
+        if (isClosed && users == 0) {
+            List<Key> old = keys;
+            keys = List.of();
+            old.forEach(Key::wipe);
+        }
+    }
+
+    private void requireOpen() {
+        if (isClosed) {
+            throw new IllegalStateException("the key ring is closed");
+        }
     }
 
     /** Returns a string with the fingerprints of the keys. */
@@ -153,7 +198,8 @@ public final class KeyRing implements Keys, AutoCloseable {
 
     private @Nullable Key find(byte[] bytes) {
         checkLength(bytes);
-        for (Key key : openKeys()) {
+        requireOpen();
+        for (Key key : keys) {
             if (key.matches(bytes)) {
                 return key;
             }

@@ -118,6 +118,25 @@ class KeyRingTest {
     }
 
     @Test
+    void retainedKeysAreWipedOnceTheRingIsClosedAndAllAreReleased() {
+        var ring = KeyRing.of(FIRST);
+        ring.retain().run();
+        Runnable first = ring.retain();
+        Runnable second = ring.retain();
+        KeyRing.Key key = ring.primary();
+
+        ring.close();
+        first.run();
+        first.run();
+
+        assertThat(ring.primary().getEncoded()).isEqualTo(FIRST);
+        assertThatIllegalStateException().isThrownBy(ring::retain).withMessage("the key ring is closed");
+        assertThatIllegalStateException().isThrownBy(() -> ring.use(FIRST)).withMessage("the key ring is closed");
+        second.run();
+        assertThat(key.getEncoded()).isNull();
+    }
+
+    @Test
     void refusesAWipedKey() {
         var wiped = new byte[32];
         try (var ring = KeyRing.of(FIRST)) {
