@@ -5,6 +5,7 @@ import io.dunlin.gossip.wire.Message.Alive;
 import io.dunlin.gossip.wire.Message.NodeState;
 import io.dunlin.gossip.wire.Message.Ping;
 import io.dunlin.gossip.wire.Message.State;
+import io.dunlin.gossip.wire.RunAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -82,7 +83,7 @@ final class ConflictResolver {
         check(
                 other,
                 () -> {
-                    successor = other.address();
+                    successor = RunAddress.plain(other.address());
                     followSuccessor(other);
                 },
                 () -> successor = null);

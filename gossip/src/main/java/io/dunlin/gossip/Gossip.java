@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -228,6 +229,19 @@ public final class Gossip implements AutoCloseable {
     /** Returns the member with the given name, if it is known. */
     public Optional<Member> member(String name) {
         return protocol.member(requireNonNull(name, "name"));
+    }
+
+    /**
+     * Returns a number that identifies the current run of a member. It changes when the member restarts, and not when it
+     * refutes a suspicion, updates its metadata or returns from a partition. Compare it only for equality.
+     *
+     * @return empty if the member is unknown, or is a memberlist agent or of a version before 0.7.0. Those also do not relay
+     *     the number, so beside them it can arrive some time after the member has joined
+     * @since 0.7.0
+     */
+    public OptionalLong runId(String name) {
+        long run = protocol.runOf(requireNonNull(name, "name"));
+        return run == 0 ? OptionalLong.empty() : OptionalLong.of(run);
     }
 
     /** Returns the local member as other members see it. */

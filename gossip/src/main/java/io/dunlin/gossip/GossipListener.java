@@ -22,6 +22,20 @@ public interface GossipListener {
     /** Called when a member's metadata, address or versions change. */
     default void updated(Member member) {}
 
+    /**
+     * Called when a member has restarted before it was declared dead. Drop whatever you keep for its previous run. The new
+     * run may have other metadata, so by default this method calls {@link #updated}.
+     *
+     * <p>A member that restarts after it has failed or left, or at another address, {@linkplain #joined joins} again
+     * instead; {@link Gossip#runId} tells that from the end of a partition. Restarts are recognized only between runs that
+     * have such an ID. A departure and a return that have been coalesced are also reported as a restart.
+     *
+     * @since 0.7.0
+     */
+    default void restarted(Member member) {
+        updated(member);
+    }
+
     /** Called when a member leaves gracefully. */
     default void left(Member member) {}
 

@@ -28,17 +28,22 @@ final class ListenerDispatcher implements Observer {
 
     @Override
     public void joined(Member member) {
-        dispatch(new MemberChanged(this, member, false, true));
+        dispatch(new MemberChanged(this, member, false, true, false));
     }
 
     @Override
     public void updated(Member member) {
-        dispatch(new MemberChanged(this, member, true, true));
+        dispatch(new MemberChanged(this, member, true, true, false));
+    }
+
+    @Override
+    public void restarted(Member member) {
+        dispatch(new MemberChanged(this, member, true, true, true));
     }
 
     @Override
     public void departed(Member member) {
-        dispatch(new MemberChanged(this, member, true, false));
+        dispatch(new MemberChanged(this, member, true, false, false));
     }
 
     @Override
@@ -80,12 +85,15 @@ final class ListenerDispatcher implements Observer {
         }
     }
 
-    private record MemberChanged(ListenerDispatcher to, Member member, boolean wasLive, boolean isLive)
+    private record MemberChanged(
+            ListenerDispatcher to, Member member, boolean wasLive, boolean isLive, boolean isNewRun)
             implements Callback.Change {
         @Override
         public void run() {
             if (!wasLive) {
                 to.listener.joined(member);
+            } else if (isLive && isNewRun) {
+                to.listener.restarted(member);
             } else if (isLive) {
                 to.listener.updated(member);
             } else if (member.state() == Member.State.LEFT) {
@@ -107,8 +115,10 @@ final class ListenerDispatcher implements Observer {
 
         @Override
         public Callback.@Nullable Change after(Callback.Change earlier) {
-            boolean isKnown = ((MemberChanged) earlier).wasLive;
-            return isKnown || isLive ? new MemberChanged(to, member, isKnown, isLive) : null;
+            var first = (MemberChanged) earlier;
+            // A departure and a return may hide a restart, and the listener would have dropped its state for either.
+            boolean mayBeNewRun = isNewRun || first.isNewRun || !first.isLive;
+            return first.wasLive || isLive ? new MemberChanged(to, member, first.wasLive, isLive, mayBeNewRun) : null;
         }
     }
 

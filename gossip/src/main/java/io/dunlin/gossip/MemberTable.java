@@ -3,6 +3,7 @@ package io.dunlin.gossip;
 import io.dunlin.gossip.envelope.RoutingAnnouncement;
 import io.dunlin.gossip.wire.Message.NodeState;
 import io.dunlin.gossip.wire.Message.State;
+import io.dunlin.gossip.wire.RunAddress;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * order. That is about 16 bytes plus the state, which members in one JVM can share. A map of objects would be ten times
  * larger, which for a simulation of 10,000 members is ten gigabytes instead of one.
  *
- * <p>Confined to the protocol thread, except that {@link #snapshot} and {@link #find} are thread-safe.
+ * <p>Confined to the protocol thread, except that {@link #snapshot}, {@link #find} and {@link #runOf} are thread-safe.
  */
 final class MemberTable {
     /** The maximum number of members. The table must be bounded because any sender can forge member names. */
@@ -274,6 +275,12 @@ final class MemberTable {
         return Optional.ofNullable(get(name)).map(MemberTable::member);
     }
 
+    /** Returns the run ID of the member with the given name, or 0 if it is unknown. */
+    synchronized long runOf(String name) {
+        NodeState state = get(name);
+        return state == null ? 0 : Runs.of(state);
+    }
+
     /**
      * Returns an immutable snapshot of the members as {@link Member} objects. The snapshot is built lazily, at most
      * once per modification of the table.
@@ -309,7 +316,7 @@ final class MemberTable {
         };
         return new Member(
                 state.name(),
-                state.address(),
+                RunAddress.plain(state.address()),
                 RoutingAnnouncement.applicationPart(state.meta()),
                 state.versions(),
                 now);

@@ -15,6 +15,11 @@ interface Observer {
     /** Called when a member's address, metadata or versions change. */
     default void updated(Member member) {}
 
+    /** Called instead of {@link #updated} when a live member has been replaced by a new run. */
+    default void restarted(Member member) {
+        updated(member);
+    }
+
     /**
      * Called when a member becomes suspect, through a local probe or a peer's report. {@link #departed} is called later
      * unless the member refutes the suspicion in time.

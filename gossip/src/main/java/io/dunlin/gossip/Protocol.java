@@ -207,6 +207,12 @@ final class Protocol {
         }
 
         @Override
+        public void restarted(Member member) {
+            clock.run(() -> layer.updated(member));
+            clock.run(() -> observer.restarted(member));
+        }
+
+        @Override
         public void suspected(Member member) {
             clock.run(() -> observer.suspected(member));
         }
@@ -319,6 +325,11 @@ final class Protocol {
     /** Returns the member with the given name, if it is known. Thread-safe. */
     Optional<Member> member(String name) {
         return table.find(name);
+    }
+
+    /** Returns a member's run ID, or 0 if it is unknown. Thread-safe. */
+    long runOf(String name) {
+        return table.runOf(name);
     }
 
     /**

@@ -29,6 +29,7 @@ final class Roster {
     private final BroadcastQueue broadcasts;
     private final LocalHealth health;
     private final Suspicions suspicions;
+    private final Runs runs;
     private final DropCounters drops;
     private final Observer observer;
     private final Supplier<ConflictResolver> conflicts;
@@ -56,6 +57,7 @@ final class Roster {
         this.broadcasts = broadcasts;
         this.health = health;
         this.suspicions = new Suspicions(clock, config.profile(), pauses, routing::isHeardOutsideGossip, this::expired);
+        this.runs = new Runs(clock);
         this.drops = drops;
         this.observer = observer;
         this.conflicts = conflicts;
@@ -66,9 +68,15 @@ final class Roster {
     void start(InetSocketAddress address) {
         source = new Source(address, config.name());
         incarnation = Incarnations.initial(clock.currentTimeMillis());
+        runs.start();
         NodeState self = config.interner()
                 .apply(new NodeState(
-                        config.name(), address, config.meta(), incarnation, State.ALIVE, config.versions()));
+                        config.name(),
+                        runs.withOwn(address),
+                        config.meta(),
+                        incarnation,
+                        State.ALIVE,
+                        config.versions()));
         table.put(self, clock.nanoTime());
         routing.stored(self);
         announceAlive(self);
@@ -109,12 +117,16 @@ final class Roster {
         if (isSelf(name) && leaving || !acceptable(alive, known, from)) {
             return;
         }
+        if (isSelf(name) && runs.raiseAbove(alive, self())) {
+            refute(alive.incarnation());
+            return;
+        }
         switch (MergeRules.alive(known, alive, isSelf(name), hasMoved || reclaimable(known))) {
             case ALIVE -> {
                 suspicions.cancel(name);
-                NodeState state = stateOf(alive);
+                NodeState state = at(runs.merge(known, alive.address()), stateOf(alive));
                 store(state);
-                broadcasts(name, MessageCodec.encode(alive));
+                broadcasts(name, encodeAlive(state));
                 notifyAlive(known, state);
                 negotiateDelegateVersion(List.of(state));
             }
@@ -134,7 +146,29 @@ final class Roster {
                     }
                 }
             }
-            case IGNORE, SUSPECT, CONFIRM, GONE -> {}
+            case IGNORE -> {
+                if (known != null && !isSelf(name) && alive.incarnation() == known.incarnation()) {
+                    learnRun(known, at(runs.merge(known, alive.address()), known));
+                }
+            }
+            case SUSPECT, CONFIRM, GONE -> {}
+        }
+    }
+
+    /**
+     * Takes the run ID from an update that is otherwise known. The member may have restarted with the same incarnation, or
+     * the first copy may have come through a member that does not relay the ID.
+     */
+    private void learnRun(NodeState known, NodeState state) {
+        if (Runs.of(state) == Runs.of(known) || !MemberTable.isLive(known)) {
+            return;
+        }
+        store(state);
+        if (Runs.isRestart(known, state)) {
+            if (state.state() == State.ALIVE) { // Otherwise, the update would replace a queued suspicion.
+                broadcasts(state.name(), encodeAlive(state));
+            }
+            observer.restarted(MemberTable.member(state));
         }
     }
 
@@ -254,6 +288,7 @@ final class Roster {
         return remote.state() == State.ALIVE
                 && remote.incarnation() <= known.incarnation()
                 && remote.address().equals(known.address())
+                && Runs.of(remote) <= Runs.of(known)
                 && !isSelf(remote.name());
     }
 
@@ -276,8 +311,7 @@ final class Roster {
     /** Replaces this member's address. It is announced with the next change of the metadata. */
     void moveTo(InetSocketAddress address) {
         source = new Source(address, config.name());
-        NodeState self = self();
-        store(new NodeState(self.name(), address, self.meta(), incarnation, self.state(), self.versions()));
+        store(at(runs.withOwn(address), self()));
         observer.updated(MemberTable.member(self()));
     }
 
@@ -344,14 +378,18 @@ final class Roster {
     private void refute(long claimedIncarnation) {
         health.degrade(1);
         incarnation = Incarnations.next(Math.max(incarnation, claimedIncarnation));
-        NodeState state = with(self(), incarnation, State.ALIVE);
+        NodeState state = with(at(runs.withOwn(self().address()), self()), incarnation, State.ALIVE);
         store(state);
         announceAlive(state);
     }
 
     private void announceAlive(NodeState self) {
-        var alive = new Alive(self.incarnation(), self.name(), self.address(), self.meta(), self.versions());
-        broadcasts.addOwn(self.name(), MessageCodec.encode(alive), null);
+        broadcasts.addOwn(self.name(), encodeAlive(self), null);
+    }
+
+    private static byte[] encodeAlive(NodeState state) {
+        return MessageCodec.encode(
+                new Alive(state.incarnation(), state.name(), state.address(), state.meta(), state.versions()));
     }
 
     private void expired(String name) {
@@ -433,6 +471,10 @@ final class Roster {
         return new NodeState(known.name(), known.address(), known.meta(), incarnation, state, known.versions());
     }
 
+    private static NodeState at(InetSocketAddress address, NodeState known) {
+        return new NodeState(known.name(), address, known.meta(), known.incarnation(), known.state(), known.versions());
+    }
+
     private void store(NodeState state) {
         table.put(config.interner().apply(state), clock.nanoTime());
         routing.stored(state);
@@ -455,8 +497,10 @@ final class Roster {
             changes++;
         }
         Member member = MemberTable.member(now);
-        // key fingerprints are stripped from the metadata, so a key rotation alone is not reported as an update
-        if (isNew && !MemberTable.member(before).equals(member)) {
+        if (Runs.isRestart(before, now)) {
+            observer.restarted(member);
+        } else if (isNew && !MemberTable.member(before).equals(member)) {
+            // Key fingerprints are stripped from the metadata, so a key rotation alone is not reported as an update.
             observer.updated(member);
         }
     }

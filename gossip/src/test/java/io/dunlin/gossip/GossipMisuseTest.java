@@ -138,6 +138,30 @@ class GossipMisuseTest {
     }
 
     @Test
+    void aMemberThatRestartsWithoutLeavingIsReportedEvenToAListenerThatKnowsOnlyUpdates() throws Exception {
+        var updated = new LinkedBlockingQueue<Member>();
+        var listener = new GossipListener() {
+            @Override
+            public void updated(Member member) {
+                updated.add(member);
+            }
+        };
+        Gossip watcher = Gossip.start(config("watcher"), listener, threads);
+        assertThat(watcher.join(addressOf(b)).join().answered()).isOne();
+        Member before = b.local();
+        long firstRun = watcher.runId("b").orElseThrow();
+
+        b.close();
+        Gossip again = Gossip.start(config("b").listen(HostPort.text(before.address())), GossipListener.NONE, threads);
+        again.join(addressOf(watcher));
+
+        assertThat(updated.take()).isEqualTo(before);
+        assertThat(watcher.runId("b")).isEqualTo(again.runId("b"));
+        assertThat(watcher.runId("b").orElseThrow()).isNotEqualTo(firstRun);
+        assertThat(watcher.runId("unknown")).isEmpty();
+    }
+
+    @Test
     void aClosedMemberRefusesEverythingButReads() {
         table.put("k", DATA).join();
         Table.Watching watching = table.watch(_ -> {});

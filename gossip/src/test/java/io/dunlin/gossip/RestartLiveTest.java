@@ -3,6 +3,7 @@ package io.dunlin.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,6 +56,33 @@ class RestartLiveTest {
             try (var second = SerfMember.start("other", "-bind=" + address, "-join=" + ours.address())) {
                 awaitSecondJoin(ours);
                 assertThat(second.log("[ERR]")).isEmpty();
+            }
+        }
+    }
+
+    /** The run ID passes a memberlist agent unharmed, and a listener without {@code restarted} sees an update. */
+    @Test
+    void aQuickRestartBesideAMemberlistAgentIsReported() throws Exception {
+        try (var go = GoMember.start("go");
+                var ours = JavaMember.start("ours", go)) {
+            String address;
+            long firstRun;
+            try (var first = JavaMember.start("other", config -> config.join(ours.address()))) {
+                address = first.address();
+                firstRun = first.gossip().runId("other").orElseThrow();
+                go.awaitJoin("other");
+                ours.await("joined go");
+                ours.await("joined other");
+            }
+
+            try (var second =
+                    JavaMember.start("other", config -> config.listen(address).join(go.address()))) {
+                ours.await("updated other ");
+
+                assertThat(ours.gossip().runId("other"))
+                        .isEqualTo(second.gossip().runId("other"))
+                        .isNotEqualTo(OptionalLong.of(firstRun));
+                assertThat(ours.gossip().runId("go")).isEmpty();
             }
         }
     }

@@ -211,6 +211,11 @@ final class ScriptedMember {
         }
 
         @Override
+        public void restarted(Member member) {
+            events.add("restarted " + member.name());
+        }
+
+        @Override
         public void suspected(Member member) {
             events.add("suspected " + member.name());
         }

@@ -88,6 +88,7 @@ final class SimulatedCluster {
     enum Event {
         JOINED,
         UPDATED,
+        RESTARTED,
         SUSPECTED,
         GONE
     }
@@ -150,6 +151,11 @@ final class SimulatedCluster {
             }
 
             @Override
+            public void restarted(Member member) {
+                watcher.saw(Node.this, Event.RESTARTED, member);
+            }
+
+            @Override
             public void suspected(Member member) {
                 watcher.saw(Node.this, Event.SUSPECTED, member);
             }
@@ -196,7 +202,7 @@ final class SimulatedCluster {
             shared.clear();
         }
         NodeState before = shared.putIfAbsent(state, state);
-        return before == null ? state : before;
+        return before == null || Runs.of(before) != Runs.of(state) ? state : before;
     }
 
     SimulatedNetwork network() {

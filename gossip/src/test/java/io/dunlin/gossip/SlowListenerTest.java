@@ -70,8 +70,26 @@ class SlowListenerTest {
             slow.listener.updated(member("new"));
             slow.listener.joined(member("back"));
 
-            assertThat(slow.resume()).containsExactly("joined back", "failed old", "joined new", "updated back");
+            assertThat(slow.resume()).containsExactly("joined back", "failed old", "joined new", "restarted back");
             assertThat(slow.callbacks.drops()).isEqualTo(Map.of("LISTENER_COALESCED", 4L));
+        }
+    }
+
+    @Test
+    void coalescingKeepsARestartAndInventsNone() {
+        try (var slow = new Blocked(ONE_EVENT, PATIENT)) {
+            slow.listener.joined(member("first"));
+            for (String name : List.of("restarts", "stays", "fails")) {
+                slow.listener.updated(member(name));
+            }
+            slow.listener.restarted(member("restarts"));
+            slow.listener.updated(member("restarts"));
+            slow.listener.updated(member("stays"));
+            slow.listener.restarted(member("fails"));
+            slow.listener.departed(member("fails"));
+
+            assertThat(slow.resume())
+                    .containsExactlyInAnyOrder("joined first", "restarted restarts", "updated stays", "failed fails");
         }
     }
 
@@ -183,6 +201,11 @@ class SlowListenerTest {
         @Override
         public void updated(Member member) {
             events.add("updated " + member.name());
+        }
+
+        @Override
+        public void restarted(Member member) {
+            events.add("restarted " + member.name());
         }
 
         @Override

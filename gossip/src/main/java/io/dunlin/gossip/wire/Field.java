@@ -21,6 +21,8 @@ enum Field {
     NODES("Nodes"),
     PAYLOAD("Payload"),
     PORT("Port"),
+    /** Not a field of memberlist: see {@link RunAddress}. */
+    RUN("Run"),
     SEQUENCE("SeqNo"),
     SOURCE_ADDR("SourceAddr"),
     SOURCE_NODE("SourceNode"),
@@ -65,7 +67,7 @@ enum Field {
         return encoded;
     }
 
-    /** Returns the field with the given name, or null if memberlist has no such field. */
+    /** Returns the field with the given name, or null if there is no such field. */
     static @Nullable Field named(byte[] bytes, int from, int to) {
         if (from == to) {
             return null;

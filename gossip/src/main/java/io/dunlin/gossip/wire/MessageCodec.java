@@ -112,20 +112,32 @@ public final class MessageCodec {
     }
 
     private static byte[] encode(Alive alive) {
-        MsgPackWriter out = begin(MessageType.ALIVE, 6)
+        MsgPackWriter out = begin(MessageType.ALIVE, 6 + runFields(alive.address()))
                 .field(Field.ADDR)
                 .raw(address(alive.address()))
                 .field(Field.INCARNATION)
                 .unsigned(unsigned32(alive.incarnation()))
                 .field(Field.META);
-        return bytes(out, alive.meta(), Message.MAX_META)
+        bytes(out, alive.meta(), Message.MAX_META)
                 .field(Field.NODE)
                 .raw(name(alive.node()))
                 .field(Field.PORT)
-                .unsigned(alive.address().getPort())
+                .unsigned(alive.address().getPort());
+        return run(out, alive.address())
                 .field(Field.VERSIONS)
                 .raw(bytes(alive.versions()))
                 .toBytes();
+    }
+
+    /** Returns the number of fields that {@link #run} writes. */
+    static int runFields(InetSocketAddress address) {
+        return RunAddress.runOf(address) == 0 ? 0 : 1;
+    }
+
+    /** Writes the run ID of an address, if it has one. */
+    static MsgPackWriter run(MsgPackWriter out, InetSocketAddress address) {
+        long run = RunAddress.runOf(address);
+        return run == 0 ? out : out.field(Field.RUN).unsigned(run);
     }
 
     private static byte[] accusation(int type, long incarnation, String node, String from) {
@@ -173,7 +185,7 @@ public final class MessageCodec {
         if (ip == null) {
             throw new IllegalArgumentException("cannot encode the unresolved address " + address);
         }
-        return address instanceof Ipv4MappedAddress it ? it.bytes() : ip.getAddress();
+        return RunAddress.plain(address) instanceof Ipv4MappedAddress it ? it.bytes() : ip.getAddress();
     }
 
     static MsgPackWriter bytes(MsgPackWriter out, Bytes bytes, int max) {
@@ -330,6 +342,7 @@ public final class MessageCodec {
         int port = 0;
         byte[] meta = Bytes.EMPTY.array();
         Versions versions = UNKNOWN_VERSIONS;
+        long run = 0;
         for (int fields = in.fields(); fields > 0; fields--) {
             switch (in.field()) {
                 case INCARNATION -> incarnation = in.unsigned(MAX_UNSIGNED_32);
@@ -337,11 +350,12 @@ public final class MessageCodec {
                 case ADDR -> address = address(in);
                 case PORT -> port = port(in);
                 case META -> meta = in.raw(Message.MAX_META);
+                case RUN -> run = in.unsigned(Long.MAX_VALUE);
                 case VERSIONS -> versions = versions(in);
                 case null, default -> in.skip();
             }
         }
-        return new Alive(incarnation, node, required(address, port), Bytes.wrap(meta), versions);
+        return new Alive(incarnation, node, RunAddress.of(required(address, port), run), Bytes.wrap(meta), versions);
     }
 
     static int port(MsgPackReader in) throws ProtocolException {

@@ -59,7 +59,10 @@ final class MsgPackWriter {
         if (value <= 0xff) {
             return number(0xcc, value, 1);
         }
-        return value <= 0xffff ? number(0xcd, value, 2) : number(0xce, value, 4);
+        if (value <= 0xffff) {
+            return number(0xcd, value, 2);
+        }
+        return value <= 0xffff_ffffL ? number(0xce, value, 4) : number(0xcf, value, 8);
     }
 
     /** Writes a non-negative integer in the format that Go's MessagePack encoder uses for signed types. */

@@ -14,7 +14,7 @@ import java.util.List;
 /**
  * Encodes and decodes the push/pull message, which carries a node's full state:
  * <pre>
- *   [6] {Nodes, UserStateLen, Join} | nodes × {Name, Addr, Port, Meta, Incarnation, State, Vsn} | raw user state
+ *   [6] {Nodes, UserStateLen, Join} | nodes × {Name, Addr, Port, Meta, Incarnation, [Run], State, Vsn} | raw user state
  * </pre>
  * Nodes, UserStateLen and State have signed types in Go.
  */
@@ -57,7 +57,7 @@ final class PushPullCodec {
     }
 
     private static void encode(MsgPackWriter out, NodeState node) {
-        out.map(7)
+        out.map(7 + MessageCodec.runFields(node.address()))
                 .field(Field.ADDR)
                 .raw(MessageCodec.address(node.address()))
                 .field(Field.INCARNATION)
@@ -67,7 +67,8 @@ final class PushPullCodec {
                 .field(Field.NAME)
                 .raw(MessageCodec.name(node.name()))
                 .field(Field.PORT)
-                .unsigned(node.address().getPort())
+                .unsigned(node.address().getPort());
+        MessageCodec.run(out, node.address())
                 .field(Field.STATE)
                 .signed(STATES.indexOf(node.state()))
                 .field(Field.VERSIONS)
@@ -114,6 +115,7 @@ final class PushPullCodec {
         int port = 0;
         byte[] meta = Bytes.EMPTY.array();
         long incarnation = 0;
+        long run = 0;
         State state = State.ALIVE;
         Versions versions = MessageCodec.UNKNOWN_VERSIONS;
         for (int fields = in.fields(); fields > 0; fields--) {
@@ -123,13 +125,19 @@ final class PushPullCodec {
                 case PORT -> port = MessageCodec.port(in);
                 case META -> meta = in.raw(Message.MAX_META);
                 case INCARNATION -> incarnation = in.unsigned(MAX_UNSIGNED_32);
+                case RUN -> run = in.unsigned(Long.MAX_VALUE);
                 case STATE -> state = STATES.get((int) in.unsigned(STATES.size() - 1));
                 case VERSIONS -> versions = MessageCodec.versions(in);
                 case null, default -> in.skip();
             }
         }
         return new NodeState(
-                name, MessageCodec.required(address, port), Bytes.wrap(meta), incarnation, state, versions);
+                name,
+                RunAddress.of(MessageCodec.required(address, port), run),
+                Bytes.wrap(meta),
+                incarnation,
+                state,
+                versions);
     }
 
     /** The header of a push/pull message, which gives the sizes of the parts that follow. */

@@ -67,6 +67,20 @@ class GoldenMessagesTest {
     }
 
     @Test
+    void aRunIdIsOneMoreFieldAndKeepsTheFormOfTheAddress() throws ProtocolException {
+        String mapped = "b000000000000000000000ffff0a010203";
+        String expected = "0487" + "a441646472" + mapped + "ab496e6361726e6174696f6e01" + "a44d657461a0"
+                + "a44e6f6465a16e" + "a4506f7274cd1f0a" + "a352756ecf0000019b76daa800" + "a356736ea60105020205ff";
+        byte[] bytes = HexFormat.of().parseHex(expected);
+
+        var alive = (Alive) MessageCodec.decode(bytes, 0, bytes.length);
+
+        assertThat(alive).isEqualTo(new Alive(1, "n", V4, Bytes.EMPTY, VERSIONS));
+        assertThat(RunAddress.runOf(alive.address())).isEqualTo(1_767_225_600_000L);
+        assertThat(MessageCodec.encode(alive)).isEqualTo(bytes);
+    }
+
+    @Test
     void pings() throws ProtocolException {
         both("ping", new Ping(0xffff_ffffL, "n1", Source.UNKNOWN));
         both("ping-source", new Ping(128, "n1", new Source(new InetSocketAddress("2001:db8::7", 65_535), "n2")));
