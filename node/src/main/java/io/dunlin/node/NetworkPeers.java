@@ -53,9 +53,7 @@ public final class NetworkPeers {
     }
 
     private Optional<PeerEndpoint> findWhileOpen(String name) {
-        if (network.isClosed()) {
-            throw new RefusedException(RefusedException.Reason.CLOSED, "network \"" + network.name() + "\" is closed");
-        }
+        network.requireOpen();
         return find(name);
     }
 }

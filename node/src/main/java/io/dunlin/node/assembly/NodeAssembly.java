@@ -450,9 +450,7 @@ public final class NodeAssembly {
 
     /** Throws a {@link RefusedException} if the node has been closed. */
     public void requireOpen() {
-        if (shutdown.isClosed()) {
-            throw new RefusedException(RefusedException.Reason.CLOSED, "node \"" + env.name() + "\" is closed");
-        }
+        shutdown.requireOpen();
     }
 
     /**
