@@ -138,8 +138,8 @@ public final class EndpointOptions {
 
     /**
      * Keeps the workload's device, addresses, routes and resolv.conf in place when the node is closed or killed, in any
-     * network. Its packets are lost until the next node attaches the endpoint again and adopts the device, but its
-     * sockets see no error. Closing the endpoint or its network still deletes the device, so close only the node before
+     * network. Its packets are lost until the next node attaches the endpoint again and adopts the device, but
+     * nothing becomes "unreachable". Closing the endpoint or its network still deletes the device, so close only the node before
      * a restart. Afterwards, call {@link OverlayNode#removeLeftovers}.
      *
      * <p>Such an endpoint is also attached several times faster, because its device is created inside the workload's
