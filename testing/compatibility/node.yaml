@@ -17,6 +17,7 @@ gossip:
   keyFile: /etc/dunlin/gossip.key
   profile: lan
   gracePeriod: 30s
+  cluster: production
   label: production
   compression: true
 relay: {enabled: true, maxPairs: 1024, maxRate: 10Gbit}

@@ -69,20 +69,21 @@ final class GossipReader {
                 "keyFile",
                 "profile",
                 "gracePeriod",
+                "cluster",
                 "label",
                 "compression");
     }
 
     /** Applies the keys of the section that are options of the node, and not of the protocol. */
     static NodeOptions apply(MappingReader top, NodeOptions options) {
-        return top.has("gossip")
-                ? section(top)
-                        .optional(
-                                "gracePeriod",
-                                "30s",
-                                text -> options.gracePeriod(Durations.parse(text, MAX_GRACE_PERIOD)))
-                        .orElse(options)
-                : options;
+        if (!top.has("gossip")) {
+            return options;
+        }
+        var from = section(top);
+        NodeOptions named =
+                from.optional("cluster", "production", options::clusterName).orElse(options);
+        return from.optional("gracePeriod", "30s", text -> named.gracePeriod(Durations.parse(text, MAX_GRACE_PERIOD)))
+                .orElse(named);
     }
 
     /** Returns whether the listen address explicitly includes the default port. */

@@ -16,7 +16,8 @@ gossip:                      # discovers nodes and endpoints; if omitted, only r
   keyFile: /etc/dunlin/keys  # gossip encryption keys in base64, one per line, primary key first
   profile: lan               # probe timing: lan, wan or local; the same on all hosts
   gracePeriod: 15s           # how long connections to a failed node are kept
-  label: production          # cluster name; default: none
+  cluster: production        # nodes with another cluster name are excluded; default: none
+  label: production          # tag on every gossip packet, the same on all hosts; default: none
   compression: true
 relay:                       # forwarding for members that cannot reach each other; docs/networks/nat.md
   enabled: true

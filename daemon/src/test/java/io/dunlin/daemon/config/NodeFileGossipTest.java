@@ -93,8 +93,8 @@ class NodeFileGossipTest {
                 "node.yaml:13: gossip.keyFile: key file /none/keys does not exist: create it with \"overlay-node keys create FILE\"");
         assertRejected(
                 GOOD + "gossip: {seeds: []}\n",
-                "node.yaml:13: unknown key \"gossip.seeds\": allowed here: listen, advertise, join, keyFile, profile, gracePeriod, label,"
-                        + " compression");
+                "node.yaml:13: unknown key \"gossip.seeds\": allowed here: listen, advertise, join, keyFile, profile, gracePeriod,"
+                        + " cluster, label, compression");
     }
 
     @Test
@@ -104,6 +104,17 @@ class NodeFileGossipTest {
                     GOOD + "gossip: {gracePeriod: " + period + "}\n",
                     "node.yaml:13: gossip.gracePeriod: " + period + " is too long: the maximum is 1h");
         }
+    }
+
+    @Test
+    void readsTheClusterName() {
+        var options = NodeFile.parse("node.yaml", GOOD + "gossip: {cluster: Shop, gracePeriod: 1m}\n")
+                .options();
+
+        assertThat(options.clusterName()).contains("shop");
+        assertThat(options.gracePeriod()).hasMinutes(1);
+        assertThat(NodeFile.parse("node.yaml", GOOD + "gossip: {}\n").options().clusterName())
+                .isEmpty();
     }
 
     @Test
