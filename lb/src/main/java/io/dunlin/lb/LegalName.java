@@ -50,9 +50,13 @@ public final class LegalName {
      */
     public static void check(String what, String name) {
         if (!isLegal(name)) {
-            throw new IllegalArgumentException(
-                    "invalid " + what + " name \"" + name
-                            + "\": expected 1 to 63 letters, digits, dots, underscores or hyphens, starting with a letter or digit, with no consecutive or trailing dots");
+            String remedy = name.length() > MAX_LENGTH
+                    ? "; it has " + name.length() + " characters, more than DNS allows: shorten it, for example to the"
+                            + " first 12 characters of a container ID"
+                    : "";
+            throw new IllegalArgumentException("invalid " + what + " name \"" + name
+                    + "\": expected 1 to 63 letters, digits, dots, underscores or hyphens, starting with a letter or digit, with no consecutive or trailing dots"
+                    + remedy);
         }
     }
 }

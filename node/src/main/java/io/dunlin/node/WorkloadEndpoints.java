@@ -103,11 +103,11 @@ public final class WorkloadEndpoints implements AutoCloseable {
      * nothing if it is still attached.
      *
      * @throws IllegalArgumentException if none of the workload's networks has this network's name
-     * @throws IllegalStateException if the workload has been closed
+     * @throws RefusedException if the workload has been closed
      */
     public synchronized void returnTo(OverlayNetwork network) throws IOException {
         if (endpoints.isEmpty()) {
-            throw new IllegalStateException("workload \"" + spec.name() + "\" is closed");
+            throw new RefusedException(RefusedException.Reason.CLOSED, "workload \"" + spec.name() + "\" is closed");
         }
         for (int i = 0; i < networks.size(); i++) {
             if (networks.get(i).spec().name().equalsIgnoreCase(network.spec().name())) {

@@ -52,6 +52,12 @@ class NamesTest {
     }
 
     @Test
+    void theErrorForAContainerIdSaysHowToShortenIt() {
+        assertThatThrownBy(() -> EndpointSpec.named("c".repeat(64)))
+                .hasMessageContainingAll("it has 64 characters", "the first 12 characters of a container ID");
+    }
+
+    @Test
     void theErrorStatesTheExpectedForm() {
         assertThatThrownBy(() -> EndpointSpec.named("web."))
                 .hasMessage(

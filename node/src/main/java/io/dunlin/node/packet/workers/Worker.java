@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.workers;
 
+import io.dunlin.node.RefusedException;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.vxlan.io.Pollable;
@@ -355,7 +356,7 @@ final class Worker implements AutoCloseable {
 
         void submit(FutureTask<?> task) {
             if (!offer(task)) {
-                throw new IllegalStateException("the node is closed");
+                throw new RefusedException(RefusedException.Reason.CLOSED, "the node is closed");
             }
         }
 
