@@ -43,10 +43,12 @@ public final class NodePeers {
     }
 
     /**
-     * Adds a listener of the swarm module. Applications cannot call this method, and use {@link #subscribe} instead.
+     * Adds a listener of the swarm module. Applications cannot call this method.
      *
      * @return an action that removes the listener
+     * @deprecated Its listener is not exported. Use {@link #subscribe}.
      */
+    @Deprecated(since = "0.7.0")
     @SuppressWarnings("exports")
     public Runnable watch(PeerListener listener) {
         return membership.watch(Objects.requireNonNull(listener, "listener"));

@@ -14,7 +14,6 @@ import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -105,24 +104,6 @@ public record PeerStatuses(
                 return peers.stats(members);
             }
         });
-    }
-
-    public Optional<PeerStatus> await(String name, Duration timeout) throws InterruptedException {
-        return membership.await(
-                () -> isAlive(name)
-                        ? find(name).filter(peer -> peer.state() == PeerStatus.State.ALIVE)
-                        : Optional.empty(),
-                timeout);
-    }
-
-    /**
-     * Returns whether the named node is alive. This is a much cheaper check than {@link #find}, which matters because
-     * waiting threads run it under the lock after every change.
-     */
-    private boolean isAlive(String name) {
-        synchronized (lock) {
-            return membership.isAlive(name) && peers.vtepOf(name) != null;
-        }
     }
 
     /** Returns the path to a peer, with its underlay address, if it has one, in place of a stand-in address. */
