@@ -204,7 +204,8 @@ public final class NodeAssembly {
                     .setGracePeriod(() ->
                             membership.managers().flatMap(Managers::gracePeriod).orElse(options.gracePeriod()));
             AtomicReference<ServiceDirectory> directory = services.directory();
-            var names = new NodeDns(config, directory::getAcquire, entropy, nanoClock, errors);
+            String owner = NodeOwner.of(config, options);
+            var names = new NodeDns(config, owner, directory::getAcquire, entropy, nanoClock, errors);
             this.names = names;
             this.hasOtherNetworks = names::hasOtherNetworks;
             shutdown.add(Component.NAMES, names::close);
@@ -230,7 +231,7 @@ public final class NodeAssembly {
             this.routes = new NodeRoutes(table, peers, identityUpdates, services, standIns, dataPaths);
             services.onHandover(this::handOver);
             var captures = new Captures(dataPaths.all(), nanoClock, env.wallClock());
-            this.devices = new Devices(platform, dataPaths.all(), config.offloads(), captures, NodeOwner.of(config));
+            this.devices = new Devices(platform, dataPaths.all(), config.offloads(), captures, owner);
             var gateway = new NodeGateway(
                     gatewayRules(config, options), this::isFreePortInUse, platform::ping, nanoClock, entropy);
             this.gateway = gateway;

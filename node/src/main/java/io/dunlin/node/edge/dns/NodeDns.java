@@ -13,7 +13,6 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.platform.NodeOwner;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -55,12 +54,14 @@ public final class NodeDns implements AutoCloseable {
     /**
      * Creates the node's shared DNS state.
      *
+     * @param owner identifies the node in the files of persistent endpoints
      * @param directory supplies the current service directory, which holds the DNS records
      * @param random a thread-safe, unpredictable random source
      * @param nanoClock a monotonic clock
      */
     public NodeDns(
             NodeConfig node,
+            String owner,
             Supplier<ServiceDirectory> directory,
             RandomGenerator random,
             LongSupplier nanoClock,
@@ -88,7 +89,7 @@ public final class NodeDns implements AutoCloseable {
                 ? null
                 : new NamespaceFiles(
                         new NamespaceResolvConf(root, node.name()),
-                        NodeOwner.of(node),
+                        owner,
                         errors,
                         Agent.thread("dunlin-resolv-conf-" + node.name()));
         if (files != null) {

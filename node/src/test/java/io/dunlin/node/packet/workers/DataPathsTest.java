@@ -80,7 +80,8 @@ class DataPathsTest {
                 .workers(isLinux ? 3 : 1);
         var errors = new ErrorLog(config.name(), System::nanoTime);
         var services = ServiceTable.empty(config.name());
-        var names = new NodeDns(config, () -> ServiceDirectory.of(services), new Random(1), System::nanoTime, errors);
+        var names = new NodeDns(
+                config, "owner", () -> ServiceDirectory.of(services), new Random(1), System::nanoTime, errors);
         closers.add(names::close);
         var env = new NodeEnvironment(
                 config,
