@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ranges the address pools, which should be the same on all nodes. The node's own data-path address is excluded
  *     automatically. The pools may change between restarts without affecting existing allocations
- * @param stateFile the file that stores this node's allocations, with mode 0600; its directory must exist. If null,
+ * @param stateFile the file that stores this node's allocations and its own endpoints' addresses, with mode 0600. Its
+ *     directory must exist. The node locks a file beside it, whose name ends in {@code .lock}. If null,
  *     allocations are kept only in memory. After a restart the node then rebuilds them from the announcements of other
  *     nodes, and may reallocate the addresses of nodes that are unreachable at that moment
  * @param patience the timeout of an allocation request. It should allow for a restart of the node that allocates the
- *     network's addresses, which takes a few seconds
+ *     network's addresses, which takes a few seconds. If that node has been dead for twice this time, another one takes
+ *     over, and the request waits for it
  * @param reclaimAfter how long the addresses of a failed or stopped node remain allocated to it; choose more than its
  *     longest expected downtime. Regardless of this value, an exhausted subnet reclaims the addresses of the endpoint
  *     that has been absent the longest

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.ipam.IpamConfig;
+import io.dunlin.ipam.Subnet;
 import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -225,8 +227,28 @@ class AddressAllocationTest {
     }
 
     @Test
-    void anAbsentOwnerIsReportedAndStaticAddressesStillWork() throws Exception {
+    void anotherNodeTakesOverFromAnOwnerThatHasLeft() throws Exception {
         try (var b = start("127.0.11.2")) {
+            OverlayNetwork joined;
+            var used = new ArrayList<IpAddress>();
+            try (var a = start("127.0.11.1")) {
+                used.add(addressOf(attach(a.network(BACKEND), "retired")));
+                joined = b.network(BACKEND);
+                used.add(addressOf(attach(joined, "before")));
+            }
+            used.addAll(joined.service(ServiceSpec.named("web").port(80)).vips());
+            used.add(addressOf(attach(joined, "after")));
+            assertThat(used).hasSize(4).doesNotHaveDuplicates();
+            assertThat(b.pools().networks().getFirst().owner()).isEqualTo("n2");
+        }
+    }
+
+    @Test
+    void anOwnerThatNobodyCanReplaceIsReportedAndStaticAddressesStillWork() throws Exception {
+        NodeConfig config = alone("127.0.11.2");
+        var excluding =
+                config.pools(config.pools().ranges(config.pools().ranges().exclude(Subnet.parse("10.20.0.0/28"))));
+        try (var b = loopback.start(excluding.gossip(loopback.gossip(config.name())))) {
             OverlayNetwork joined;
             try (var a = start("127.0.11.1")) {
                 a.network(BACKEND);
@@ -234,13 +256,49 @@ class AddressAllocationTest {
                 attach(joined, "before");
             }
             assertThatThrownBy(() -> attach(joined, "e"))
-                    .isInstanceOf(IOException.class)
-                    .hasMessage(
-                            "endpoint \"e\" has no address: node n1, which owns network \"backend\" and allocates its"
-                                    + " addresses, did not answer: start that node, check its disk, or assign static addresses to the endpoint");
+                    .isInstanceOf(AllocationTimeoutException.class)
+                    .hasMessageStartingWith("endpoint \"e\" has no address: node n1, which owns network \"backend\"")
+                    .hasMessageContaining("no node can take over, because the subnet overlaps an exclusion");
+            assertThat(b.health().problems())
+                    .anyMatch(problem -> problem.subject().equals("network backend")
+                            && problem.detail().contains("its owner n1 is absent"));
             joined.attach(EndpointSpec.named("e").address("10.20.0.9").inMemory());
             assertThat(joined.endpoints()).hasSize(2);
         }
+    }
+
+    @Test
+    void refusalsOfARemoteOwnerHaveReasons() throws IOException {
+        try (var a = start("127.0.11.1");
+                var b = start("127.0.11.2")) {
+            a.network(BACKEND.subnet("10.20.0.0/30"));
+            assertRefused(() -> b.network(BACKEND.subnet("10.20.1.0/30")), RefusedException.Reason.MISMATCH);
+            OverlayNetwork joined = b.network(BACKEND);
+            attach(joined, "only");
+            assertRefused(() -> attach(joined, "e"), RefusedException.Reason.EXHAUSTED);
+            Thread.currentThread().interrupt();
+            assertRefused(() -> attach(joined, "e"), RefusedException.Reason.INTERRUPTED);
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    private static void assertRefused(ThrowingCallable call, RefusedException.Reason reason) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        RefusedException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+    }
+
+    @Test
+    void aSecondNodeIsRefusedTheStateFileUntilTheFirstHasClosed() throws IOException {
+        Path file = directory.resolve("pools");
+        NodeConfig first = alone("127.0.11.1").pools(PoolsConfig.DEFAULT.stateFile(file));
+        NodeConfig second = alone("127.0.11.2").pools(PoolsConfig.DEFAULT.stateFile(directory.resolve("./pools")));
+        try (var _ = OverlayNode.start(first)) {
+            assertThatThrownBy(() -> OverlayNode.start(second))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("another node in this JVM uses it");
+        }
+        OverlayNode.start(second).close();
     }
 
     @Test

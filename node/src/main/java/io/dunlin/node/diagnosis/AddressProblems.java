@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Reports the conflicts over addresses and subnets that this node cannot resolve by itself. */
+/** Reports the conflicts over addresses and subnets that this node cannot resolve by itself, and networks without an owner. */
 public record AddressProblems(NodeLock lock, NodeMembership membership, NodeNetworks networks)
         implements Supplier<List<Problem>> {
     @Override
@@ -40,6 +40,14 @@ public record AddressProblems(NodeLock lock, NodeMembership membership, NodeNetw
                             subject,
                             "its address " + loss + remedy)));
             if (membership.managers().isEmpty()) {
+                if (!assignment.isEnabled() && assignment.lossOf(endpoint).isEmpty()) {
+                    network.reservations()
+                            .refusal(endpoint)
+                            .ifPresent(reason -> problems.add(new Problem(
+                                    Problem.ERROR,
+                                    subject,
+                                    "the network's owner rejects its address, so attach it again: " + reason)));
+                }
                 assignment
                         .conflicts()
                         .obstacleTo(record)
@@ -62,6 +70,10 @@ public record AddressProblems(NodeLock lock, NodeMembership membership, NodeNetw
                 .addresses()
                 .supersession(name)
                 .ifPresent(detail -> problems.add(new Problem(Problem.FATAL, "network " + name, detail)));
+        membership
+                .addresses()
+                .missingOwner(name)
+                .ifPresent(detail -> problems.add(new Problem(Problem.NODE, "network " + name, detail)));
         problems.addAll(network.dialed().problems());
     }
 }

@@ -2,6 +2,7 @@ package io.dunlin.node.network.endpoints;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.RefusedException;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.addresses.AddressAuthority;
@@ -56,7 +57,8 @@ public record SelfAssignment(
                     ? reserved
                     : conflicts
                             .choose(node, holder, reserved())
-                            .orElseThrow(() -> new IllegalStateException(HolderNames.describe(holder) + ": " + full()));
+                            .orElseThrow(() -> new RefusedException(
+                                    RefusedException.Reason.EXHAUSTED, HolderNames.describe(holder) + ": " + full()));
             return authority.attach(network.name(), holder, chosen);
         }
     }

@@ -1,15 +1,11 @@
 package io.dunlin.node.state.addresses;
 
-import io.dunlin.gossip.Row;
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.lb.LegalName;
 import io.dunlin.node.state.addresses.AddressLedger.Allocation;
 import io.dunlin.node.state.addresses.AddressLedger.AllocationResult;
 import io.dunlin.node.state.addresses.AddressMessage.Attempt;
 import io.dunlin.node.state.addresses.AddressMessage.Content;
-import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.NetworkRecord;
-import io.dunlin.node.state.records.RowKey;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
 import java.util.Comparator;
@@ -30,7 +26,7 @@ import java.util.function.Predicate;
  * <p>An address that a node announces counts as allocated to that node, and is never given to another endpoint. If a live node does not announce one of its
  * allocated addresses, the allocator asks that node whether the address is still in use. The addresses of a failed or
  * stopped node are retained for {@code PoolsConfig.reclaimAfter}. If a subnet is exhausted, they are reclaimed earlier,
- * starting with the endpoint that has been absent the longest.
+ * starting with the endpoint that has been absent the longest. Its absence counts as their quarantine.
  */
 final class AddressAllocator {
     private static final PrintableLog LOG = PrintableLog.of(AddressAllocator.class);
@@ -52,7 +48,13 @@ final class AddressAllocator {
     private final AddressCluster cluster;
     private final AddressTimes times;
     private final Sender sender;
+    private final Succession succession;
+    private final RetainedAddresses retained;
     private final VirtualIps virtualIps;
+
+    /** The allocations since the last audits that gave their holders addresses which they did not have before. */
+    private final Map<Unannounced, Long> unusedSince = new HashMap<>();
+
     private final Map<Unannounced, Long> unannouncedSince = new TreeMap<>(Unannounced.ORDER);
     /** The definition that each network had when its announced addresses were first recorded. */
     private final Map<String, NetworkRecord> audited = new HashMap<>();
@@ -80,8 +82,12 @@ final class AddressAllocator {
             AddressLedger ledger,
             NetworkDefinitions definitions,
             AddressCluster cluster,
+            Succession succession,
+            RetainedAddresses retained,
             AddressTimes times,
             Sender sender) {
+        this.succession = succession;
+        this.retained = retained;
         this.self = self;
         this.ledger = ledger;
         this.definitions = definitions;
@@ -98,49 +104,109 @@ final class AddressAllocator {
      * to receive the other nodes' state.
      */
     void onRequest(String from, Attempt attempt, List<IpAddress> wanted, long now) {
+        String network = attempt.network();
         var holder = new Holder(from, attempt.endpoint());
-        NetworkRecord own = ledger.own(attempt.network());
-        Set<IpAddress> inUse = own != null && wanted.isEmpty() ? announcedByOthers(own, holder) : Set.of();
+        NetworkRecord own = ledger.own(network);
+        if (own == null || !definitions.isOwn(network) || definitions.awaitsSuccessor(network, now)) {
+            return;
+        }
+        // The ledger lacks the addresses that were announced since the last audit.
+        Set<IpAddress> inUse = wanted.isEmpty() ? Announcements.of(cluster, own).ofOthers(holder) : Set.of();
         releaseIfInUse(attempt, holder, inUse);
-        boolean hasAllocation = wanted.isEmpty() && ledger.known(attempt.network(), holder) != null;
-        boolean mayAnswer =
-                hasAllocation ? definitions.isOwn(attempt.network()) : definitions.mayAllocate(attempt.network(), now);
+        Allocation known = ledger.known(network, holder);
+        boolean hasAllocation = known != null && (wanted.isEmpty() || wanted.equals(known.addresses()));
+        boolean isCollecting = succession.isCollecting(network);
+        boolean mayAnswer = hasAllocation || (isCollecting ? !wanted.isEmpty() : definitions.mayAllocate(network, now));
         // A node whose announcements have not arrived yet may already use the address that would be allocated.
         boolean isPremature = !hasAllocation && wanted.isEmpty() && isAbsent(holder);
         if (!mayAnswer || isPremature) {
             return;
         }
-        if (own != null) {
-            auditNewDefinition(attempt.network(), own);
-        }
-        Optional<String> conflict = own == null ? Optional.empty() : conflict(attempt.network(), own, holder, wanted);
+        auditNewDefinition(network, own);
+        Optional<String> conflict = conflict(network, own, holder, wanted);
         if (conflict.isPresent()) {
-            ledger.release(attempt.network(), holder, attempt.number());
+            ledger.release(network, holder, attempt.number());
             sender.send(from, attempt, new Content.Refused(conflict.get()));
             return;
         }
-        Predicate<IpAddress> isVip = each -> own != null
-                && conflict(attempt.network(), own, holder, List.of(each)).isPresent();
-        switch (ledger.request(attempt.network(), holder, attempt.number(), wanted, isVip.or(inUse::contains))) {
-            case AllocationResult.Allocated(var addresses) ->
+        if (!hasAllocation && !wanted.isEmpty()) {
+            Announcements announced = Announcements.of(cluster, own);
+            if (isCollecting || wanted.equals(announced.byHolder().get(holder))) {
+                evictPresumed(network, wanted, announced);
+            }
+        }
+        Predicate<IpAddress> isVip =
+                each -> conflict(network, own, holder, List.of(each)).isPresent();
+        switch (allocate(own, holder, attempt, wanted, isVip.or(inUse::contains), now)) {
+            case AllocationResult.Allocated(var addresses) -> {
+                if (!hasAllocation && wanted.isEmpty()) {
+                    succession.onAllocated(network, addresses);
+                }
                 sender.send(from, attempt, new Content.Granted(addresses));
+            }
+            case AllocationResult.Exhausted(var reason) -> {
+                boolean isFreeSoon =
+                        isAnyInQuarantine(own) || longestAbsent(network).isPresent();
+                sender.send(
+                        from,
+                        attempt,
+                        new Content.Refused(reason + (isFreeSoon ? "; an address will be free soon" : "")));
+            }
             case AllocationResult.Denied(var reason) -> {
-                boolean isFreeSoon = wanted.isEmpty() && reclaimLongestAbsent(attempt.network());
-                String more = isFreeSoon ? "; an address will be free soon" : "";
-                sender.send(from, attempt, new Content.Refused(reason + more));
+                boolean isUnusable = wanted.isEmpty() && SuccessionRecord.isAnnounced(cluster, network, from);
+                sender.send(from, attempt, isUnusable ? new Content.Unusable(reason) : new Content.Refused(reason));
             }
             case AllocationResult.Stale(long newest) -> sender.send(from, attempt, new Content.Stale(newest));
             case AllocationResult.Quarantined() -> {}
         }
     }
 
-    /** Returns the addresses that other holders announce. The ledger lacks those announced since the last audit. */
-    private Set<IpAddress> announcedByOthers(NetworkRecord network, Holder holder) {
-        Map<Holder, List<IpAddress>> announced = announced(network);
-        announced.remove(holder);
-        var addresses = new HashSet<IpAddress>();
-        announced.values().forEach(addresses::addAll);
-        return addresses;
+    /** Allocates addresses, if necessary those of an absent endpoint, and notes whether they are new to the holder. */
+    private AllocationResult allocate(
+            NetworkRecord own,
+            Holder holder,
+            Attempt attempt,
+            List<IpAddress> wanted,
+            Predicate<IpAddress> isUsed,
+            long now) {
+        String network = attempt.network();
+        boolean hadAddresses = ledger.known(network, holder) != null || ledger.isInQuarantineFor(own, holder);
+        AllocationResult result = ledger.request(network, holder, attempt.number(), wanted, isUsed);
+        if (result instanceof AllocationResult.Exhausted && reclaimLongestAbsent(network, own, now)) {
+            result = ledger.request(network, holder, attempt.number(), wanted, isUsed);
+        }
+        if (result instanceof AllocationResult.Allocated && !hadAddresses) {
+            unusedSince.put(new Unannounced(network, holder, attempt.number()), now);
+        }
+        return result;
+    }
+
+    /** Frees addresses for a live holder, if the ledger only presumes that another one has them. */
+    private void evictPresumed(String network, List<IpAddress> addresses, Announcements announced) {
+        ledger.allocations(network).entrySet().stream()
+                .filter(each -> each.getValue().attempt() == Attempt.SEEN)
+                .filter(each -> each.getValue().addresses().stream().anyMatch(addresses::contains))
+                .filter(each -> !announced.has(each.getKey(), each.getValue().addresses()))
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(holder -> ledger.abandon(network, holder));
+    }
+
+    /** Records the announced addresses of a network that this node has taken over, and then those of absent holders. */
+    void inherit(String network, NetworkRecord own, long now) {
+        auditNewDefinition(network, own);
+        for (RetainedAddresses.Entry each : retained.drain(own.vni())) {
+            inherit(network, each.holder(), each.addresses(), each.since());
+        }
+        Map.copyOf(ledger.local().claims().getOrDefault(network, Map.of()))
+                .forEach((name, addresses) -> inherit(network, new Holder(self, name), addresses, now));
+    }
+
+    private void inherit(String network, Holder holder, List<IpAddress> addresses, long since) {
+        if (ledger.known(network, holder) == null
+                && ledger.request(network, holder, Attempt.SEEN, addresses) instanceof AllocationResult.Allocated) {
+            unannouncedSince.put(new Unannounced(network, holder, Attempt.SEEN), since);
+        }
     }
 
     /**
@@ -148,8 +214,8 @@ final class AddressAllocator {
      * repeated request releases nothing, because the endpoint may already have received the response.
      */
     private void releaseIfInUse(Attempt attempt, Holder holder, Set<IpAddress> inUse) {
-        Allocation retained = ledger.allocations(attempt.network()).get(holder);
-        if (retained != null && attempt.number() > retained.attempt() && mustYield(holder, retained, inUse)) {
+        Allocation kept = ledger.allocations(attempt.network()).get(holder);
+        if (kept != null && attempt.number() > kept.attempt() && mustYield(holder, kept, inUse)) {
             ledger.release(attempt.network(), holder, attempt.number());
         }
     }
@@ -170,7 +236,8 @@ final class AddressAllocator {
             return;
         }
         if (before != null && own.isOlderThan(before)) {
-            Map<Holder, List<IpAddress>> older = announced(own);
+            Map<Holder, List<IpAddress>> older =
+                    new HashMap<>(Announcements.of(cluster, own).byHolder());
             older.keySet().removeAll(ledger.allocations(network).keySet());
             var inUse = new HashSet<IpAddress>();
             older.values().forEach(inUse::addAll);
@@ -182,44 +249,63 @@ final class AddressAllocator {
             });
             recordAnnounced(network, own, older);
         }
-        recordAnnounced(network, own, announced(own));
+        recordAnnounced(network, own, Announcements.of(cluster, own).byHolder());
     }
 
     /**
-     * Frees an address in an exhausted network by reclaiming it from the endpoint that has been absent the longest.
-     * Does nothing if a recently released address is about to leave quarantine anyway.
-     *
-     * @return whether an address is in quarantine and will therefore be free soon
+     * Frees an address in an exhausted network by reclaiming it from the endpoint that has been absent the longest, provided
+     * that its absence has lasted for a quarantine period. Does nothing if a released address is about to leave
+     * quarantine anyway.
      */
-    private boolean reclaimLongestAbsent(String network) {
-        NetworkRecord own = ledger.own(network);
-        boolean isFreeSoon = own != null
-                && own.subnets().stream()
-                        .allMatch(subnet -> ledger.usage(subnet)
-                                .filter(usage -> usage.inQuarantine() > 0)
-                                .isPresent());
-        if (isFreeSoon) {
-            return true;
+    private boolean reclaimLongestAbsent(String network, NetworkRecord own, long now) {
+        Unannounced longest = longestAbsent(network)
+                .filter(each -> now - each.getValue() >= ledger.quarantineNanos())
+                .map(Map.Entry::getKey)
+                .orElse(null);
+        if (longest == null || isAnyInQuarantine(own)) {
+            return false;
         }
-        Optional<Unannounced> longest = unannouncedSince.entrySet().stream()
+        unannouncedSince.remove(longest);
+        ledger.abandon(network, longest.holder());
+        LOG.warn(
+                "node {}: network {} is full: reclaimed the address of {}, which has been absent the longest",
+                self,
+                network,
+                longest.holder());
+        return true;
+    }
+
+    private boolean isAnyInQuarantine(NetworkRecord own) {
+        return own.subnets().stream()
+                .allMatch(subnet -> ledger.usage(subnet)
+                        .filter(usage -> usage.inQuarantine() > 0)
+                        .isPresent());
+    }
+
+    private Optional<Map.Entry<Unannounced, Long>> longestAbsent(String network) {
+        return unannouncedSince.entrySet().stream()
                 .filter(each -> each.getKey().network().equals(network)
                         && isAbsent(each.getKey().holder()))
-                .min(Map.Entry.comparingByValue())
-                .map(Map.Entry::getKey);
-        longest.ifPresent(unannounced -> {
-            unannouncedSince.remove(unannounced);
-            ledger.release(network, unannounced.holder(), unannounced.attempt());
-            LOG.warn(
-                    "node {}: network {} is full: reclaimed the address of {}, which has been absent the longest",
-                    self,
-                    network,
-                    unannounced.holder());
-        });
-        return longest.isPresent();
+                .filter(each -> isCurrent(each.getKey()))
+                .min(Map.Entry.comparingByValue());
+    }
+
+    private boolean isCurrent(Unannounced unannounced) {
+        Allocation allocation = ledger.allocations(unannounced.network()).get(unannounced.holder());
+        return allocation != null && allocation.attempt() == unannounced.attempt();
     }
 
     private boolean isAbsent(Holder holder) {
         return !holder.node().equals(self) && !cluster.isAlive(holder.node());
+    }
+
+    /** Releases the addresses of a failed attach, without a quarantine unless their holder had them before. */
+    void onAbandon(String from, Attempt attempt) {
+        var unused = new Unannounced(attempt.network(), new Holder(from, attempt.endpoint()), attempt.number());
+        if (unusedSince.remove(unused) != null && isCurrent(unused)) {
+            ledger.abandon(attempt.network(), unused.holder());
+        }
+        onRelease(from, attempt);
     }
 
     void onRelease(String from, Attempt attempt) {
@@ -262,12 +348,14 @@ final class AddressAllocator {
             return;
         }
         auditedAt = now;
+        unusedSince.values().removeIf(since -> now - since >= ledger.quarantineNanos());
         var unannounced = new TreeSet<>(Unannounced.ORDER);
         for (String network : List.copyOf(ledger.networks().keySet())) {
             NetworkRecord own = ledger.own(network);
             if (own != null) {
                 audited.put(network, own);
-                Map<Holder, List<IpAddress>> announced = announced(own);
+                Map<Holder, List<IpAddress>> announced =
+                        Announcements.of(cluster, own).byHolder();
                 recordAnnounced(network, own, announced);
                 List.copyOf(ledger.allocations(network).entrySet()).forEach(each -> {
                     List<IpAddress> seen = announced.getOrDefault(each.getKey(), List.of());
@@ -288,26 +376,27 @@ final class AddressAllocator {
             }
         }
         unannouncedSince.keySet().retainAll(unannounced);
+        publishRetained(now);
     }
 
-    private Map<Holder, List<IpAddress>> announced(NetworkRecord network) {
-        var announced = new HashMap<Holder, List<IpAddress>>();
-        for (Row row : cluster.endpoints(network.vni())) {
-            String endpoint = RowKey.name(row.key());
-            if (LegalName.isLegal(endpoint) && LegalName.isLegal(row.owner())) {
-                EndpointRecord.decode(row.value())
-                        .filter(record -> RowKey.isOf(record.vni(), row.key()))
-                        .ifPresent(record -> announced.put(holder(row.owner(), endpoint, record), record.addresses()));
+    /** Tells the other nodes which allocations they would otherwise not know of, should one of them take over. */
+    private void publishRetained(long now) {
+        var rows = new HashMap<String, RetainedRecord>();
+        unannouncedSince.forEach((each, since) -> {
+            NetworkRecord own = ledger.own(each.network());
+            Allocation allocation = ledger.allocations(each.network()).get(each.holder());
+            boolean isLasting = since != now || isAbsent(each.holder());
+            if (own != null
+                    && !own.isOwnerless()
+                    && allocation != null
+                    && isLasting
+                    && rows.size() < RetainedAddresses.MAX_ENTRIES) {
+                var record = new RetainedRecord(
+                        each.holder(), allocation.addresses(), now - since >= ledger.quarantineNanos());
+                rows.put(record.key(own.vni()), record);
             }
-        }
-        VirtualIps.announced(cluster, network.vni())
-                .forEach(each ->
-                        announced.put(new Holder(each.node(), HolderNames.ofVips(each.service())), each.vips()));
-        return announced;
-    }
-
-    private static Holder holder(String node, String endpoint, EndpointRecord record) {
-        return new Holder(node, record.reservation().isEmpty() ? endpoint : record.reservation());
+        });
+        retained.publish(rows);
     }
 
     /**
@@ -322,9 +411,12 @@ final class AddressAllocator {
             if (conflict.isPresent()) {
                 ledger.release(network, holder, Attempt.LAST);
             } else if (!ledger.allocations(network).containsKey(holder)
-                    && ledger.request(network, holder, Attempt.SEEN, addresses)
-                            instanceof AllocationResult.Denied(var reason)) {
-                conflict = Optional.of(reason);
+                    && ledger.request(network, holder, Attempt.SEEN, addresses) instanceof AllocationResult.Denied) {
+                evictPresumed(network, addresses, Announcements.of(cluster, own));
+                if (ledger.request(network, holder, Attempt.SEEN, addresses)
+                        instanceof AllocationResult.Denied(var reason)) {
+                    conflict = Optional.of(reason);
+                }
             }
             if (conflict.isPresent() && !HolderNames.isVips(holder.name())) {
                 var seen = new Attempt(network, holder.name(), Attempt.SEEN);
@@ -344,6 +436,8 @@ final class AddressAllocator {
             if (since >= ANNOUNCEMENT_GRACE.toNanos()) {
                 var onRequest = new Attempt(unannounced.network(), holder.name(), allocation.attempt());
                 sender.send(holder.node(), onRequest, new Content.Granted(allocation.addresses()));
+                // The holder's absence does not begin while its node is alive.
+                unannouncedSince.put(unannounced, now - ANNOUNCEMENT_GRACE.toNanos());
             }
             return;
         }

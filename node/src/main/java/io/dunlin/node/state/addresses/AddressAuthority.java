@@ -106,6 +106,11 @@ public interface AddressAuthority {
         return Map.of();
     }
 
+    /** Returns why an open network has no owner and cannot get one, so that attaches fail. Does not block. */
+    default Optional<String> missingOwner(String network) {
+        return Optional.empty();
+    }
+
     /** Returns why an open network cannot merge with an older one of the same name. Does not block. */
     default Optional<String> supersession(String network) {
         return Optional.empty();

@@ -1,6 +1,7 @@
 package io.dunlin.node.state.addresses;
 
 import io.dunlin.gossip.Row;
+import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.vxlan.wire.Vni;
@@ -8,6 +9,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 
 /** Gives the address allocation protocol access to cluster membership, gossip tables and messaging. */
 public interface AddressCluster {
@@ -46,6 +48,17 @@ public interface AddressCluster {
 
         @Override
         public void withdraw(String network) {}
+
+        @Override
+        public Collection<Row> rows(String table, String key) {
+            return List.of();
+        }
+
+        @Override
+        public void put(String table, String key, Bytes value) {}
+
+        @Override
+        public void remove(String table, String key) {}
     };
 
     /**
@@ -54,7 +67,7 @@ public interface AddressCluster {
      */
     Collection<Row> networks();
 
-    /** Runs a listener whenever {@link #networks} changes. The listener must not block. */
+    /** Runs a listener whenever {@link #networks} or a {@link SuccessionRecord} changes. The listener must not block. */
     default void watchNetworks(Runnable listener) {}
 
     /** Returns the gossip table rows in which the live nodes announce their endpoints in a network. */
@@ -63,7 +76,34 @@ public interface AddressCluster {
     /** Returns the gossip table rows in which the live nodes announce their services in a network. */
     SortedSet<Row> services(Vni vni);
 
+    /** Reports each row of an endpoint, a service or a {@link RetainedRecord} that disappears. The listener must not block. */
+    default void watchRemovals(Consumer<RowChange.Removed> listener) {}
+
+    /** Returns the live nodes' rows with a key, starting with that of the longest-running node. */
+    Collection<Row> rows(String table, String key);
+
+    /** Publishes a row of this node. */
+    void put(String table, String key, Bytes value);
+
+    void remove(String table, String key);
+
+    /** Returns whether a node is a member that has not been declared dead. */
     boolean isAlive(String node);
+
+    /** Returns whether the failure detector suspects a node. */
+    default boolean isSuspected(String node) {
+        return false;
+    }
+
+    /** Returns whether a node has recently left the cluster gracefully. */
+    default boolean hasLeft(String node) {
+        return false;
+    }
+
+    /** Returns whether the first attempt to contact the seeds is still in progress. */
+    default boolean isJoining() {
+        return false;
+    }
 
     /** Returns the number of other live members. */
     int others();

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -67,7 +68,9 @@ final class AddressLedger {
      */
     private long startedMillis;
 
+    private LocalRecords local = new LocalRecords();
     private boolean isChanged;
+    private boolean hasNewAttempts;
     private boolean createsOwnerless;
 
     /**
@@ -81,6 +84,8 @@ final class AddressLedger {
         record Allocated(List<IpAddress> addresses) implements AllocationResult {}
 
         record Denied(String reason) implements AllocationResult {}
+
+        record Exhausted(String reason) implements AllocationResult {}
 
         /** The requested address was released recently, and cannot be reused until its quarantine period ends. */
         record Quarantined() implements AllocationResult {}
@@ -109,6 +114,24 @@ final class AddressLedger {
         boolean was = isChanged;
         isChanged = false;
         return was;
+    }
+
+    /** Returns whether there are unsaved changes that no response needs to wait for. */
+    boolean hasDeferredChanges() {
+        return hasNewAttempts || local.isChanged();
+    }
+
+    void markSaved() {
+        hasNewAttempts = false;
+        local.markSaved();
+    }
+
+    LocalRecords local() {
+        return local;
+    }
+
+    long quarantineNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(pools.config().quarantine().toMillis());
     }
 
     // Networks.
@@ -210,13 +233,43 @@ final class AddressLedger {
                 && record.owner().equals(self)
                 && record.isCompatibleWith(before);
         Map<Holder, Allocation> kept = staysOwn ? allocations(network) : Map.of();
-        removeNetwork(network);
+        if (before != null && record.isCompatibleWith(before)) {
+            releaseNetwork(network);
+        } else {
+            removeNetwork(network);
+        }
         if (staysOwn) {
             endQuarantine(); // The pools hold the subnets under the creation time of the replaced definition.
         }
         networks.put(network, record);
         claim(network, record);
         registerAgain(network, kept);
+        isChanged = true;
+    }
+
+    /** Returns whether this node's pools would let it allocate in a network. Exclusions and other networks can prevent it. */
+    boolean canAllocateIn(String network, NetworkRecord record) {
+        return record.subnets().stream()
+                .map(subnet -> subnetRejection(network, record, subnet))
+                .allMatch(refusal -> refusal == null || refusal instanceof Refusal.InQuarantine);
+    }
+
+    /**
+     * Prepares the subnets of a network that this node has just taken over.
+     *
+     * @param latest the addresses that the previous owner allocated last, as far as they are known
+     * @param percent how many of the free addresses after those are left to the previous owner
+     */
+    void continueAfter(String network, NetworkRecord record, List<IpAddress> latest, int percent) {
+        for (Cidr subnet : record.subnets()) {
+            if (subnetRejection(network, record, subnet) instanceof Refusal.InQuarantine) {
+                endQuarantine(); // This node created the network, and has only just yielded it.
+                claim(network, record);
+            }
+            IpAddress after =
+                    latest.stream().filter(subnet::contains).findFirst().orElse(subnet.address(1));
+            pools.skipAfter(subnet(subnet), address(after), percent);
+        }
         isChanged = true;
     }
 
@@ -241,6 +294,11 @@ final class AddressLedger {
 
     /** Removes a network. Its VNI, subnets and addresses can be reused after a quarantine period. */
     void removeNetwork(String network) {
+        local.remove(network);
+        releaseNetwork(network);
+    }
+
+    private void releaseNetwork(String network) {
         NetworkRecord record = networks.get(network);
         if (record != null) {
             dropAllocations(network);
@@ -317,9 +375,11 @@ final class AddressLedger {
                 : allocateExact(network, record, holder, wanted, granted);
         if (refusal != null) {
             releaseAddresses(record, holder, granted);
-            return refusal instanceof Refusal.InQuarantine
-                    ? new AllocationResult.Quarantined()
-                    : new AllocationResult.Denied(describe(refusal, network, wanted));
+            return switch (refusal) {
+                case Refusal.InQuarantine _ -> new AllocationResult.Quarantined();
+                case Refusal.Exhausted _ -> new AllocationResult.Exhausted(refusal.message());
+                default -> new AllocationResult.Denied(describe(refusal, network, wanted));
+            };
         }
         return recordAllocation(network, holder, attempt, granted);
     }
@@ -347,7 +407,10 @@ final class AddressLedger {
         var allocation = new Allocation(attempt, List.copyOf(addresses));
         Allocation before =
                 allocations.computeIfAbsent(network, _ -> new TreeMap<>()).put(holder, allocation);
-        isChanged |= !allocation.equals(before);
+        // If a crash loses a new attempt number, a late release can at worst quarantine an address that its holder
+        // announces.
+        isChanged |= before == null || !before.addresses().equals(addresses);
+        hasNewAttempts |= !allocation.equals(before);
         return new AllocationResult.Allocated(allocation.addresses());
     }
 
@@ -433,6 +496,28 @@ final class AddressLedger {
         return true;
     }
 
+    /** Releases the addresses of an endpoint or service without a quarantine. */
+    void abandon(String network, Holder holder) {
+        Allocation existing = allocations(network).get(holder);
+        NetworkRecord record = own(network);
+        if (existing == null || record == null) {
+            return;
+        }
+        for (IpAddress address : existing.addresses()) {
+            Cidr subnet = subnetOf(record, address);
+            if (subnet != null) {
+                var _ = pools.abandon(new ReleaseAddress(holder.requester(), subnet(subnet), address(address), now()));
+            }
+        }
+        remove(network, holder);
+    }
+
+    /** Returns whether a holder would get back an address that it has released. */
+    boolean isInQuarantineFor(NetworkRecord record, Holder holder) {
+        return record.subnets().stream()
+                .anyMatch(subnet -> pools.hasInQuarantine(subnet(subnet), holder.requester(), now()));
+    }
+
     private void remove(String network, Holder holder) {
         Map<Holder, Allocation> ofNetwork = allocations.get(network);
         if (ofNetwork != null) {
@@ -465,13 +550,15 @@ final class AddressLedger {
     }
 
     byte[] toBytes() {
-        return LedgerFormat.encode(networks, allocations, pools.toBytes());
+        local.retainNetworks(networks.keySet());
+        return LedgerFormat.encode(networks, allocations, pools.toBytes(), local);
     }
 
     /** Restores stored state, which may have been written with a different pool configuration. */
     void restore(LedgerFormat.Content content, boolean isSamePools) {
         networks.putAll(content.networks());
         allocations.putAll(content.allocations());
+        local = content.local();
         if (!isSamePools) {
             networks.forEach(this::claim);
             new LinkedHashMap<>(allocations).forEach(this::registerAgain);

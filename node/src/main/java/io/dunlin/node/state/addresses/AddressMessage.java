@@ -23,7 +23,7 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
     private static final int MAGIC = 0x6461;
     private static final int VERSION = 1;
     private static final int ATTEMPT_BYTES = 7;
-    private static final int MAX_ADDRESSES = 2;
+    static final int MAX_ADDRESSES = 2;
     private static final int MAX_STRING_BYTES = 1 + 255;
 
     /** The maximum encoded length: the fixed fields, four names and a reason. */
@@ -65,9 +65,22 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
          */
         record Granted(List<IpAddress> addresses) implements Content {}
 
+        /** Refuses a claim, or reports that no address is free. */
         record Refused(String reason) implements Content {}
 
         record Released() implements Content {}
+
+        /**
+         * Like {@link Release}, for an attempt whose addresses were never used. Nodes of 0.6.0 and earlier ignore it, so it
+         * is sent only to an owner that announces a {@link SuccessionRecord}.
+         */
+        record Abandon() implements Content {}
+
+        /**
+         * Refuses a request because the owner cannot allocate in the network's subnet at all. A node that announces no
+         * {@link SuccessionRecord} is sent {@link Refused} instead.
+         */
+        record Unusable(String reason) implements Content {}
 
         /**
          * Reports that the allocating node has already seen a higher attempt number, which happens if the requester's
@@ -91,7 +104,8 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
             case Content.Granted(var addresses) -> out.addresses(addresses);
             case Content.Refused(var reason) -> out.string(reason);
             case Content.Stale(long newest) -> out.number(newest, ATTEMPT_BYTES);
-            case Content.Release _, Content.Released _ -> {}
+            case Content.Unusable(var reason) -> out.string(reason);
+            case Content.Release _, Content.Released _, Content.Abandon _ -> {}
         }
         return out.bytes();
     }
@@ -105,6 +119,8 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
             case Content.Refused _ -> 4;
             case Content.Released _ -> 5;
             case Content.Stale _ -> 6;
+            case Content.Abandon _ -> 7;
+            case Content.Unusable _ -> 8;
         };
     }
 
@@ -133,6 +149,8 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
             case 4 -> new Content.Refused(in.string());
             case 5 -> new Content.Released();
             case 6 -> new Content.Stale(in.number(ATTEMPT_BYTES));
+            case 7 -> new Content.Abandon();
+            case 8 -> new Content.Unusable(in.string());
             default -> {
                 in.markMalformed();
                 yield new Content.Release();

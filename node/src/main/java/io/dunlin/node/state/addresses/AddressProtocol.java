@@ -1,13 +1,16 @@
 package io.dunlin.node.state.addresses;
 
+import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.state.addresses.AddressMessage.Attempt;
 import io.dunlin.node.state.addresses.AddressMessage.Content;
+import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +31,9 @@ final class AddressProtocol {
      */
     static final int MAX_DEFERRED_ACTIONS = 65_536;
 
+    /** The minimum interval between the writes of changes that no response waits for, such as stored claims. */
+    private static final Duration DEFERRED_WRITE_INTERVAL = Duration.ofSeconds(1);
+
     private final String self;
     private final AddressLedger ledger;
     private final LedgerStore store;
@@ -37,7 +43,10 @@ final class AddressProtocol {
     private final NetworkDefinitions definitions;
     private final AddressAllocator allocator;
     private final AddressRequests requests;
+    private final Succession succession;
+    private final RetainedAddresses retained;
     private final Outbox outbox = new Outbox();
+    private long savedAt;
     private boolean isDirty;
 
     /**
@@ -62,6 +71,7 @@ final class AddressProtocol {
             AddressTimes times,
             LongSupplier nanoClock,
             long firstAttempt,
+            boolean isSelfAssigning,
             ErrorLog errors) {
         this.self = self;
         this.ledger = ledger;
@@ -70,8 +80,13 @@ final class AddressProtocol {
         this.nanoClock = nanoClock;
         this.errors = errors;
         this.definitions = new NetworkDefinitions(self, ledger, cluster, times, outbox);
-        this.allocator = new AddressAllocator(self, ledger, definitions, cluster, times, this::post);
-        this.requests = new AddressRequests(self, definitions, times, this::post, firstAttempt);
+        this.retained = new RetainedAddresses(self, cluster, times, ledger.quarantineNanos());
+        this.succession = new Succession(self, isSelfAssigning, ledger, definitions, cluster, times, outbox);
+        this.allocator =
+                new AddressAllocator(self, ledger, definitions, cluster, succession, retained, times, this::post);
+        this.requests =
+                new AddressRequests(self, ledger, definitions, cluster, succession, times, this::post, firstAttempt);
+        this.savedAt = times.startedAt();
     }
 
     void start() {
@@ -80,6 +95,7 @@ final class AddressProtocol {
 
     void open(NetworkSpec requested, NetworkOptions options, Consumer<NetworkDefinitions.Outcome> done) {
         definitions.open(requested, options, done, now());
+        succession.tick(requests, now());
     }
 
     void close(String network) {
@@ -117,12 +133,35 @@ final class AddressProtocol {
         requests.detach(network, endpoint, now());
     }
 
+    void abandon(String network, String endpoint) {
+        requests.abandon(network, endpoint, now());
+    }
+
+    /** Notes that a row of an endpoint, a service or a retained address has disappeared. */
+    void onRemoved(RowChange.Removed removed) {
+        if (definitions.isInOwnedNetwork(removed.row().key())) {
+            retained.onRemoved(removed, now());
+        }
+    }
+
+    /** Implements {@link AddressAuthority#missingOwner}. Thread-safe. */
+    Optional<String> missingOwner(String network) {
+        return succession
+                .obstacle(network)
+                .flatMap(obstacle -> definitions
+                        .find(network)
+                        .map(record -> "no new endpoint can get an address, because its owner " + record.owner()
+                                + " is absent: " + obstacle));
+    }
+
     /** Implements {@link AddressAuthority#refusal}. Thread-safe. */
     Optional<String> refusal(String network, String endpoint) {
         return requests.refusal(network, endpoint);
     }
 
     int reclaim(String node) {
+        succession.forget(node);
+        retained.forget(node);
         return allocator.reclaim(node);
     }
 
@@ -150,7 +189,8 @@ final class AddressProtocol {
         switch (content) {
             case Content.Request(var wanted) -> allocator.onRequest(from, attempt, wanted, now());
             case Content.Release() -> allocator.onRelease(from, attempt);
-            case Content.Granted _, Content.Refused _, Content.Released _, Content.Stale _ ->
+            case Content.Abandon() -> allocator.onAbandon(from, attempt);
+            case Content.Granted _, Content.Refused _, Content.Unusable _, Content.Released _, Content.Stale _ ->
                 requests.onResponse(from, attempt, content, now());
         }
     }
@@ -169,24 +209,46 @@ final class AddressProtocol {
      */
     private static boolean isCovered(StoredAllocations file, String to, Attempt attempt, Content content) {
         return switch (content) {
-            case Content.Request _, Content.Release _, Content.Stale _ -> true;
+            case Content.Request _, Content.Release _, Content.Abandon _, Content.Stale _ -> true;
             case Content.Granted(var addresses) ->
                 file.has(attempt.network(), new Holder(to, attempt.endpoint()), addresses);
-            case Content.Refused _, Content.Released _ -> false;
+            case Content.Refused _, Content.Unusable _, Content.Released _ -> false;
         };
     }
 
     void tick() {
         definitions.tick(now());
+        succession.tick(requests, now());
+        for (String network : succession.collecting()) {
+            NetworkRecord own = ledger.own(network);
+            if (own != null) {
+                allocator.inherit(network, own, now());
+            }
+        }
+        retained.tick(now());
         allocator.tick(now());
         requests.tick(now());
+        if (now() - savedAt >= DEFERRED_WRITE_INTERVAL.toNanos()) {
+            saveDeferredChanges();
+        }
         conflicts = Map.copyOf(definitions.conflicts());
         knowsCluster = definitions.knowsCluster(now());
     }
 
+    /** Makes the next {@link #flush} also write the changes that no response waits for. */
+    void saveDeferredChanges() {
+        isDirty |= ledger.hasDeferredChanges();
+    }
+
     /** Returns whether {@link #tick} has nothing to do but audits, unless the announced networks change. */
     boolean isIdle() {
-        return knowsCluster && !isDirty && outbox.size() == 0 && !definitions.hasPending() && !requests.hasPending();
+        return knowsCluster
+                && !isDirty
+                && outbox.size() == 0
+                && !definitions.hasPending()
+                && !requests.hasPending()
+                && !succession.hasPending()
+                && !ledger.hasDeferredChanges();
     }
 
     /** Returns whether the node's view of the cluster is presumed complete. Thread-safe. */
@@ -235,6 +297,8 @@ final class AddressProtocol {
         isDirty |= ledger.getAndClearChanged();
         if (isDirty) {
             store.write(ledger.toBytes());
+            ledger.markSaved();
+            savedAt = now();
             isDirty = false;
             stored = null;
         }

@@ -1,15 +1,18 @@
 package io.dunlin.node.state.addresses;
 
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.state.addresses.AddressAllocator.Sender;
 import io.dunlin.node.state.addresses.AddressMessage.Attempt;
 import io.dunlin.node.state.addresses.AddressMessage.Content;
+import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * The client side of the address allocation protocol. It requests addresses for this node's endpoints from the node
  * that owns each network, claims static addresses, and releases unused addresses. Each request is retransmitted until a
  * response arrives. Confined to the thread of {@link AddressProtocol}.
+ *
+ * <p>Allocated addresses are also stored as claims in the {@link LocalRecords}. After a restart, an endpoint asks the owner
+ * for its stored addresses, or uses them unconfirmed if the owner is absent. A claim yields to any live holder.
  */
 final class AddressRequests {
     private static final PrintableLog LOG = PrintableLog.of(AddressRequests.class);
@@ -31,7 +37,13 @@ final class AddressRequests {
      */
     static final Duration RELEASE_TIMEOUT = Duration.ofMinutes(5);
 
+    /** How long a restarted node keeps the stored claims of endpoints that have not attached again. */
+    static final Duration STORED_CLAIM_TIMEOUT = Duration.ofHours(1);
+
     private final String self;
+    private final AddressLedger ledger;
+    private final AddressCluster cluster;
+    private final Succession succession;
     private final NetworkDefinitions definitions;
     private final AddressTimes times;
     private final Sender sender;
@@ -40,6 +52,7 @@ final class AddressRequests {
     private final Map<Key, String> rejections = new ConcurrentHashMap<>();
 
     private long latestAttempt;
+    private boolean hasExpiredStoredClaims;
 
     private record Key(String network, String endpoint) {}
 
@@ -63,9 +76,24 @@ final class AddressRequests {
         List<IpAddress> addresses;
         boolean isRejectionLogged;
 
-        @Nullable
-        String confirmedBy;
+        boolean isAbandoned;
 
+        /** The addresses that the endpoint had before the node restarted, unless they have been lost to another holder. */
+        List<IpAddress> stored = List.of();
+
+        /** Whether the current attempt asks for the stored addresses, rather than for any. */
+        boolean asksForStored;
+
+        /** The definition whose owner received the latest message. */
+        @Nullable
+        NetworkRecord askedUnder;
+
+        /** The definition whose owner has granted or refused the addresses. */
+        @Nullable
+        NetworkRecord answeredUnder;
+
+        long requestedAt;
+        long askedAt;
         long deadline;
         long nextSendNanos;
         long backoffNanos = INITIAL_BACKOFF.toNanos();
@@ -93,7 +121,7 @@ final class AddressRequests {
     sealed interface Outcome {
         record Allocated(List<IpAddress> addresses) implements Outcome {}
 
-        record Refused(String reason) implements Outcome {}
+        record Refused(Reason code, String reason) implements Outcome {}
 
         record TimedOut(String reason) implements Outcome {}
     }
@@ -104,7 +132,18 @@ final class AddressRequests {
      * @param firstAttempt the initial attempt number. It is higher than any number used before the node restarted,
      *     unless the system clock has moved backward
      */
-    AddressRequests(String self, NetworkDefinitions definitions, AddressTimes times, Sender sender, long firstAttempt) {
+    AddressRequests(
+            String self,
+            AddressLedger ledger,
+            NetworkDefinitions definitions,
+            AddressCluster cluster,
+            Succession succession,
+            AddressTimes times,
+            Sender sender,
+            long firstAttempt) {
+        this.ledger = ledger;
+        this.cluster = cluster;
+        this.succession = succession;
         this.self = self;
         this.definitions = definitions;
         this.times = times;
@@ -130,6 +169,12 @@ final class AddressRequests {
         attachment.deadline = now + times.timeoutNanos() + times.settleNanos();
         attachment.isRejectionLogged = isQuiet;
         attachment.nextSendNanos = now;
+        attachment.requestedAt = now;
+        if (wanted.isEmpty()) {
+            attachment.stored = ledger.local().claim(network, endpoint);
+        } else {
+            ledger.local().removeClaim(network, endpoint);
+        }
         var key = new Key(network, endpoint);
         attachments.put(key, attachment);
         rejections.remove(key);
@@ -140,9 +185,28 @@ final class AddressRequests {
     }
 
     void detach(String network, String endpoint, long now) {
+        ledger.local().removeClaim(network, endpoint);
         Attachment attachment = attachments.get(new Key(network, endpoint));
         if (attachment != null && attachment.state != State.RELEASING) {
             release(attachment, now);
+        }
+    }
+
+    /** Undoes an attach. Stored addresses remain the endpoint's, as if it had not tried to attach yet. */
+    void abandon(String network, String endpoint, long now) {
+        var key = new Key(network, endpoint);
+        Attachment attachment = attachments.get(key);
+        if (attachment == null || attachment.state == State.RELEASING) {
+            return;
+        }
+        boolean hasStored = !attachment.stored.isEmpty()
+                && (attachment.state == State.REQUESTING || attachment.stored.equals(attachment.addresses));
+        if (hasStored) {
+            attachments.remove(key);
+            rejections.remove(key);
+        } else {
+            attachment.isAbandoned = true;
+            detach(network, endpoint, now);
         }
     }
 
@@ -165,7 +229,11 @@ final class AddressRequests {
     void releaseAll(String network, long now) {
         for (Attachment attachment : List.copyOf(attachments.values())) {
             if (attachment.network.equals(network)) {
+                boolean isWaiting = attachment.state == State.REQUESTING;
                 detach(network, attachment.endpoint, now);
+                if (isWaiting) {
+                    attachment.done.accept(new Outcome.Refused(Reason.CLOSED, "network \"" + network + "\" is closed"));
+                }
             }
         }
     }
@@ -175,20 +243,42 @@ final class AddressRequests {
         return attachments.values().stream().anyMatch(attachment -> attachment.state != State.HELD);
     }
 
+    /** Returns whether an endpoint is waiting for an address. */
+    boolean isWaiting(String network) {
+        return attachments.values().stream()
+                .anyMatch(each -> each.state == State.REQUESTING && each.network.equals(network));
+    }
+
+    /** Returns whether the owner under a definition has answered the claim to every address that this node uses. */
+    boolean hasClaimedAll(String network, NetworkRecord definition) {
+        return attachments.values().stream()
+                .filter(each -> each.network.equals(network))
+                .filter(each -> each.state == State.HELD || each.state == State.CLAIMING)
+                .allMatch(each -> definition.equals(each.answeredUnder));
+    }
+
     void tick(long now) {
         for (Attachment attachment : List.copyOf(attachments.values())) {
             proceed(attachment, now);
         }
+        if (!hasExpiredStoredClaims && now - times.startedAt() >= STORED_CLAIM_TIMEOUT.toNanos()) {
+            hasExpiredStoredClaims = true;
+            ledger.local().retainClaims((network, endpoint) -> attachments.containsKey(new Key(network, endpoint)));
+        }
     }
 
     private void proceed(Attachment attachment, long now) {
-        String owner = definitions.ownerOf(attachment.network);
-        if (owner == null) {
-            owner = attachment.confirmedBy;
+        NetworkRecord definition = definitions.current(attachment.network);
+        if (definition == null) {
+            definition = attachment.answeredUnder;
         }
-        if (attachment.state == State.HELD && owner != null && !owner.equals(attachment.confirmedBy)) {
-            // another node has taken over address allocation for the network, so claim the addresses again
-            attachment.moveTo(State.CLAIMING, now);
+        String owner = definition == null ? null : definition.owner();
+        if (definition != null && !definition.equals(attachment.askedUnder)) {
+            turnTo(definition, attachment, now);
+        }
+        if (attachment.state == State.REQUESTING && definition != null) {
+            awaitSuccession(attachment, now);
+            tryStored(attachment, definition, now);
         }
         if (attachment.state == State.HELD) {
             return;
@@ -207,11 +297,76 @@ final class AddressRequests {
                     owner,
                     attachment.attempt(),
                     switch (attachment.state) {
-                        case REQUESTING -> new Content.Request(List.of());
+                        case REQUESTING ->
+                            new Content.Request(attachment.asksForStored ? attachment.stored : List.of());
                         case CLAIMING, HELD -> new Content.Request(attachment.addresses);
-                        case RELEASING -> new Content.Release();
+                        case RELEASING ->
+                            attachment.isAbandoned && SuccessionRecord.isAnnounced(cluster, attachment.network, owner)
+                                    ? new Content.Abandon()
+                                    : new Content.Release();
                     });
         }
+    }
+
+    /** Addresses the attachment to the owner under a new definition, from which it must claim what it holds. */
+    private void turnTo(NetworkRecord definition, Attachment attachment, long now) {
+        if (attachment.state == State.REQUESTING && !attachment.stored.isEmpty()) {
+            if (attachment.askedUnder != null) {
+                attachment.number = ++latestAttempt;
+            }
+            attachment.asksForStored = true;
+            dropStoredIfInUse(attachment, definition, now);
+        }
+        attachment.askedUnder = definition;
+        attachment.askedAt = now;
+        attachment.moveTo(attachment.state == State.HELD ? State.CLAIMING : attachment.state, now);
+    }
+
+    /** Keeps a request from timing out or backing off while the network changes its owner. */
+    private void awaitSuccession(Attachment attachment, long now) {
+        if (succession.isInProgress(attachment.network) && now - attachment.requestedAt < times.successionNanos()) {
+            attachment.deadline = now + times.timeoutNanos() + times.settleNanos();
+            attachment.askedAt = now;
+            attachment.backoffNanos = INITIAL_BACKOFF.toNanos();
+        }
+    }
+
+    private void tryStored(Attachment attachment, NetworkRecord definition, long now) {
+        if (attachment.stored.isEmpty()) {
+            return;
+        }
+        boolean isOwnerAbsent = !definition.owner().equals(self) && !cluster.isAlive(definition.owner());
+        if (isOwnerAbsent && definitions.knowsCluster(now)) {
+            if (!dropStoredIfInUse(attachment, definition, now)) {
+                attachment.addresses = attachment.stored;
+                attachment.moveTo(State.CLAIMING, now);
+                attachment.done.accept(new Outcome.Allocated(attachment.addresses));
+            }
+        } else if (attachment.asksForStored && now - attachment.askedAt >= times.timeoutNanos() / 2) {
+            askForAny(attachment, now); // An owner does not answer a claim to an address that is in quarantine.
+        }
+    }
+
+    private boolean dropStoredIfInUse(Attachment attachment, NetworkRecord definition, long now) {
+        Set<IpAddress> inUse = Announcements.of(cluster, definition).ofOthers(new Holder(self, attachment.endpoint));
+        if (attachment.stored.stream().noneMatch(inUse::contains)) {
+            return false;
+        }
+        dropStored(attachment, now);
+        return true;
+    }
+
+    private void dropStored(Attachment attachment, long now) {
+        ledger.local().removeClaim(attachment.network, attachment.endpoint);
+        attachment.stored = List.of();
+        askForAny(attachment, now);
+    }
+
+    /** Starts a new attempt, so that a delayed request for the stored addresses cannot undo its result. */
+    private void askForAny(Attachment attachment, long now) {
+        attachment.asksForStored = false;
+        attachment.number = ++latestAttempt;
+        attachment.moveTo(State.REQUESTING, now);
     }
 
     private void expire(Attachment attachment, @Nullable String owner, long now) {
@@ -219,12 +374,15 @@ final class AddressRequests {
             attachments.remove(new Key(attachment.network, attachment.endpoint), attachment);
             return;
         }
-        release(attachment, now); // send a release, because the request may have been granted after the timeout
+        abandon(attachment.network, attachment.endpoint, now); // The request may still be granted.
         String reason = self.equals(owner)
                 ? "this node allocates the addresses of network \"" + attachment.network
                         + "\" but cannot save them: see its log for the cause, such as a full disk"
                 : "node " + owner + ", which owns network \"" + attachment.network
-                        + "\" and allocates its addresses, did not answer: start that node, check its disk, or assign static addresses to the endpoint";
+                        + "\" and allocates its addresses, did not answer: "
+                        + succession
+                                .obstacle(attachment.network)
+                                .orElse("start that node, check its disk, or assign static addresses to the endpoint");
         attachment.done.accept(new Outcome.TimedOut(reason));
     }
 
@@ -234,6 +392,9 @@ final class AddressRequests {
         if (attachment == null) {
             if (content instanceof Content.Granted) {
                 // release the addresses, because no local endpoint uses them
+                if (from.equals(definitions.ownerOf(attempt.network()))) {
+                    ledger.local().removeClaim(attempt.network(), attempt.endpoint());
+                }
                 sender.send(from, attempt, new Content.Release());
             }
             return;
@@ -248,7 +409,8 @@ final class AddressRequests {
         }
         switch (content) {
             case Content.Granted(var addresses) -> onGranted(attachment, from, addresses, now);
-            case Content.Refused(var reason) -> onRejected(attachment, key, from, reason);
+            case Content.Refused(var reason) -> onRejected(attachment, from, Reason.EXHAUSTED, reason, now);
+            case Content.Unusable(var reason) -> onRejected(attachment, from, Reason.ADDRESS_IN_USE, reason, now);
             case Content.Released() -> {
                 if (attachment.state == State.RELEASING) {
                     attachments.remove(key);
@@ -260,7 +422,7 @@ final class AddressRequests {
                 attachment.nextSendNanos = now;
                 proceed(attachment, now);
             }
-            case Content.Request _, Content.Release _ -> {}
+            case Content.Request _, Content.Release _, Content.Abandon _ -> {}
         }
     }
 
@@ -272,31 +434,39 @@ final class AddressRequests {
         switch (attachment.state) {
             case REQUESTING -> {
                 attachment.addresses = addresses;
-                attachment.confirmedBy = from;
+                attachment.answeredUnder = definitions.current(attachment.network);
+                ledger.local().putClaim(attachment.network, attachment.endpoint, addresses);
                 attachment.moveTo(State.HELD, now);
                 attachment.done.accept(new Outcome.Allocated(addresses));
             }
             case CLAIMING -> {
                 rejections.remove(new Key(attachment.network, attachment.endpoint));
-                attachment.confirmedBy = from;
+                attachment.answeredUnder = definitions.current(attachment.network);
                 attachment.moveTo(State.HELD, now);
             }
             case HELD, RELEASING -> {}
         }
     }
 
-    private void onRejected(Attachment attachment, Key key, String from, String reason) {
+    private void onRejected(Attachment attachment, String from, Reason code, String reason, long now) {
         if (!from.equals(definitions.ownerOf(attachment.network))) {
             return; // ignore a rejection from a node that does not currently own the network
         }
+        var key = new Key(attachment.network, attachment.endpoint);
+        if (attachment.state == State.REQUESTING && attachment.asksForStored) {
+            dropStored(attachment, now);
+            proceed(attachment, now);
+            return;
+        }
         if (attachment.state == State.REQUESTING) {
             attachments.remove(key);
-            attachment.done.accept(new Outcome.Refused(reason));
+            attachment.done.accept(new Outcome.Refused(code, reason));
             return;
         }
         if (attachment.state != State.CLAIMING) {
             return;
         }
+        attachment.answeredUnder = definitions.current(attachment.network);
         if (!attachment.isStatic) {
             rejections.put(key, reason);
         }

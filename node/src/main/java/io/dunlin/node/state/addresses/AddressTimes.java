@@ -33,8 +33,21 @@ record AddressTimes(
 
     private static final Duration SLOW_DISK = Duration.ofSeconds(10);
 
+    /** How long the failure detector may need to declare a suspected owner dead, and gossip to spread the votes. */
+    private static final Duration DETECTION = Duration.ofMinutes(1);
+
+    /** Returns how long a failed owner may take to return before an attach makes another node take over. */
+    long graceNanos() {
+        return 2 * timeoutNanos;
+    }
+
+    /** Returns the longest time for which a change of owner extends the timeout of a request. */
+    long successionNanos() {
+        return DETECTION.toNanos() + 2 * graceNanos();
+    }
+
     /**
-     * Returns an upper bound on the duration of any allocation operation. The bound includes the time to discover the
+     * Returns an upper bound on the duration of any operation but a change of owner. The bound includes the time to discover the
      * cluster and to resolve two network conflicts, plus one request timeout.
      */
     Duration maxOperationTime() {

@@ -8,11 +8,14 @@ import io.dunlin.ipam.MalformedStateException;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.ipam.Usage;
 import io.dunlin.ipam.UsageListener;
+import io.dunlin.node.AllocationTimeoutException;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.PoolsStatus;
+import io.dunlin.node.RefusedException;
+import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.FileWarning;
@@ -21,6 +24,7 @@ import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,6 +42,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs an {@link AddressProtocol} on a dedicated thread, which may block on disk I/O, and gives callers a blocking
@@ -63,6 +68,11 @@ public final class GossipedAddresses implements AddressAuthority {
     /** How long a caller waits for the result of an operation. This timeout expires only if the disk is failing. */
     private final Duration timeout;
 
+    /** Like {@link #timeout}, for an attach, which may also wait for a new owner. */
+    private final Duration attachTimeout;
+
+    private final @Nullable StateFileLock fileLock;
+
     private final Agent<Bytes> agent;
     private final AtomicBoolean haveNetworksChanged = new AtomicBoolean();
     private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
@@ -79,13 +89,16 @@ public final class GossipedAddresses implements AddressAuthority {
             boolean isSelfAssigning,
             AddressCluster cluster,
             AddressProtocol protocol,
-            Duration timeout,
+            AddressTimes times,
+            @Nullable StateFileLock fileLock,
             ErrorLog errors) {
         this.self = self;
         this.isSelfAssigning = isSelfAssigning;
         this.cluster = cluster;
         this.protocol = protocol;
-        this.timeout = timeout;
+        this.timeout = times.maxOperationTime();
+        this.attachTimeout = timeout.plusNanos(times.successionNanos());
+        this.fileLock = fileLock;
         this.agent = new Agent<>(
                 "addresses",
                 Agent.thread("dunlin-address-allocator-" + self),
@@ -98,7 +111,7 @@ public final class GossipedAddresses implements AddressAuthority {
      * Starts the protocol with the stored allocations.
      *
      * @throws IllegalArgumentException if the pool configuration is invalid
-     * @throws IOException if the state file exists but is unusable
+     * @throws IOException if the state file is unusable, or another node uses it
      */
     public static GossipedAddresses start(
             NodeConfig config,
@@ -114,11 +127,16 @@ public final class GossipedAddresses implements AddressAuthority {
         if (file != null) {
             FileWarning.warnIfForeignOwner(config.name(), "address pool state file", file, "changed it");
         }
-        AddressLedger ledger;
+        StateFileLock fileLock = file == null ? null : StateFileLock.acquire(config.name(), file);
+        AddressLedger ledger = null;
         try {
             ledger = ledger(config.name(), ranges(config.pools(), dataPath), store, wallClock, nanoClock);
         } catch (IOException e) {
             throw new IOException("address pool state file " + file + ": " + e.getMessage(), e);
+        } finally {
+            if (ledger == null && fileLock != null) {
+                fileLock.close();
+            }
         }
         // An owner is useful only if it knows more than gossip does.
         if (isSelfAssigning
@@ -135,13 +153,29 @@ public final class GossipedAddresses implements AddressAuthority {
                 times,
                 nanoClock,
                 Math.clamp(wallClock.getAsLong() << MILLIS_SHIFT, Attempt.SEEN, Attempt.LAST / 2),
+                isSelfAssigning,
                 errors);
-        var started = new GossipedAddresses(
-                config.name(), isSelfAssigning, cluster, protocol, times.maxOperationTime(), errors);
+        var started = new GossipedAddresses(config.name(), isSelfAssigning, cluster, protocol, times, fileLock, errors);
         started.agent.execute(protocol::start);
         started.agent.repeat(started::tickInterval, started::tick);
         cluster.watchNetworks(started::onNetworksChanged);
+        cluster.watchRemovals(removed -> {
+            if (protocol.definitions().isInOwnedNetwork(removed.row().key())) {
+                started.agent.execute(() -> protocol.onRemoved(removed));
+            }
+        });
         return started;
+    }
+
+    /**
+     * Checks that no other node uses the state file. Call this before gossip starts, so that a node that was started twice
+     * does not displace its first instance.
+     */
+    public static void requireUnusedStateFile(NodeConfig config) throws IOException {
+        Path file = config.pools().stateFile();
+        if (file != null) {
+            StateFileLock.requireFree(file);
+        }
     }
 
     private void onNetworksChanged() {
@@ -225,27 +259,37 @@ public final class GossipedAddresses implements AddressAuthority {
         return result;
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
     private <T> T await(String what, CompletableFuture<T> result) {
         try {
-            return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return await(what, result, timeout);
         } catch (TimeoutException e) {
-            throw new IllegalStateException(
-                    "node \"" + self + "\" did not finish the request for " + what + " within " + timeout
-                            + ": it cannot write its state file (see \"failures\" in its stats)",
-                    e);
+            throw new IllegalStateException(describeTimeout(what, timeout), e);
+        }
+    }
+
+    private String describeTimeout(String what, Duration limit) {
+        return "node \"" + self + "\" did not finish the request for " + what + " within " + limit
+                + ": it cannot write its state file (see \"failures\" in its stats)";
+    }
+
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
+    private <T> T await(String what, CompletableFuture<T> result, Duration limit) throws TimeoutException {
+        try {
+            return result.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting for " + what, e);
+            var refused = new RefusedException(Reason.INTERRUPTED, "interrupted while waiting for " + what);
+            refused.initCause(e);
+            throw refused;
         } finally {
             pending.remove(result);
         }
     }
 
-    private IllegalStateException closed() {
-        return new IllegalStateException("node \"" + self + "\" is closed");
+    private RefusedException closed() {
+        return new RefusedException(Reason.CLOSED, "node \"" + self + "\" is closed");
     }
 
     @Override
@@ -272,8 +316,10 @@ public final class GossipedAddresses implements AddressAuthority {
                         opened.add(record.complete(each));
                         openOptions.put(each.name(), record.complete(optionsOf.apply(each)));
                     }
-                    case NetworkDefinitions.Outcome.Refused(var reason) ->
-                        throw new IllegalStateException("network \"" + each.name() + "\" " + reason);
+                    case NetworkDefinitions.Outcome.Refused(var code, var reason) -> {
+                        String message = "network \"" + each.name() + "\" " + reason;
+                        throw code == null ? new IllegalStateException(message) : new RefusedException(code, message);
+                    }
                 }
             }
             return opened;
@@ -290,7 +336,7 @@ public final class GossipedAddresses implements AddressAuthority {
             String name = requested.get(i).name();
             if (!claimed.add(name)) {
                 requested.subList(0, i).forEach(each -> claimed.remove(each.name()));
-                throw new IllegalStateException("network \"" + name + "\" is already being opened");
+                throw new RefusedException(Reason.NAME_IN_USE, "network \"" + name + "\" is already being opened");
             }
         }
     }
@@ -312,27 +358,31 @@ public final class GossipedAddresses implements AddressAuthority {
     public List<IpAddress> attach(String network, String endpoint, List<IpAddress> wanted) throws IOException {
         String conflict = protocol.conflicts().get(network);
         if (conflict != null) {
-            throw new IllegalStateException("network \"" + network + "\" cannot accept new endpoints: " + conflict);
+            throw new RefusedException(
+                    Reason.ADDRESS_IN_USE, "network \"" + network + "\" cannot accept new endpoints: " + conflict);
         }
         if (!wanted.isEmpty()) {
             claimAddresses(network, Map.of(endpoint, wanted), false);
             return wanted;
         }
+        String what = "an address for " + HolderNames.describe(endpoint);
         AddressRequests.Outcome outcome;
         try {
-            outcome = call(
-                    "an address for " + HolderNames.describe(endpoint),
-                    done -> protocol.attach(network, endpoint, wanted, false, done));
+            outcome =
+                    await(what, submit(done -> protocol.attach(network, endpoint, wanted, false, done)), attachTimeout);
+        } catch (TimeoutException _) {
+            abandon(network, endpoint);
+            throw new AllocationTimeoutException(describeTimeout(what, attachTimeout));
         } catch (RuntimeException e) {
-            detach(network, endpoint); // cancel the pending request
+            abandon(network, endpoint); // cancel the pending request
             throw e;
         }
         return switch (outcome) {
             case AddressRequests.Outcome.Allocated(var addresses) -> addresses;
-            case AddressRequests.Outcome.Refused(var reason) ->
-                throw new IllegalStateException(HolderNames.describe(endpoint) + ": " + reason);
+            case AddressRequests.Outcome.Refused(var code, var reason) ->
+                throw new RefusedException(code, HolderNames.describe(endpoint) + ": " + reason);
             case AddressRequests.Outcome.TimedOut(var reason) ->
-                throw new IOException(HolderNames.describe(endpoint) + " has no address: " + reason);
+                throw new AllocationTimeoutException(HolderNames.describe(endpoint) + " has no address: " + reason);
         };
     }
 
@@ -392,6 +442,17 @@ public final class GossipedAddresses implements AddressAuthority {
     }
 
     @Override
+    public void abandon(String network, String endpoint) {
+        Optional.ofNullable(claims.get(network)).ifPresent(holders -> holders.remove(endpoint));
+        agent.execute(() -> protocol.abandon(network, endpoint));
+    }
+
+    @Override
+    public Optional<String> missingOwner(String network) {
+        return protocol.missingOwner(network);
+    }
+
+    @Override
     public int reclaim(String node) {
         if (node.equals(self) || cluster.isAlive(node)) {
             throw new IllegalStateException(
@@ -446,7 +507,11 @@ public final class GossipedAddresses implements AddressAuthority {
      * caller must not hold the node's lock, because the protocol thread may be waiting for that lock.
      */
     public void stop() {
+        agent.execute(protocol::saveDeferredChanges);
         agent.finish(SHUTDOWN_TIMEOUT);
+        if (fileLock != null) {
+            fileLock.close();
+        }
         pending.forEach(result -> result.completeExceptionally(closed()));
     }
 }

@@ -1,7 +1,11 @@
 package io.dunlin.node.state.addresses;
 
+import io.dunlin.gossip.Member;
+import io.dunlin.gossip.PutResult;
 import io.dunlin.gossip.Row;
+import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.Table;
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.records.EndpointRecord;
@@ -11,10 +15,14 @@ import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.Collection;
+import java.util.List;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 
 /** An {@link AddressCluster} backed by the gossip tables of a {@link ClusterMember}. */
 public final class MemberAddresses implements AddressCluster {
+    private static final PrintableLog LOG = PrintableLog.of(MemberAddresses.class);
+
     private final ClusterMember member;
     private final Table networks;
     private final Table endpoints;
@@ -37,6 +45,54 @@ public final class MemberAddresses implements AddressCluster {
     @Override
     public void watchNetworks(Runnable listener) {
         networks.watch(_ -> listener.run());
+        member.table(SuccessionRecord.TABLE).watch(_ -> listener.run());
+    }
+
+    @Override
+    public void watchRemovals(Consumer<RowChange.Removed> listener) {
+        for (Table table : List.of(endpoints, services, member.table(RetainedRecord.TABLE))) {
+            table.watch(change -> {
+                if (change instanceof RowChange.Removed removed) {
+                    listener.accept(removed);
+                }
+            });
+        }
+    }
+
+    @Override
+    public Collection<Row> rows(String table, String key) {
+        return member.table(table).rows(key);
+    }
+
+    @Override
+    public void put(String table, String key, Bytes value) {
+        var _ = member.table(table).put(key, value).thenAccept(answer -> {
+            if (answer instanceof PutResult.Refused(var reason)) {
+                LOG.warn("node {}: cannot announce {} {}: {}", member.config().name(), table, key, reason);
+            }
+        });
+    }
+
+    @Override
+    public void remove(String table, String key) {
+        var _ = member.table(table).remove(key);
+    }
+
+    @Override
+    public boolean isSuspected(String node) {
+        return member.member(node)
+                .filter(each -> each.state() == Member.State.SUSPECT)
+                .isPresent();
+    }
+
+    @Override
+    public boolean hasLeft(String node) {
+        return member.hasLeft(node);
+    }
+
+    @Override
+    public boolean isJoining() {
+        return member.isJoining();
     }
 
     @Override

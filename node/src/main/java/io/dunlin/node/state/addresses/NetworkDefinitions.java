@@ -8,15 +8,19 @@ import io.dunlin.ipam.Result.Refused;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.state.records.NetworkRecord;
+import io.dunlin.node.state.records.RowKey;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
@@ -33,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * detected and reported after it heals, and the {@linkplain RivalNetworks losing network} must then be recreated.
  *
  * <p>A complete specification takes effect immediately. If several nodes announce the same network, the oldest
- * definition determines the owner.
+ * definition determines the owner. {@link Succession} relies on that to replace an owner.
  */
 final class NetworkDefinitions {
     private static final PrintableLog LOG = PrintableLog.of(NetworkDefinitions.class);
@@ -58,7 +62,8 @@ final class NetworkDefinitions {
     sealed interface Outcome {
         record Opened(NetworkRecord record) implements Outcome {}
 
-        record Refused(String reason) implements Outcome {}
+        /** A refusal. Its code is null if the cause is a failure, such as a full disk. */
+        record Refused(@Nullable Reason code, String reason) implements Outcome {}
     }
 
     private static final class PendingJoin {
@@ -109,7 +114,7 @@ final class NetworkDefinitions {
 
     void open(NetworkSpec requested, NetworkOptions options, Consumer<Outcome> done, long now) {
         if (open.containsKey(requested.name()) || pendingJoins.containsKey(requested.name())) {
-            done.accept(new Outcome.Refused("is already being opened"));
+            done.accept(new Outcome.Refused(Reason.NAME_IN_USE, "is already being opened"));
             return;
         }
         pendingJoins.put(requested.name(), new PendingJoin(requested, options, done));
@@ -148,12 +153,56 @@ final class NetworkDefinitions {
         return Optional.ofNullable(supersessions.get(network));
     }
 
+    /** Returns the definition of a network that this node is attached to or owns, or else null. */
+    @Nullable
+    NetworkRecord current(String network) {
+        Open here = open.get(network);
+        return here != null ? here.record() : ledger.own(network);
+    }
+
     /** Returns the name of the node that allocates the network's addresses, or null if it is unknown. */
     @Nullable
     String ownerOf(String network) {
-        Open here = open.get(network);
-        NetworkRecord record = here != null ? here.record() : ledger.own(network);
+        NetworkRecord record = current(network);
         return record == null ? null : record.owner();
+    }
+
+    /** Returns the networks that this node is attached to or owns, except for ownerless ones. */
+    Map<String, NetworkRecord> withOwner() {
+        var networks = new TreeMap<String, NetworkRecord>();
+        for (String network : announced.keySet()) {
+            NetworkRecord record = current(network);
+            if (record != null && !record.isOwnerless() && !pendingJoins.containsKey(network)) {
+                networks.put(network, record);
+            }
+        }
+        return networks;
+    }
+
+    /** Returns whether a row's key belongs to an open network that has an owner. Thread-safe. */
+    boolean isInOwnedNetwork(String key) {
+        return open.values().stream()
+                .anyMatch(here -> !here.record().isOwnerless()
+                        && RowKey.isOf(here.record().vni(), key));
+    }
+
+    /** Makes this node the owner of an open network, and returns the new definition. */
+    NetworkRecord takeOver(String network, long now) {
+        Open here = Objects.requireNonNull(open.get(network));
+        NetworkRecord record = here.record().takenOverBy(self);
+        adopt(network, new Open(record, now, here.isVniExplicit()));
+        return record;
+    }
+
+    /**
+     * Returns whether this node has only just restarted, and is about to hear whether another node has taken over a
+     * network in its absence.
+     */
+    boolean awaitsSuccessor(String network, long now) {
+        return now - times.startedAt() < times.settleNanos()
+                && !remoteRecords.containsKey(network)
+                && ledger.local().hasOtherHosts(network, self)
+                && (cluster.isJoining() || cluster.others() > 0);
     }
 
     /** Returns whether this node allocates the network's addresses, according to its current view of the cluster. */
@@ -250,11 +299,23 @@ final class NetworkDefinitions {
             }
         }
         remoteRecords.forEach((network, record) -> {
-            boolean isOther = ledger.own(network) == null && !open.containsKey(network);
-            if (isOther) {
+            if (open.containsKey(network)) {
+                return;
+            }
+            NetworkRecord own = ledger.own(network);
+            if (own != null && !pendingJoins.containsKey(network) && isSuccessor(record, own)) {
+                ledger.learn(network, record);
+                withdraw(network);
+            } else if (own == null) {
                 ledger.learn(network, record); // this also recovers the node's own networks if its state file was lost
             }
         });
+    }
+
+    private boolean isSuccessor(NetworkRecord other, NetworkRecord own) {
+        return other.isOlderThan(own)
+                && other.isCompatibleWith(own)
+                && !other.owner().equals(self);
     }
 
     private void proceed(PendingJoin opening, long now) {
@@ -296,7 +357,7 @@ final class NetworkDefinitions {
                 return;
             }
             if (!requested.isWhole() && remoteRecords.containsKey(requested.name())) {
-                fail(opening, mismatch);
+                fail(opening, Reason.MISMATCH, mismatch);
                 return;
             }
             warnOnce(
@@ -318,7 +379,7 @@ final class NetworkDefinitions {
                     finish(opening, created, now);
                 }
             }
-            case Refused<NetworkRecord>(Refusal reason) -> fail(opening, reason.message());
+            case Refused<NetworkRecord>(Refusal reason) -> fail(opening, codeOf(reason), reason.message());
         }
     }
 
@@ -352,12 +413,17 @@ final class NetworkDefinitions {
         outbox.addResult(
                 file -> isCovered(file, name, record),
                 () -> opening.done.accept(new Outcome.Opened(record)),
-                failure -> opening.done.accept(new Outcome.Refused("cannot be created: " + failure.getMessage())));
+                failure ->
+                        opening.done.accept(new Outcome.Refused(null, "cannot be created: " + failure.getMessage())));
     }
 
-    private void fail(PendingJoin opening, String reason) {
+    private static @Nullable Reason codeOf(Refusal refusal) {
+        return refusal instanceof Refusal.Exhausted ? Reason.EXHAUSTED : null;
+    }
+
+    private void fail(PendingJoin opening, @Nullable Reason code, String reason) {
         pendingJoins.remove(opening.requested.name());
-        outbox.add(() -> opening.done.accept(new Outcome.Refused(reason)));
+        outbox.add(() -> opening.done.accept(new Outcome.Refused(code, reason)));
     }
 
     /** Returns whether an older network conflicts with an automatically allocated VNI or subnet. */

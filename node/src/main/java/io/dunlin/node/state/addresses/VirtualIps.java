@@ -1,5 +1,6 @@
 package io.dunlin.node.state.addresses;
 
+import io.dunlin.gossip.Row;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.node.state.records.RowKey;
@@ -23,7 +24,11 @@ final class VirtualIps {
     private final Map<String, Map<IpAddress, String>> servicesByNetwork = new HashMap<>();
 
     /** A service with virtual IPs, as announced by one node. */
-    record Announced(String node, String service, List<IpAddress> vips) {}
+    record Announced(String node, String service, List<IpAddress> vips) {
+        Holder holder() {
+            return new Holder(node, HolderNames.ofVips(service));
+        }
+    }
 
     VirtualIps(AddressCluster cluster) {
         this.cluster = cluster;
@@ -34,13 +39,17 @@ final class VirtualIps {
      * skipped.
      */
     static Stream<Announced> announced(AddressCluster cluster, Vni vni) {
-        return cluster.services(vni).stream()
-                .filter(row -> LegalName.isLegal(RowKey.name(row.key())) && LegalName.isLegal(row.owner()))
-                .flatMap(row -> ServiceRecord.decode(row.value())
-                        .filter(record -> record.key().equals(row.key()))
-                        .filter(record -> !record.vips().isEmpty())
-                        .map(record -> new Announced(row.owner(), RowKey.name(row.key()), record.vips()))
-                        .stream());
+        return cluster.services(vni).stream().flatMap(row -> announced(row).stream());
+    }
+
+    static Optional<Announced> announced(Row row) {
+        if (!LegalName.isLegal(RowKey.name(row.key())) || !LegalName.isLegal(row.owner())) {
+            return Optional.empty();
+        }
+        return ServiceRecord.decode(row.value())
+                .filter(record -> record.key().equals(row.key()))
+                .filter(record -> !record.vips().isEmpty())
+                .map(record -> new Announced(row.owner(), RowKey.name(row.key()), record.vips()));
     }
 
     /** Reloads a network's virtual IPs from the current service announcements. */

@@ -22,8 +22,8 @@ import java.util.Optional;
  *
  * @param subnets one or two subnets
  * @param owner the node that allocates the network's addresses
- * @param createdAtMillis the creation time by the owner's clock. Of two networks with the same name or VNI, the older one
- *     wins
+ * @param createdAtMillis the creation time by the creator's clock, less a millisecond for each change of owner. Of two
+ *     networks with the same name or VNI, the older one wins
  * @param isOwnerless whether all nodes choose their own addresses. The owner then serves only those of 0.4.0 and earlier
  */
 public record NetworkRecord(
@@ -79,6 +79,12 @@ public record NetworkRecord(
     public NetworkRecord datedBefore(NetworkRecord other) {
         return new NetworkRecord(
                 vni, subnets, isEncrypted, isInternal, hasMulticast, owner, other.createdAtMillis - 1, isOwnerless);
+    }
+
+    /** Returns the definition with which a node takes over the network. It is older, so every version adopts it. */
+    public NetworkRecord takenOverBy(String successor) {
+        return new NetworkRecord(
+                vni, subnets, isEncrypted, isInternal, hasMulticast, successor, createdAtMillis - 1, isOwnerless);
     }
 
     /** Returns whether the two definitions are interoperable: they have the same VNI, subnets and encryption. */

@@ -26,10 +26,16 @@ class AddressBytesFuzzTest {
         AddressMessage.decode(bytes)
                 .ifPresent(message ->
                         assertThat(AddressMessage.decode(message.encode())).contains(message));
+        SuccessionRecord.decode(bytes)
+                .ifPresent(record ->
+                        assertThat(SuccessionRecord.decode(record.encode())).contains(record));
+        RetainedRecord.decode(bytes)
+                .ifPresent(record ->
+                        assertThat(RetainedRecord.decode(record.encode())).contains(record));
         try {
             LedgerFormat.Content content = LedgerFormat.decode(summed(input));
             byte[] again = LedgerFormat.encode(
-                    content.networks(), content.allocations(), content.pools().array());
+                    content.networks(), content.allocations(), content.pools().array(), content.local());
             assertThat(again.length).isLessThanOrEqualTo(input.length + SUM);
         } catch (IOException e) {
             assertThat(e.getMessage()).isNotBlank();

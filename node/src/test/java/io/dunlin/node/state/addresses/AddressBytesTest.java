@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -117,6 +119,8 @@ class AddressBytesTest {
         check(new Content.Refused("full"), "04", "0466756c6c");
         check(new Content.Released(), "05", "");
         check(new Content.Stale(0x203), "06", "00000000000203");
+        check(new Content.Abandon(), "07", "");
+        check(new Content.Unusable("full"), "08", "0466756c6c");
     }
 
     private static void check(Content content, String kind, String rest) {
@@ -132,7 +136,7 @@ class AddressBytesTest {
 
     @Test
     void ignoresInvalidMessages() {
-        assertThat(AddressMessage.decode(bytes(HEADER.formatted("07"))))
+        assertThat(AddressMessage.decode(bytes(HEADER.formatted("09"))))
                 .as("kind")
                 .isEmpty();
         assertThat(AddressMessage.decode(bytes(HEADER.formatted("03") + "00")))
@@ -197,6 +201,53 @@ class AddressBytesTest {
     }
 
     @Test
+    void aFileOfVersion1GainsLocalRecordsAndKeepsTheRest() throws IOException {
+        LedgerFormat.Content before = LedgerFormat.decode(golden());
+        assertThat(before.local().isEmpty()).isTrue();
+        before.local().putClaim("other", "db", List.of(IpAddress.parse("10.0.0.2")));
+        before.local().setHosts("other", Set.of("n1", "n2"));
+
+        byte[] migrated = LedgerFormat.encode(
+                before.networks(), before.allocations(), before.pools().array(), before.local());
+
+        assertThat(migrated[8]).isEqualTo((byte) 2);
+        assertThat(HexFormat.of().formatHex(migrated, golden().length - 4, migrated.length - 4))
+                .isEqualTo(
+                        "00000001" + "056f74686572" + "00000001" + "026462" + "01" + "00000000000000000000ffff0a000002"
+                                + "00000001" + "056f74686572" + "00000002" + "026e31" + "026e32");
+        LedgerFormat.Content after = LedgerFormat.decode(migrated);
+        assertThat(after.networks()).isEqualTo(before.networks());
+        assertThat(after.allocations()).isEqualTo(before.allocations());
+        assertThat(after.pools()).isEqualTo(before.pools());
+        assertThat(after.local().claims()).isEqualTo(before.local().claims());
+        assertThat(after.local().hosts()).isEqualTo(before.local().hosts());
+    }
+
+    @Test
+    void theRecordsOfASuccessionMatchTheGoldenBytes() {
+        var address = List.of(IpAddress.parse("10.0.0.2"));
+        var flags = Set.of(SuccessionRecord.Flag.KNOWS_HOSTS, SuccessionRecord.Flag.COLLECTING);
+        var succession = new SuccessionRecord("n1", 0x102, flags, 4, address);
+        check(
+                succession,
+                succession.encode(),
+                "01" + "42" + "000000000102" + "026e31" + "000004" + "01040a000002",
+                SuccessionRecord::decode);
+        var retained = new RetainedRecord(new Holder("n1", "db"), address, true);
+        check(retained, retained.encode(), "01" + "01" + "026e31" + "026462" + "01040a000002", RetainedRecord::decode);
+    }
+
+    private static <T> void check(T record, Bytes encoded, String hex, Function<Bytes, Optional<T>> decode) {
+        assertThat(encoded).isEqualTo(bytes(hex));
+        assertThat(decode.apply(bytes(hex))).contains(record);
+        assertThat(decode.apply(bytes("02" + hex.substring(2) + "cafe"))).contains(record);
+        assertThat(decode.apply(bytes(hex + "00"))).isEmpty();
+        for (int length = 0; length < hex.length(); length += 2) {
+            assertThat(decode.apply(bytes(hex.substring(0, length)))).isEmpty();
+        }
+    }
+
+    @Test
     void aTextThatIsTooLongEndsWithAWholeCharacter() {
         for (String before : List.of("", "x", "xy", "xyz")) {
             String text = before + "€".repeat(100);
@@ -245,8 +296,8 @@ class AddressBytesTest {
         assertThatThrownBy(() -> LedgerFormat.decode(new byte[100]))
                 .hasMessage("not an address allocation file: wrong magic number");
         byte[] later = whole.clone();
-        later[8] = 2;
-        assertThatThrownBy(() -> LedgerFormat.decode(later)).hasMessage("unsupported version 2: expected 1");
+        later[8] = 3;
+        assertThatThrownBy(() -> LedgerFormat.decode(later)).hasMessage("unsupported version 3: expected 1 or 2");
         byte[] corrupt = whole.clone();
         corrupt[60] ^= 1;
         assertThatThrownBy(() -> LedgerFormat.decode(corrupt)).hasMessage("truncated or corrupt: checksum mismatch");

@@ -218,8 +218,8 @@ class AddressLedgerTest {
         }
         ledger.release("one", new Holder("n", "e0"), 1);
         assertThat(ledger.request("one", WEB, 1, List.of()))
-                .isEqualTo(
-                        new AllocationResult.Denied("10.0.0.0/29 is exhausted: 5 of 5 are allocated or in quarantine"));
+                .isEqualTo(new AllocationResult.Exhausted(
+                        "10.0.0.0/29 is exhausted: 5 of 5 are allocated or in quarantine"));
         assertThat(ledger.request("one", WEB, 2, List.of(IpAddress.parse("10.0.0.2"))))
                 .isEqualTo(new AllocationResult.Quarantined());
         nowMillis += 60_000;

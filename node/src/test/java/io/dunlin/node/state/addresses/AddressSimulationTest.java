@@ -133,7 +133,11 @@ class AddressSimulationTest {
         }
         cluster.run(RECLAIM.plusMinutes(10)); // until every release is acknowledged or obsolete
         assertThat(cluster.conflicts).as("seed %d", seed).isEmpty();
-        assertThat(held(cluster.node("n1"))).as("seed %d", seed).isEqualTo(live(cluster));
+        String owner = cluster.node("n1").owner();
+        assertThat(cluster.up())
+                .as("seed %d", seed)
+                .allMatch(each -> each.owner().equals(owner));
+        assertThat(held(cluster.node(owner))).as("seed %d", seed).isEqualTo(live(cluster));
         assertThat(cluster.grants).as("it was not idle").isGreaterThan(steps / 20);
         assertThat(cluster.killed).isPositive();
     }
@@ -328,7 +332,7 @@ class AddressSimulationTest {
     void anAbsentOwnerIsReportedAndLeavesNoPartialState() throws IOException {
         SimulatedAddresses cluster = cluster(1);
         openEverywhere(cluster, NAMES);
-        cluster.node("n1").crash();
+        List.of("n1", "n3", "n4").forEach(name -> cluster.node(name).crash()); // too many for a successor
         cluster.run(Duration.ofSeconds(5));
         cluster.node("n2").attach("e");
         cluster.run(Duration.ofSeconds(7));

@@ -1,11 +1,13 @@
 package io.dunlin.node.state.addresses;
 
 import io.dunlin.gossip.Row;
+import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PoolsConfig;
+import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.NetworkRecord;
@@ -49,6 +51,10 @@ final class SimulatedAddresses {
     private final VirtualTime time = new VirtualTime();
     private final Map<String, byte[]> disks = new HashMap<>();
     private final PoolsConfig config;
+
+    /** The pools of the nodes that do not use the common ones. */
+    final Map<String, IpamConfig> ownRanges = new HashMap<>();
+
     private final boolean isPersistent;
 
     /** The probability that a message is lost. */
@@ -65,6 +71,8 @@ final class SimulatedAddresses {
     long grants;
     long killed;
     long unanswered;
+    long writes;
+    final List<Reason> refusals = new ArrayList<>();
 
     /** Thrown to simulate an immediate process exit. */
     private static final class Killed extends RuntimeException {
@@ -137,13 +145,18 @@ final class SimulatedAddresses {
         boolean isDiskFull;
         String lastReason = "";
         private int part;
+        private final Set<String> left = new HashSet<>();
 
         SimulatedNode(String name) throws IOException {
             this.name = name;
             this.errors = new ErrorLog(name);
-            this.tables = new SimulatedTables(name, time.now());
+            this.tables = new SimulatedTables(name, time.now(), this::onRemoved);
             AddressLedger ledger = GossipedAddresses.ledger(
-                    name, config.ranges(), this, SimulatedAddresses.this::wallMillis, time::now);
+                    name,
+                    ownRanges.getOrDefault(name, config.ranges()),
+                    this,
+                    SimulatedAddresses.this::wallMillis,
+                    time::now);
             var times = new AddressTimes(
                     time.now(),
                     false,
@@ -151,7 +164,12 @@ final class SimulatedAddresses {
                     Duration.ofSeconds(1).toNanos(),
                     config.patience().toNanos(),
                     config.reclaimAfter().toNanos());
-            this.protocol = new AddressProtocol(name, ledger, this, this, times, time::now, wallMillis() << 10, errors);
+            this.protocol =
+                    new AddressProtocol(name, ledger, this, this, times, time::now, wallMillis() << 10, false, errors);
+        }
+
+        private void onRemoved(RowChange.Removed removed) {
+            time.after(1, () -> runTask(() -> protocol.onRemoved(removed)));
         }
 
         private void begin() {
@@ -187,7 +205,7 @@ final class SimulatedAddresses {
             runTask(() -> protocol.open(asked, NetworkOptions.DEFAULT, outcome -> {
                 if (outcome instanceof NetworkDefinitions.Outcome.Opened(var record)) {
                     open = record.complete(asked);
-                } else if (outcome instanceof NetworkDefinitions.Outcome.Refused(var reason)) {
+                } else if (outcome instanceof NetworkDefinitions.Outcome.Refused(var _, var reason)) {
                     lastReason = reason;
                 }
             }));
@@ -212,7 +230,7 @@ final class SimulatedAddresses {
                 attaching.remove(endpoint);
                 switch (outcome) {
                     case AddressRequests.Outcome.Allocated(var addresses) -> attached(endpoint, addresses);
-                    case AddressRequests.Outcome.Refused _ -> {}
+                    case AddressRequests.Outcome.Refused(var code, var _) -> refusals.add(code);
                     case AddressRequests.Outcome.TimedOut(var reason) -> {
                         unanswered++;
                         lastReason = reason;
@@ -233,6 +251,30 @@ final class SimulatedAddresses {
             endpoints.put(endpoint, addresses);
             Vni vni = Objects.requireNonNull(Objects.requireNonNull(open).vni());
             put(EndpointRecord.TABLE, RowKey.of(vni, endpoint), new EndpointRecord(vni, 0, addresses).encode());
+        }
+
+        /** Obtains addresses without announcing them, and adds them to the returned list when they arrive. */
+        List<IpAddress> allocate(String holder, List<IpAddress> wanted) {
+            var result = new ArrayList<IpAddress>();
+            runTask(() -> protocol.attach(NETWORK, holder, wanted, true, outcome -> {
+                if (outcome instanceof AddressRequests.Outcome.Allocated(var addresses)) {
+                    result.addAll(addresses);
+                }
+            }));
+            return result;
+        }
+
+        void abandon(String holder) {
+            runTask(() -> protocol.abandon(NETWORK, holder));
+        }
+
+        Optional<String> missingOwner() {
+            return protocol.missingOwner(NETWORK);
+        }
+
+        /** Returns the network's owner in this node's view. */
+        String owner() {
+            return protocol.definitions().find(NETWORK).orElseThrow().owner();
         }
 
         /** Delivers a message from an arbitrary sender. */
@@ -265,8 +307,10 @@ final class SimulatedAddresses {
             presenceChanged();
         }
 
-        /** Leaves the cluster, which the protocol does not distinguish from a crash. */
+        /** Shuts down gracefully. The nodes that it reaches learn that it has left. */
         void leave() {
+            runTask(protocol::saveDeferredChanges);
+            up().stream().filter(each -> reaches(this, each)).forEach(each -> each.left.add(name));
             crash();
         }
 
@@ -286,6 +330,7 @@ final class SimulatedAddresses {
             if (isDiskFull) {
                 throw new IOException("no space left");
             }
+            writes++;
             boolean isKilled = random.nextDouble() < kills;
             if (isKilled && random.nextBoolean()) {
                 throw new Killed();
@@ -300,12 +345,14 @@ final class SimulatedAddresses {
 
         // ---- gossip tables
 
-        void put(String table, String key, Bytes value) {
+        @Override
+        public void put(String table, String key, Bytes value) {
             tables.put(table, key, value);
             tell();
         }
 
-        private void remove(String table, String key) {
+        @Override
+        public void remove(String table, String key) {
             tables.remove(table, key);
             tell();
         }
@@ -346,9 +393,10 @@ final class SimulatedAddresses {
         private void look(String other) {
             SimulatedNode seen = node(other);
             if (seen != this && reaches(this, seen)) {
+                left.remove(other);
                 tables.joined(other);
             } else {
-                tables.gone(other);
+                tables.gone(other, left.contains(other) ? RowChange.Cause.OWNER_LEFT : RowChange.Cause.OWNER_FAILED);
             }
         }
 
@@ -370,6 +418,16 @@ final class SimulatedAddresses {
         @Override
         public boolean isAlive(String node) {
             return tables.isAlive(node);
+        }
+
+        @Override
+        public Collection<Row> rows(String table, String key) {
+            return tables.rows(table, key);
+        }
+
+        @Override
+        public boolean hasLeft(String node) {
+            return left.contains(node);
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.dunlin.node.state.addresses;
 
 import io.dunlin.gossip.Row;
+import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.NetworkRecord;
@@ -14,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One node's view in {@link SimulatedAddresses}: its own rows, the other nodes' rows, and which nodes are alive. */
@@ -22,9 +25,12 @@ final class SimulatedTables {
     private static final Comparator<Row> ORDER =
             Comparator.comparing(Row::key).thenComparingLong(Row::generation).thenComparing(Row::owner);
 
+    private static final Set<String> WATCHED = Set.of(EndpointRecord.TABLE, ServiceRecord.TABLE, RetainedRecord.TABLE);
+
     private final String name;
     private final Map<String, Snapshot> known = new HashMap<>();
     private final Set<String> alive = new HashSet<>();
+    private final Consumer<RowChange.Removed> removals;
     private Snapshot own;
     private Collection<Row> networks = List.of();
 
@@ -37,8 +43,9 @@ final class SimulatedTables {
         }
     }
 
-    SimulatedTables(String name, long generation) {
+    SimulatedTables(String name, long generation, Consumer<RowChange.Removed> removals) {
         this.name = name;
+        this.removals = removals;
         this.own = new Snapshot(generation, 0, Map.of());
     }
 
@@ -64,9 +71,31 @@ final class SimulatedTables {
     /** Stores a node's rows unless newer ones are already known. */
     void learn(String owner, Snapshot snapshot) {
         if (owner.equals(name) ? snapshot.equals(own) : snapshot.isNewerThan(known.get(owner))) {
-            known.put(owner, snapshot);
+            Snapshot before = known.put(owner, snapshot);
             networks = rows(NetworkRecord.TABLE);
+            if (before != null && (owner.equals(name) || alive.contains(owner))) {
+                reportRemovals(before, snapshot.rows().keySet(), RowChange.Cause.REMOVED);
+            }
         }
+    }
+
+    private void reportRemovals(Snapshot before, Set<String> remaining, RowChange.Cause cause) {
+        new TreeMap<>(before.rows()).forEach((key, row) -> {
+            if (WATCHED.contains(row.table()) && !remaining.contains(key)) {
+                removals.accept(new RowChange.Removed(row, cause));
+            }
+        });
+    }
+
+    Collection<Row> rows(String table, String key) {
+        var rows = new TreeSet<>(ORDER);
+        known.forEach((owner, snapshot) -> {
+            Row row = snapshot.rows().get(table + " " + key);
+            if (row != null && (owner.equals(name) || alive.contains(owner))) {
+                rows.add(row);
+            }
+        });
+        return rows;
     }
 
     Map<String, Snapshot> known() {
@@ -110,8 +139,11 @@ final class SimulatedTables {
         networks = rows(NetworkRecord.TABLE);
     }
 
-    void gone(String other) {
-        alive.remove(other);
+    void gone(String other, RowChange.Cause cause) {
+        Snapshot last = known.get(other);
+        if (alive.remove(other) && last != null) {
+            reportRemovals(last, Set.of(), cause);
+        }
         networks = rows(NetworkRecord.TABLE);
     }
 
