@@ -44,7 +44,7 @@ final class IpamCommand extends CommandGroup {
             description = {
                 "Release the addresses of a permanently failed node.",
                 "Applies to the networks whose addresses this node allocates. Without this command, the addresses are released after pools.reclaimAfter. The addresses of a"
-                        + " live node are never released."
+                        + " live node are never released. If the failed node owns a network, this node may then take over without a majority."
             },
             footer = {"  overlay-node ipam reclaim host3", "  overlay-node ipam reclaim host3 --node host1 --json"})
     static final class Reclaim extends ClientCommand {
