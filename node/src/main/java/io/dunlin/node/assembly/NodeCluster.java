@@ -94,6 +94,9 @@ final class NodeCluster {
 
     void start(LostPeers.Node forLostPeers, ClusterKeys.Node forKeys, PathProber.Node forProbes) throws IOException {
         NodeConfig config = env.config();
+        if (managers == null) {
+            GossipedAddresses.requireUnusedStateFile(config);
+        }
         prober.watch(
                 () -> env.platform().underlayMtu(env.dataPath()),
                 vtep -> env.platform().pathMtu(env.dataPath(), vtep),

@@ -218,7 +218,7 @@ public final class LocalServices {
                 }
             }
         } catch (RuntimeException e) {
-            membership.addresses().detach(network.name(), holder);
+            membership.addresses().abandon(network.name(), holder);
             throw e;
         }
     }
