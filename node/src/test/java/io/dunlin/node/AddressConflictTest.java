@@ -286,6 +286,31 @@ class AddressConflictTest {
     }
 
     @Test
+    void anAddressThatBothSidesOfAPartitionAllocateIsAProblemUntilItsEndpointIsDetached() throws Exception {
+        OverlayNetwork creator = start(false, SUBNET, NodeOptions.DEFAULT);
+        OverlayNetwork successor = start(false, SUBNET, NodeOptions.DEFAULT);
+        awaitRoute(creator, successor.attach(EndpointSpec.named("early").inMemory()));
+
+        cutOff.add(nodes.getFirst().dataPath().toInetAddress());
+        await(() -> nodes.getLast().health().problems().toString().contains("n1"));
+        Endpoint late = successor.attach(EndpointSpec.named("late").inMemory());
+        Endpoint duplicate = creator.attach(EndpointSpec.named("e0").inMemory());
+        for (int i = 1; !address(duplicate).equals(address(late)); i++) {
+            duplicate = creator.attach(EndpointSpec.named("e" + i).inMemory());
+        }
+
+        cutOff.clear();
+        Endpoint rejected = duplicate;
+        await(() -> rejected.refusal().isPresent());
+        assertThat(nodes.getFirst().health().problems())
+                .anyMatch(problem -> problem.subject()
+                        .equals("endpoint net/" + rejected.spec().name()));
+
+        rejected.close();
+        await(() -> nodes.stream().allMatch(node -> node.health().problems().isEmpty()));
+    }
+
+    @Test
     void aFailedProgramIsAProblemOnlyIfItLeavesAServiceWithoutBackends() throws Exception {
         OverlayNetwork first = start(false);
         first.service(ServiceSpec.named("web"));

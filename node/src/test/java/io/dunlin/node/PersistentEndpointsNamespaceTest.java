@@ -37,6 +37,7 @@ class PersistentEndpointsNamespaceTest {
     private static final EndpointOptions PERSISTENT = EndpointOptions.DEFAULT.persistent();
 
     private final List<OverlayNode> nodes = new ArrayList<>();
+    private NodeOptions options = NodeOptions.DEFAULT;
     private Hosts hosts;
     private NamespaceLab lab;
     private Path files;
@@ -60,12 +61,14 @@ class PersistentEndpointsNamespaceTest {
     }
 
     private OverlayNetwork start(String name, int workers) throws IOException {
-        nodes.add(OverlayNode.start(NodeConfig.named(name)
-                .dataPath("127.0.231." + (nodes.size() + 1))
-                .underlayMtu(1500)
-                .socket(SocketKind.LINUX)
-                .workers(workers)
-                .names(new NamesConfig(null, 5, files))));
+        nodes.add(OverlayNode.start(
+                NodeConfig.named(name)
+                        .dataPath("127.0.231." + (nodes.size() + 1))
+                        .underlayMtu(1500)
+                        .socket(SocketKind.LINUX)
+                        .workers(workers)
+                        .names(new NamesConfig(null, 5, files)),
+                options));
         return nodes.getLast().network(NETWORK);
     }
 
@@ -223,6 +226,16 @@ class PersistentEndpointsNamespaceTest {
 
         assertReaches("b", next.attach(spec("a"), PERSISTENT));
         assertThat(configuration("a")).doesNotContain("10.0.0.2/", "fd00::2/");
+    }
+
+    @Test
+    void aSelfAssigningNodeKeepsTheAddressesOfItsDevices() throws Exception {
+        options = NodeOptions.DEFAULT.selfAssigning();
+        start("host", 1).attach(spec("a").address("10.0.0.77").address("fd00::77"), PERSISTENT);
+        String configured = configuration("a");
+
+        restart("host", 1).attach(spec("a"), PERSISTENT);
+        assertThat(configuration("a")).isEqualTo(configured);
     }
 
     @Test

@@ -164,7 +164,10 @@ public final class LocalEndpoints {
                 return attachAllocated(request.withAddresses(reserved));
             }
             AddressAuthority addresses = membership.addresses();
-            List<IpAddress> allocated = reservations.assignment().allocate(endpoint.name(), wantedAddresses(request));
+            if (request.isDynamic() && options.isPersistent()) {
+                reservations.prefer(endpoint.name(), devices.leftoverAddresses(endpoint));
+            }
+            List<IpAddress> allocated = reservations.assignment().allocate(endpoint.name(), endpoint.addresses());
             try {
                 return attachAllocated(request.withAddresses(allocated));
             } catch (IOException | RuntimeException e) {
@@ -176,20 +179,6 @@ public final class LocalEndpoints {
                 attaching.remove(endpoint.name());
             }
         }
-    }
-
-    /** Returns the specified addresses, or else those of the device to adopt, if they are still free. */
-    private List<IpAddress> wantedAddresses(EndpointRequest request) throws IOException {
-        if (!request.isDynamic()
-                || !request.options().isPersistent()
-                || membership.managers().isPresent()) {
-            return request.spec().addresses();
-        }
-        List<IpAddress> previous = devices.leftoverAddresses(request.spec());
-        return previous.size() == network.spec().subnets().size()
-                        && previous.stream().allMatch(network::isUnassigned)
-                ? previous
-                : List.of();
     }
 
     private Attachment attachAllocated(EndpointRequest request) throws IOException {

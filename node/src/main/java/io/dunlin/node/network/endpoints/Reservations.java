@@ -25,6 +25,18 @@ public record Reservations(NodeLock lock, NodeMembership membership, NetworkStat
         }
     }
 
+    /** Makes the endpoint's next allocation ask for the addresses that its device still has, if they are free. */
+    public void prefer(String endpoint, List<IpAddress> previous) {
+        synchronized (lock) {
+            long families = previous.stream().map(IpAddress::isIpv4).distinct().count();
+            if (families == previous.size()
+                    && families == network.spec().subnets().size()
+                    && previous.stream().allMatch(network::isUnassigned)) {
+                membership.addresses().prefer(network.name(), endpoint, previous);
+            }
+        }
+    }
+
     public void unreserve(String endpoint) {
         synchronized (lock) {
             if (network.endpoint(endpoint) == null) {

@@ -84,6 +84,12 @@ public interface AddressAuthority {
     default void expect(String network, String endpoint) {}
 
     /**
+     * Makes an endpoint's next {@link #attach} ask for these addresses first. They yield to any other holder. A swarm's
+     * managers remember an endpoint's addresses themselves. Does not block.
+     */
+    default void prefer(String network, String endpoint, List<IpAddress> addresses) {}
+
+    /**
      * Returns whether every node gets a service from this authority, and the cluster is too large for each node to
      * announce it through gossip as well. Does not block.
      */

@@ -133,6 +133,10 @@ final class AddressProtocol {
         requests.detach(network, endpoint, now());
     }
 
+    void prefer(String network, String endpoint, List<IpAddress> addresses) {
+        ledger.local().putClaim(network, endpoint, addresses);
+    }
+
     void abandon(String network, String endpoint) {
         requests.abandon(network, endpoint, now());
     }

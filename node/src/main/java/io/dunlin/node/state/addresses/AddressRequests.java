@@ -325,7 +325,8 @@ final class AddressRequests {
     /** Keeps a request from timing out or backing off while the network changes its owner. */
     private void awaitSuccession(Attachment attachment, long now) {
         if (succession.isInProgress(attachment.network) && now - attachment.requestedAt < times.successionNanos()) {
-            attachment.deadline = now + times.timeoutNanos() + times.settleNanos();
+            // The new owner can only answer a retransmission, which a short timeout must not preempt.
+            attachment.deadline = now + 2 * INITIAL_BACKOFF.toNanos() + times.timeoutNanos() + times.settleNanos();
             attachment.askedAt = now;
             attachment.backoffNanos = INITIAL_BACKOFF.toNanos();
         }
@@ -375,15 +376,23 @@ final class AddressRequests {
             return;
         }
         abandon(attachment.network, attachment.endpoint, now); // The request may still be granted.
-        String reason = self.equals(owner)
-                ? "this node allocates the addresses of network \"" + attachment.network
-                        + "\" but cannot save them: see its log for the cause, such as a full disk"
-                : "node " + owner + ", which owns network \"" + attachment.network
-                        + "\" and allocates its addresses, did not answer: "
-                        + succession
-                                .obstacle(attachment.network)
-                                .orElse("start that node, check its disk, or assign static addresses to the endpoint");
-        attachment.done.accept(new Outcome.TimedOut(reason));
+        attachment.done.accept(new Outcome.TimedOut(describeSilence(attachment.network, owner)));
+    }
+
+    private String describeSilence(String network, @Nullable String owner) {
+        if (!self.equals(owner)) {
+            return "node " + owner + ", which owns network \"" + network
+                    + "\" and allocates its addresses, did not answer: "
+                    + succession
+                            .obstacle(network)
+                            .orElse("start that node, check its disk, or assign static addresses to the endpoint");
+        }
+        if (succession.isCollecting(network)) {
+            return "this node is taking over network \"" + network
+                    + "\", and is still waiting for the other hosts: try again";
+        }
+        return "this node allocates the addresses of network \"" + network
+                + "\" but cannot save them: see its log for the cause, such as a full disk";
     }
 
     void onResponse(String from, Attempt attempt, Content content, long now) {

@@ -263,7 +263,7 @@ public final class GossipedAddresses implements AddressAuthority {
         try {
             return await(what, result, timeout);
         } catch (TimeoutException e) {
-            throw new IllegalStateException(describeTimeout(what, timeout), e);
+            throw new RefusedException(Reason.UNAVAILABLE, describeTimeout(what, timeout), e);
         }
     }
 
@@ -280,9 +280,7 @@ public final class GossipedAddresses implements AddressAuthority {
             throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            var refused = new RefusedException(Reason.INTERRUPTED, "interrupted while waiting for " + what);
-            refused.initCause(e);
-            throw refused;
+            throw new RefusedException(Reason.INTERRUPTED, "interrupted while waiting for " + what, e);
         } finally {
             pending.remove(result);
         }
@@ -394,6 +392,15 @@ public final class GossipedAddresses implements AddressAuthority {
     @Override
     public void claimStatic(String network, Map<String, List<IpAddress>> endpoints) {
         claimAddresses(network, endpoints, true);
+    }
+
+    @Override
+    public void prefer(String network, String endpoint, List<IpAddress> addresses) {
+        if (isSelfAssigning(network) && !hasLiveOwner(network)) {
+            claimStatic(network, Map.of(endpoint, addresses));
+        } else {
+            agent.execute(() -> protocol.prefer(network, endpoint, addresses));
+        }
     }
 
     private void claimAddresses(String network, Map<String, List<IpAddress>> holders, boolean isQuiet) {
