@@ -13,7 +13,6 @@ import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.VxlanHeader;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -236,18 +235,15 @@ public record NodeConfig(
     }
 
     /**
-     * Enables discovery of other nodes and their endpoints through gossip, with the given settings. The order of the
-     * setters does not matter: seeds that were set before are kept, and so is the key, unless these settings have one.
+     * Enables discovery of other nodes and their endpoints through gossip, with the given settings. The seeds and
+     * the key that were set before are kept, unless these settings have their own.
      */
     public NodeConfig gossip(GossipConfig gossip) {
         requireNonNull(gossip, "gossip is null: pass its settings, or omit gossip() for a node without gossip");
         GossipConfig before = gossipOrDefault();
         KeyRing ring = before.keyRing();
         GossipConfig keyed = ring == null || gossip.keyRing() != null ? gossip : gossip.encrypted(ring);
-        var seeds = new ArrayList<>(before.seeds());
-        seeds.removeAll(gossip.seeds());
-        seeds.addAll(gossip.seeds());
-        return with(builder -> builder.gossip = keyed.seeds(seeds));
+        return with(builder -> builder.gossip = gossip.seeds().isEmpty() ? keyed.seeds(before.seeds()) : keyed);
     }
 
     private GossipConfig gossipOrDefault() {

@@ -23,7 +23,7 @@ public final class NodeHealth {
 
     NodeHealth() {}
 
-    /** Sets the check for a problem that keeps the sources from answering, and is therefore reported alone. */
+    /** Sets the check for a problem that keeps the sources from answering, and is therefore the only one reported. */
     void preempt(Supplier<Optional<Problem>> check) {
         blockage = check;
     }

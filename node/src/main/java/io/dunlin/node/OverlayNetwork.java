@@ -137,9 +137,10 @@ public final class OverlayNetwork implements AutoCloseable {
      *
      * @throws IllegalArgumentException if an address is not in this network, or the node cannot create this kind of
      *     device
-     * @throws IllegalStateException if the name or an address is in use, no address is free, or the network is closed
-     * @throws IOException if a system call fails or the network's owner does not respond; all partial changes are
-     *     undone
+     * @throws RefusedException if the name or an address is in use, no address is free, the thread is interrupted, or the
+     *     network is closed
+     * @throws AllocationTimeoutException if the network's owner does not respond, and no other node takes over
+     * @throws IOException if a system call fails; all partial changes are undone
      */
     public Endpoint attach(EndpointSpec endpoint) throws IOException {
         return attach(endpoint, EndpointOptions.DEFAULT);
@@ -149,7 +150,7 @@ public final class OverlayNetwork implements AutoCloseable {
      * Attaches an endpoint with additional options.
      *
      * @throws IllegalArgumentException as for {@link #attach(EndpointSpec)}, or if the endpoint cannot have the
-     *     requested gateway
+     *     requested gateway or cannot be persistent
      */
     public Endpoint attach(EndpointSpec endpoint, EndpointOptions options) throws IOException {
         var request = new EndpointRequest(endpoint, options, endpoint.isForSockets(), options.outlivesNode());
@@ -178,8 +179,8 @@ public final class OverlayNetwork implements AutoCloseable {
      *
      * @param reservation the reservation name, which must be unique among this node's endpoints and reservations
      * @param wanted the addresses to reserve, or an empty list to allocate one from each subnet
-     * @throws IllegalStateException if another endpoint uses an address, no address is free, or the network is closed
-     * @throws IOException if the network's owner does not respond
+     * @throws RefusedException if another endpoint uses an address, no address is free, or the network is closed
+     * @throws AllocationTimeoutException if the network's owner does not respond
      */
     public List<IpAddress> reserveAddresses(String reservation, List<IpAddress> wanted) throws IOException {
         return network.reservations().reserveAddresses(reservation, wanted);
@@ -217,9 +218,9 @@ public final class OverlayNetwork implements AutoCloseable {
      * virtual IPs, the network's owner node allocates them, which may block for a few seconds.
      *
      * @throws IllegalArgumentException if a virtual IP is not valid in this network
-     * @throws IllegalStateException if this node already announces the service, the existing service differs from the
+     * @throws RefusedException if this node already announces the service, the existing service differs from the
      *     specification, a virtual IP is in use, no address is free, or the network is closed
-     * @throws IOException if the network's owner does not respond; all partial changes are rolled back
+     * @throws AllocationTimeoutException if the network's owner does not respond; all partial changes are rolled back
      */
     public OverlayService service(ServiceSpec service) throws IOException {
         return OverlayService.of(network.services().add(service));

@@ -382,7 +382,7 @@ public final class OverlayNode implements AutoCloseable {
      * {@linkplain PoolsConfig#stateFile state file}. The leftovers of other nodes are not touched.
      *
      * @return the number of deleted devices
-     * @throws IllegalStateException if the node is closed
+     * @throws RefusedException if the node is closed
      * @since 0.7.0
      */
     public int removeLeftovers() throws IOException {

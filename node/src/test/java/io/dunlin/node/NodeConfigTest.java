@@ -58,8 +58,8 @@ class NodeConfigTest {
         Path file = privateFile(directory, Base64.getEncoder().encodeToString(key) + "\r\n");
         List<UnaryOperator<NodeConfig>> setters = List.of(
                 config -> config.keyFile(file),
-                config -> config.join("one"),
-                config -> config.gossip(GossipConfig.named("a").label("shop").join("two")));
+                config -> config.join("one", "two"),
+                config -> config.gossip(GossipConfig.named("a").label("shop")));
 
         for (String order : List.of("012", "021", "102", "120", "201", "210")) {
             NodeConfig config = CONFIG;
@@ -75,14 +75,15 @@ class NodeConfigTest {
     }
 
     @Test
-    void changedGossipSettingsRepeatNoSeedAndMayReplaceTheKey() {
+    void changedGossipSettingsMayReplaceTheSeedsAndTheKey() {
         KeyRing second = KeyRing.of("2".repeat(16).getBytes(UTF_8));
         GossipConfig first = GossipConfig.named("a")
                 .join("one")
                 .encrypted(KeyRing.of("1".repeat(16).getBytes(UTF_8)));
 
-        assertThat(CONFIG.gossip(first).gossip(first.encrypted(second)).gossip())
-                .isEqualTo(first.encrypted(second));
+        GossipConfig changed = GossipConfig.named("a").join("two").encrypted(second);
+
+        assertThat(CONFIG.gossip(first).gossip(changed).gossip()).isEqualTo(changed);
     }
 
     @Test
