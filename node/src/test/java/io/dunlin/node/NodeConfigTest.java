@@ -63,8 +63,8 @@ class NodeConfigTest {
 
         for (String order : List.of("012", "021", "102", "120", "201", "210")) {
             NodeConfig config = CONFIG;
-            for (char index : order.toCharArray()) {
-                config = setters.get(index - '0').apply(config);
+            for (int i = 0; i < order.length(); i++) {
+                config = setters.get(order.charAt(i) - '0').apply(config);
             }
             GossipConfig gossip = Objects.requireNonNull(config.gossip());
             assertThat(gossip.label()).as(order).isEqualTo("shop");
