@@ -1,3 +1,5 @@
+import module java.base;
+
 import io.dunlin.metrics.Exposition;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.*;
@@ -51,23 +53,26 @@ class SandboxRuntime {
 
     /** Adopts the devices of the sandboxes that still exist, and then removes what is left of the others. */
     void recover() throws IOException {
+        var wanted = new TreeSet<String>();
         try (var files = Files.newDirectoryStream(sandboxes)) {
             for (Path file : files) {
                 String name = file.getFileName().toString();
                 if (Files.exists(Path.of("/run/netns", name))) {
-                    IO.println(answer("attach", name, Files.readString(file)));
+                    IO.println(attach(name, Files.readString(file))); // A failure ends this run, and keeps all devices.
+                    wanted.add(Files.readString(file));
                 } else {
                     Files.delete(file);
                 }
             }
         }
+        for (String service : wanted) declare(service);
         IO.println("recovered " + endpoints.size() + " sandboxes, and removed " + node.removeLeftovers() + " leftovers");
     }
 
     String answer(String... words) {
         try {
             return switch (words[0] + "/" + words.length) {
-                case "attach/2", "attach/3" -> attach(words[1], words.length == 3 ? words[2] : "");
+                case "attach/2", "attach/3" -> attach(words[1], declare(words.length == 3 ? words[2] : ""));
                 case "detach/2" -> detach(words[1]);
                 case "problems/1" -> "problems: " + node.health().problems();
                 case "metrics/1" -> new Exposition(node).text(TextFormat.OPENMETRICS);
@@ -82,12 +87,16 @@ class SandboxRuntime {
         }
     }
 
-    String attach(String name, String service) throws IOException {
-        var spec = EndpointSpec.named(name).namespace("/run/netns/" + name);
+    String declare(String service) throws IOException {
         if (!service.isEmpty() && !services.contains(service)) {
             IO.println("service " + service + " is at " + network.service(ServiceSpec.named(service).port(80)).vips());
             services.add(service);
         }
+        return service;
+    }
+
+    String attach(String name, String service) throws IOException {
+        var spec = EndpointSpec.named(name).namespace("/run/netns/" + name);
         Endpoint endpoint = network.attach(service.isEmpty() ? spec : spec.service(service), EndpointOptions.DEFAULT.persistent());
         endpoints.put(name, endpoint);
         if (Files.notExists(sandboxes.resolve(name))) Files.writeString(sandboxes.resolve(name), service);
@@ -103,10 +112,6 @@ class SandboxRuntime {
     }
 
     static void close(OverlayNode node) {
-        try {
-            node.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        try { node.close(); } catch (IOException e) { throw new UncheckedIOException(e); }
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.dunlin.lb.Backend;
 import io.dunlin.node.NodeConfig.SocketKind;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
@@ -197,6 +198,34 @@ class PersistentEndpointsNamespaceTest {
         assertThat(openFiles()).doesNotContainAnyElementsOf(namespaces);
         next.attach(spec("a"), PERSISTENT);
         assertThat(nodes.getLast().health().problems()).isEmpty();
+    }
+
+    @Test
+    void aBackendWithoutItsDeviceIsUnhealthyAndAProblemUntilItIsDetached() throws Exception {
+        OverlayNetwork network = start("host", 2);
+        network.service(ServiceSpec.named("web"));
+        Endpoint persistent = network.attach(spec("a").service("web"), PERSISTENT);
+        Endpoint ordinary = network.attach(spec("b").service("web"));
+        assertThat(healthyBackends(network)).isEqualTo(2);
+
+        lab.remove("a");
+        lab.ip("b", "link", "del", "dunlin0");
+        await(() -> healthyBackends(network) == 0);
+        NodeHealth health = nodes.getLast().health();
+        await(() -> health.problems().stream()
+                .map(Problem::subject)
+                .toList()
+                .containsAll(List.of("endpoint boxes/a", "endpoint boxes/b")));
+
+        persistent.close();
+        ordinary.close();
+        assertThat(health.problems()).noneMatch(problem -> problem.subject().startsWith("endpoint"));
+    }
+
+    private static long healthyBackends(OverlayNetwork network) {
+        return network.services().status("web").orElseThrow().backends().stream()
+                .filter(backend -> backend.state() == Backend.State.HEALTHY)
+                .count();
     }
 
     private String inodeOf(String box) throws IOException {

@@ -107,10 +107,14 @@ final class NamespaceFile {
         owners.put(namespace, owner);
     }
 
-    /** Returns whether an earlier process has left the file for this owner, and this instance has not taken it over. */
+    /** Returns whether an earlier process has left the file for this owner, and this instance has no use for it. */
     boolean isLeftover(String namespace, String owner) throws IOException {
         List<String> lines = markerOf(target(namespace));
-        return !isWritten(namespace) && lines.size() == MARKER_LINES && WritingProcess.isFor(lines.getLast(), owner);
+        // A full disk may have kept this instance from taking over a file that it needs.
+        return !isWritten(namespace)
+                && !owners.containsKey(namespace)
+                && lines.size() == MARKER_LINES
+                && WritingProcess.isFor(lines.getLast(), owner);
     }
 
     private byte[] content(String namespace, boolean isOwnDirectory, String text) {

@@ -137,7 +137,7 @@ public final class NamespaceResolvConf {
 
     /**
      * Removes the files that earlier processes have made {@linkplain #persist persistent} for this owner, except those
-     * that have since been written again.
+     * that this instance has written or made persistent.
      *
      * @throws IOException if a file cannot be removed; the other files are still removed
      * @since 0.7.0

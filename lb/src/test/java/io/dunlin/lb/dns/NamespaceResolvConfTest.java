@@ -223,7 +223,7 @@ class NamespaceResolvConfTest {
     void aPersistentFileOutlivesItsProcessUntilItsOwnerRemovesItOrTheHostReboots() throws IOException {
         WritingProcess exited = processIn("1", "monday");
         var killed = files("node-01", exited);
-        for (String namespace : List.of("adopted", "left", "foreign")) {
+        for (String namespace : List.of("adopted", "unwritable", "left", "foreign")) {
             killed.persist(namespace, namespace.equals("foreign") ? "another cluster" : "this cluster");
             write(killed, namespace);
         }
@@ -231,12 +231,13 @@ class NamespaceResolvConfTest {
         var next = files("node-01", exited);
         next.setAsideAbandoned();
         next.removeAbandoned();
-        assertThat(names(root)).containsExactlyInAnyOrder("adopted", "left", "foreign");
+        assertThat(names(root)).containsExactlyInAnyOrder("adopted", "unwritable", "left", "foreign");
 
         next.persist("adopted", "this cluster");
         assertThat(write(next, "adopted")).isEqualTo(Outcome.TAKEN_OVER);
+        next.persist("unwritable", "this cluster");
         next.removeLeftovers("this cluster");
-        assertThat(names(root)).containsExactlyInAnyOrder("adopted", "foreign");
+        assertThat(names(root)).containsExactlyInAnyOrder("adopted", "unwritable", "foreign");
 
         files("node-02", processIn("1", "tuesday")).removeAbandoned();
         assertThat(names(root)).isEmpty();

@@ -16,6 +16,7 @@ import io.dunlin.node.RefusedException;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.diagnosis.AddressProblems;
+import io.dunlin.node.diagnosis.DeviceProblems;
 import io.dunlin.node.diagnosis.FlowReports;
 import io.dunlin.node.diagnosis.NodeExplainAdapter;
 import io.dunlin.node.diagnosis.NodeProblems;
@@ -298,6 +299,7 @@ public final class NodeAssembly {
                     traversal::problems,
                     multicast::problems,
                     this::storeProblems,
+                    new DeviceProblems(networks, nanoClock),
                     new AddressProblems(lock, membership, networks));
 
             // The cluster starts last, because its threads use all other parts.

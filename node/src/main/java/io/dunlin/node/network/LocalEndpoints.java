@@ -6,6 +6,7 @@ import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.RefusedException;
 import io.dunlin.node.background.RareEvents;
+import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.edge.dns.NodeDns;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.ConnectionProbes;
@@ -35,12 +36,14 @@ import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Traffic;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
@@ -195,16 +198,32 @@ public final class LocalEndpoints {
         EndpointSpec endpoint = request.spec();
         EndpointOptions options = request.options();
         // Create the device outside the lock: system calls are slow, and endpoints need not wait for each other.
-        PacketDevice device = devices.open(network.spec(), endpoint, options, network.mtu());
+        var failure = new CompletableFuture<IOException>();
+        PacketDevice device = devices.open(network.spec(), endpoint, options, network.mtu(), failure::complete);
         try {
             if (request.outlivesNode()) {
                 multicast.persist(network, endpoint, options, device);
             }
-            return register(request, device, multicast.addRoutes(network, endpoint, options));
+            Attachment attached = register(request, device, multicast.addRoutes(network, endpoint, options));
+            // The worker that notices the failure must not take the node's lock.
+            var _ = failure.thenAccept(cause -> BlockingThreads.builder()
+                    .name("dunlin-device-failure-" + endpoint.name())
+                    .start(RestartingLoop.of(() -> onDeviceFailed(attached, cause))));
+            return attached;
         } catch (IOException | RuntimeException e) {
             devices.keepIfAdopted(device, options);
             devices.release(device);
             throw e;
+        }
+    }
+
+    private void onDeviceFailed(Attachment endpoint, IOException cause) {
+        synchronized (lock) {
+            if (endpoint.equals(network.endpoint(endpoint.name()))) {
+                endpoint.setDeviceFailure(new Attachment.DeviceFailure(
+                        String.valueOf(cause.getMessage()), env.nanoClock().getAsLong()));
+                endpoint.health().onDeviceFailed();
+            }
         }
     }
 

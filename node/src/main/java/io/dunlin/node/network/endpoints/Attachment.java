@@ -54,6 +54,7 @@ public final class Attachment {
     private boolean isDeviceClosed;
 
     private volatile boolean isKept;
+    private volatile @Nullable DeviceFailure deviceFailure;
 
     /** Replaced under the node's lock if the endpoint moves to other addresses. */
     private volatile EndpointSpec spec;
@@ -71,6 +72,9 @@ public final class Attachment {
     /** Whether the application has requested the socket stack. */
     @GuardedBy("this")
     private boolean isSocketStackInUse;
+
+    /** Why and when a device has failed for good, usually because it was deleted with its namespace. */
+    public record DeviceFailure(String reason, long atNanos) {}
 
     public Attachment(
             NodeLock lock,
@@ -271,6 +275,14 @@ public final class Attachment {
     /** Returns the backend state, which is guarded by the node's lock. */
     public EndpointHealth health() {
         return health;
+    }
+
+    public Optional<DeviceFailure> deviceFailure() {
+        return Optional.ofNullable(deviceFailure);
+    }
+
+    public void setDeviceFailure(DeviceFailure failure) {
+        deviceFailure = failure;
     }
 
     public PacketDevice device() {

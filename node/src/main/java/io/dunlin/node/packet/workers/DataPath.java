@@ -51,6 +51,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -366,12 +367,16 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
         return counters;
     }
 
-    /** Starts reading packets from this worker's queue of the device. */
-    void register(PacketDevice device, String endpoint, int vni) throws IOException {
+    /**
+     * Starts reading packets from this worker's queue of the device.
+     *
+     * @param onFailure runs on the worker's thread if the device fails for good, and returns whether to log that
+     */
+    void register(PacketDevice device, String endpoint, int vni, Predicate<IOException> onFailure) throws IOException {
         PacketDevice queue = device.queue(number);
         Poller.Duty send = batchedDuty(
                 outboundBatch, this::usesBulkLinks, now -> outbound.run(queue, vni, table.getAcquire(), trace, now));
-        worker.add("endpoint \"" + endpoint + "\"", queue, send);
+        worker.add("endpoint \"" + endpoint + "\"", queue, send, onFailure);
         if (callers != null && queue instanceof MemoryDevice) {
             callers.addDevice(worker, queue, send);
         }

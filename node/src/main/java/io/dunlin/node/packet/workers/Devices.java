@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Opens the devices of a node's endpoints and registers them with the workers.
@@ -34,12 +35,19 @@ public record Devices(Platform platform, List<DataPath> dataPaths, boolean offlo
      * Creates an endpoint's device and registers it with the workers.
      *
      * @param network the network's specification, which must include its VNI
+     * @param onFailure runs on a worker's thread if the device fails for good, once for each queue, and returns
+     *     whether to log the failure
      */
-    public PacketDevice open(NetworkSpec network, EndpointSpec endpoint, EndpointOptions options, int mtu)
+    public PacketDevice open(
+            NetworkSpec network,
+            EndpointSpec endpoint,
+            EndpointOptions options,
+            int mtu,
+            Predicate<IOException> onFailure)
             throws IOException {
         PacketDevice device = create(network, endpoint, options, mtu);
         try {
-            serve(device, endpoint.name(), Objects.requireNonNull(network.vni()).value());
+            serve(device, endpoint.name(), Objects.requireNonNull(network.vni()).value(), onFailure);
             return device;
         } catch (IOException | RuntimeException e) {
             keepIfAdopted(device, options);
@@ -84,11 +92,16 @@ public record Devices(Platform platform, List<DataPath> dataPaths, boolean offlo
      * registered with one of the workers.
      */
     public void serve(PacketDevice device, String endpoint, int vni) throws IOException {
+        serve(device, endpoint, vni, _ -> true);
+    }
+
+    private void serve(PacketDevice device, String endpoint, int vni, Predicate<IOException> onFailure)
+            throws IOException {
         var registered = new ArrayList<DataPath>();
         try {
             captures.attached(device, endpoint, vni);
             for (DataPath path : pathsOf(device)) {
-                path.register(device, endpoint, vni);
+                path.register(device, endpoint, vni, onFailure);
                 registered.add(path);
             }
         } catch (IOException | RuntimeException e) {

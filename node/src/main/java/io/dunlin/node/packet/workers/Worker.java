@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * A data-path worker, running on a platform thread. Its duty cycle polls devices and sockets, and processes one or two
@@ -94,19 +95,36 @@ final class Worker implements AutoCloseable {
      * @param description a description of the device or socket, for the error log
      */
     void add(String description, Pollable source, Poller.Duty duty) throws IOException {
+        add(description, source, duty, _ -> true);
+    }
+
+    /**
+     * Like {@link #add(String, Pollable, Poller.Duty)}, but also reports a permanent failure.
+     *
+     * @param onFailure runs on the worker's thread, and returns whether to log the failure
+     */
+    void add(String description, Pollable source, Poller.Duty duty, Predicate<IOException> onFailure)
+            throws IOException {
         call(() -> {
-            register(description, source, duty);
+            register(description, source, duty, onFailure);
             return true;
         });
     }
 
     /** Does the same as {@link #add}, for a task that already runs on the worker's thread. */
     void register(String description, Pollable source, Poller.Duty duty) throws IOException {
+        register(description, source, duty, _ -> true);
+    }
+
+    private void register(String description, Pollable source, Poller.Duty duty, Predicate<IOException> onFailure)
+            throws IOException {
         poller.add(source, now -> {
             try {
                 return duty.run(now);
             } catch (IOException e) {
-                errors.record(description + " failed and has been disabled", e);
+                if (onFailure.test(e)) {
+                    errors.record(description + " failed and has been disabled", e);
+                }
                 unregister(source);
                 return 0;
             }

@@ -116,7 +116,10 @@ final class AddressAllocator {
         Allocation known = ledger.known(network, holder);
         boolean hasAllocation = known != null && (wanted.isEmpty() || wanted.equals(known.addresses()));
         boolean isCollecting = succession.isCollecting(network);
-        boolean mayAnswer = hasAllocation || (isCollecting ? !wanted.isEmpty() : definitions.mayAllocate(network, now));
+        boolean mayAnswer = hasAllocation
+                || (isCollecting
+                        ? !wanted.isEmpty()
+                        : definitions.mayAllocate(network, now) && !succession.mayHaveSuccessor(network));
         // A node whose announcements have not arrived yet may already use the address that would be allocated.
         boolean isPremature = !hasAllocation && wanted.isEmpty() && isAbsent(holder);
         if (!mayAnswer || isPremature) {

@@ -190,6 +190,7 @@ final class AddressProtocol {
     }
 
     private void handle(String from, Attempt attempt, Content content) {
+        succession.onRunning(now());
         switch (content) {
             case Content.Request(var wanted) -> allocator.onRequest(from, attempt, wanted, now());
             case Content.Release() -> allocator.onRelease(from, attempt);
@@ -221,6 +222,7 @@ final class AddressProtocol {
     }
 
     void tick() {
+        succession.onRunning(now());
         definitions.tick(now());
         succession.tick(requests, now());
         for (String network : succession.collecting()) {

@@ -63,6 +63,9 @@ final class Succession {
     private final Map<String, SuccessionRecord> published = new HashMap<>();
     private final Map<String, String> obstacles = new ConcurrentHashMap<>();
 
+    private long ranAt = AddressTimes.NEVER;
+    private long resumedAt = AddressTimes.NEVER;
+
     /** What this node knows about a network under one definition. */
     private static final class Term {
         final NetworkRecord definition;
@@ -121,7 +124,29 @@ final class Succession {
                 && (term.isVacant()
                         || term.isCollecting
                         || term.isOwnerCollecting
+                        || mayHaveSuccessor(network)
                         || cluster.isSuspected(term.definition.owner()));
+    }
+
+    /** Detects a pause of this process that was long enough for another node to take over. Call this before each task. */
+    void onRunning(long now) {
+        long longestTick = AddressAllocator.AUDIT_INTERVAL.toNanos();
+        if (ranAt != AddressTimes.NEVER && now - ranAt >= Math.max(times.graceNanos(), 2 * longestTick)) {
+            resumedAt = now;
+        } else if (resumedAt != AddressTimes.NEVER
+                && now - resumedAt >= times.timeoutNanos() / 2 + times.settleNanos()) {
+            resumedAt = AddressTimes.NEVER;
+        }
+        ranAt = now;
+    }
+
+    /** Returns whether this node has just resumed, and must hear from the network's other hosts before it allocates. */
+    boolean mayHaveSuccessor(String network) {
+        Term term = terms.get(network);
+        return resumedAt != AddressTimes.NEVER
+                && term != null
+                && term.definition.owner().equals(self)
+                && term.hosts.size() > 0;
     }
 
     /** Returns whether this node has taken over a network, and must not allocate in it yet. */

@@ -28,6 +28,7 @@ public final class EndpointHealth implements HealthChecks.Target {
 
     private BackendAdmission admission = BackendAdmission.ALL;
     private boolean isHealthy = true;
+    private boolean hasDeviceFailed;
 
     /** Whether the endpoint announces services that it has not been assigned to yet, and so must not receive flows. */
     private boolean awaitsAssignment;
@@ -57,6 +58,12 @@ public final class EndpointHealth implements HealthChecks.Target {
     /** Resets the endpoint to healthy, because it no longer has a health check. */
     public void reset() {
         isHealthy = true;
+    }
+
+    /** Makes the endpoint unhealthy for good, whatever its health check or its workload reports. */
+    public void onDeviceFailed() {
+        hasDeviceFailed = true;
+        onChanged.run();
     }
 
     public void setReadiness(Readiness readiness) {
@@ -96,6 +103,9 @@ public final class EndpointHealth implements HealthChecks.Target {
     }
 
     private ServiceRole withHealth(ServiceRole role) {
+        if (hasDeviceFailed) {
+            return role.state(State.UNHEALTHY);
+        }
         if (awaitsAssignment) {
             return role.state(State.HEALTHY).readiness(Readiness.STARTING);
         }

@@ -147,6 +147,9 @@ final class SimulatedAddresses {
         private int part;
         private final Set<String> left = new HashSet<>();
 
+        /** Whether the protocol misses its ticks. A partition must keep messages away meanwhile. */
+        boolean isPaused;
+
         SimulatedNode(String name) throws IOException {
             this.name = name;
             this.errors = new ErrorLog(name);
@@ -193,7 +196,9 @@ final class SimulatedAddresses {
         }
 
         private void tick() {
-            runTask(protocol::tick);
+            if (!isPaused) {
+                runTask(protocol::tick);
+            }
             if (isUp) {
                 time.after(TICK.toNanos(), this::tick);
             }

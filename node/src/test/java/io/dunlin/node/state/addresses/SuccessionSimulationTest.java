@@ -189,6 +189,21 @@ class SuccessionSimulationTest {
     }
 
     @Test
+    void anOwnerThatResumesFromAPauseLearnsOfItsSuccessorBeforeItAllocates() throws IOException {
+        start(2);
+        node(1).isPaused = true;
+        cluster.partition(Map.of("n1", 1));
+        attach(node(2), "e", 252);
+        cluster.run(ofMinutes(1));
+
+        cluster.partition(Map.of());
+        node(1).isPaused = false;
+        attach(node(1), "late", 1);
+        assertThat(node(1).endpoints).hasSize(1);
+        assertOwner("n2");
+    }
+
+    @Test
     void aNodeWhosePoolsExcludeTheSubnetIsPassedOver() throws IOException {
         cluster.ownRanges.put("n2", IpamConfig.of().pool("10.0.0.0/16", 24).exclude(Subnet.parse("10.0.0.128/25")));
         start(3);
