@@ -165,7 +165,7 @@
                   <shadedPattern>io.dunlin.agent.log.LibraryLogger</shadedPattern>
                 </relocation>
               </relocations>
-              <!-- Only Bouncy Castle is minimized. The other libraries load classes by name and are included whole. -->
+              <!-- Only Bouncy Castle is minimized, because the other libraries load classes by name. -->
               <minimizeJar>true</minimizeJar>
               <filters>
                 <filter>
@@ -197,6 +197,20 @@
                   <artifact>com.*:*</artifact>
                   <excludes>
                     <exclude>META-INF/LICENSE</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <!-- Caffeine has a class for each combination of features. The DNS cache has no weak or soft references. -->
+                  <artifact>com.github.ben-manes.caffeine:caffeine</artifact>
+                  <excludes>
+                    <exclude>**/cache/FD*.class</exclude>
+                    <exclude>**/cache/FS*.class</exclude>
+                    <exclude>**/cache/FW*.class</exclude>
+                    <exclude>**/cache/PD*.class</exclude>
+                    <exclude>**/cache/PW*.class</exclude>
+                    <exclude>**/cache/SI*.class</exclude>
+                    <exclude>**/cache/WI*.class</exclude>
+                    <exclude>**/cache/WS*.class</exclude>
                   </excludes>
                 </filter>
                 <filter>

@@ -40,6 +40,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- A module that only the agent uses. -->
+      <groupId>io.dunlin</groupId>
+      <artifactId>kubernetes</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- For the API of AgentCaller. -->
       <groupId>io.dunlin</groupId>
       <artifactId>agent</artifactId>
