@@ -140,7 +140,8 @@ public final class EndpointOptions {
      * Keeps the workload's device, addresses, routes and resolv.conf in place when the node is closed or killed, in any
      * network. Its packets are lost until the next node attaches the endpoint again and adopts the device, but
      * nothing becomes "unreachable". Closing the endpoint or its network still deletes the device, so close only the node before
-     * a restart. Afterwards, call {@link OverlayNode#removeLeftovers}.
+     * a restart. Afterwards, call {@link OverlayNode#removeLeftovers}. A node that is closed with a persistent endpoint does
+     * not leave its cluster, so its peers keep its routes and names, and report it as failed unless it returns.
      *
      * <p>Such an endpoint is also attached several times faster, because its device is created inside the workload's
      * namespace. In return, it keeps that namespace alive until it is closed. The device is deleted within two seconds

@@ -77,6 +77,7 @@ import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.identity.CallerFactory;
 import io.dunlin.node.state.identity.Identities;
 import io.dunlin.node.state.identity.IdentityTable;
+import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.peers.PeerVteps;
 import io.dunlin.node.state.queries.PeerQueries;
@@ -504,6 +505,9 @@ public final class NodeAssembly {
         sockets.shutDown(networks.endpoints());
         cluster.stop();
         policyStore.close();
+        if (networks.endpoints().stream().anyMatch(each -> each.options().isPersistent())) {
+            membership.member().ifPresent(ClusterMember::stopWithoutLeaving);
+        }
         synchronized (lock) {
             if (shutdown.isClosed()) {
                 return;

@@ -228,6 +228,11 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
     }
 
     @Override
+    public <T> T callBrieflyInNamespace(EndpointSpec.Place place, Callable<T> code) throws IOException {
+        return namespace(place).callBriefly(code);
+    }
+
+    @Override
     public byte @Nullable [] ping(IpAddress host, byte[] request) throws IOException {
         return Ping.ask(host, request, PING_SECONDS);
     }
@@ -236,6 +241,6 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
     public NamespaceInfo namespaceInfo(EndpointSpec.Place place, String ignoredDevice) throws IOException {
         return place instanceof EndpointSpec.Place.InMemory
                 ? NamespaceInfo.NONE
-                : callInNamespace(place, () -> NamespaceInfo.read(List.of(ignoredDevice)));
+                : callBrieflyInNamespace(place, () -> NamespaceInfo.read(List.of(ignoredDevice)));
     }
 }

@@ -171,6 +171,11 @@ public interface Platform {
      */
     <T> T callInNamespace(EndpointSpec.Place place, Callable<T> code) throws IOException;
 
+    /** Like {@link #callInNamespace}, but faster, for a few system calls that start no thread. */
+    default <T> T callBrieflyInNamespace(EndpointSpec.Place place, Callable<T> code) throws IOException {
+        return callInNamespace(place, code);
+    }
+
     /** Returns the MTU, in bytes, of the network interface to which the given address is assigned. */
     int underlayMtu(IpAddress address) throws IOException;
 

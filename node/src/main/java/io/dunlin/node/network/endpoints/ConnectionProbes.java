@@ -39,14 +39,12 @@ public final class ConnectionProbes {
                 || endpoint.options().looseDevice().isPresent()) {
             return;
         }
-        BlockingThreads.builder()
-                .name("dunlin-inherited-connections-" + endpoint.name())
-                .start(RestartingLoop.of(() -> {
-                    if (inNamespace(endpoint, KernelSocket::hasHadTcpConnections, false)) {
-                        InheritedConnections.probe(
-                                () -> list(endpoint), endpoint::staysAttachedFor, isTranslated, toWorkload);
-                    }
-                }));
+        if (inNamespace(endpoint, KernelSocket::hasHadTcpConnections, false)) {
+            BlockingThreads.builder()
+                    .name("dunlin-inherited-connections-" + endpoint.name())
+                    .start(RestartingLoop.of(() -> InheritedConnections.probe(
+                            () -> list(endpoint), endpoint::staysAttachedFor, isTranslated, toWorkload)));
+        }
     }
 
     private InheritedConnections list(Attachment endpoint) {
@@ -64,7 +62,7 @@ public final class ConnectionProbes {
 
     private <T> T inNamespace(Attachment endpoint, Callable<T> code, T fallback) {
         try {
-            return env.platform().callInNamespace(endpoint.spec().place(), code);
+            return env.platform().callBrieflyInNamespace(endpoint.spec().place(), code);
         } catch (IOException e) {
             // While a namespace is being deleted, its path is briefly a plain file.
             boolean hasWorkloadEnded =

@@ -13,8 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class RouteMonitor {
     /**
-     * The interval between route checks. Each check starts a thread in the workload's network namespace and makes a few
-     * system calls.
+     * The interval between route checks. Each check makes a few system calls in the workload's network namespace.
      */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 

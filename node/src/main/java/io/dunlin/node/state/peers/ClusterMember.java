@@ -504,6 +504,11 @@ public final class ClusterMember implements AutoCloseable {
         gossip.close();
     }
 
+    /** Stops gossip before a restart, so that the peers keep this node's routes, names and backends. */
+    public void stopWithoutLeaving() {
+        gossip.close();
+    }
+
     /** Leaves the cluster, which takes at most {@link #LEAVE_TIMEOUT}, and stops gossip. */
     @Override
     public void close() {

@@ -32,7 +32,7 @@ public record InterfaceRoutes(NetworkNamespace namespace, String device, List<Ci
      * destination.
      */
     public void restore(int metric) throws IOException {
-        namespace.call(() -> {
+        namespace.callBriefly(() -> {
             try (var netlink = NetlinkSocket.open()) {
                 var link = Link.named(netlink, device);
                 for (Cidr route : routes) {

@@ -23,7 +23,7 @@ public final class LeftoverTuns {
 
     /** Returns the addresses that a leftover device was built with, or an empty list if there is no such device. */
     public List<IpAddress> addressesOf(NetworkNamespace namespace, String device) throws IOException {
-        return namespace.call(() -> {
+        return namespace.callBriefly(() -> {
             try (var netlink = NetlinkSocket.open()) {
                 return AbandonedTuns.aliasOf(netlink, device)
                         .filter(alias -> alias.isOwnedBy(owner))

@@ -1,5 +1,6 @@
 package io.dunlin.vxlan.io.linux;
 
+import java.io.IOError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,6 +117,46 @@ public final class NetworkNamespace {
             return task.resultNow();
         }
         throw asIOException(task.exceptionNow());
+    }
+
+    /**
+     * Like {@link #call}, but moves the calling thread into the namespace and back if it can. On a busy host, that saves
+     * the milliseconds for which a new thread waits to be scheduled. A virtual thread still gets a dedicated thread.
+     *
+     * @param code a few system calls, which neither start a thread nor call the application
+     * @since 0.7.0
+     */
+    public <T> T callBriefly(Callable<T> code) throws IOException {
+        if (path == null || Thread.currentThread().isVirtual()) {
+            return call(code);
+        }
+        var state = new CallState();
+        int home = FileCalls.open(state, THREAD_NAMESPACE.toString(), FileCalls.O_RDONLY | FileCalls.O_CLOEXEC);
+        if (home < 0) {
+            return call(code);
+        }
+        try {
+            // Returning needs privileges over the thread's own namespace, which a process in a user namespace may lack.
+            if (NamespaceCalls.enterNetwork(state, home) < 0) {
+                return call(code);
+            }
+            enter(path);
+            try {
+                return run(code);
+            } finally {
+                returnTo(home, state);
+            }
+        } finally {
+            FileCalls.close(home);
+        }
+    }
+
+    private void returnTo(int home, CallState state) {
+        int result = NamespaceCalls.enterNetwork(state, home);
+        if (result < 0) {
+            // The kernel is out of memory. No caller may carry on as if its thread were at home.
+            throw new IOError(new LinuxException("setns", "from " + path + " back to the thread's namespace", -result));
+        }
     }
 
     boolean canEnter() {

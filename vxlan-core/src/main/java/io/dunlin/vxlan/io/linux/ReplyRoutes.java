@@ -80,7 +80,7 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
      * @throws IOException if the namespace or interface does not exist, or the kernel rejects a rule or route
      */
     public void add() throws IOException {
-        namespace.call(() -> {
+        namespace.callBriefly(() -> {
             try (var netlink = NetlinkSocket.open()) {
                 int index = Link.named(netlink, device).index();
                 for (IpAddress address : addresses) {
@@ -112,7 +112,7 @@ public record ReplyRoutes(NetworkNamespace namespace, String device, List<IpAddr
 
     /** Removes the rules. The kernel removes the routes together with the interface. */
     public void remove() throws IOException {
-        namespace.call(() -> {
+        namespace.callBriefly(() -> {
             try (var netlink = NetlinkSocket.open()) {
                 for (IpAddress address : addresses) {
                     removeRules(netlink, address);

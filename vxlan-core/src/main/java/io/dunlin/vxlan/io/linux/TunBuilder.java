@@ -224,10 +224,10 @@ public final class TunBuilder {
         if (identity != null && owner != null) {
             String ownIdentity = identity;
             String ownOwner = owner;
-            return namespace.call(() -> openPersistent(ownIdentity, ownOwner));
+            return namespace.callBriefly(() -> openPersistent(ownIdentity, ownOwner));
         }
         // This also fails early, before creating the device, if the network namespace cannot be entered.
-        Optional<TunDevice> resumed = namespace.call(this::reopen);
+        Optional<TunDevice> resumed = namespace.callBriefly(this::reopen);
         if (resumed.isPresent()) {
             return resumed.get();
         }
@@ -235,7 +235,7 @@ public final class TunBuilder {
         TunDevice moved = NetworkNamespace.currentOffCarrier().call(this::createAndMove);
         return configured(
                 moved,
-                device -> namespace.call(() -> {
+                device -> namespace.callBriefly(() -> {
                     configure(device, false);
                     return true;
                 }));

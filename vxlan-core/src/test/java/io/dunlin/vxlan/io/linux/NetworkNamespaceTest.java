@@ -32,6 +32,25 @@ class NetworkNamespaceTest {
     }
 
     @Test
+    void aBriefCallBringsItsThreadBackEvenIfItFails() throws Exception {
+        try (var made = TestNamespace.create()) {
+            long before = Packets.openDescriptors();
+            var namespace = made.namespace();
+            var own = Path.of("/proc/thread-self/ns/net");
+            Path outside = Files.readSymbolicLink(own);
+
+            assertThat(namespace.callBriefly(Thread::currentThread)).isSameAs(Thread.currentThread());
+            assertThat(namespace.callBriefly(() -> Files.readSymbolicLink(own))).isNotEqualTo(outside);
+            assertThatThrownBy(() -> namespace.callBriefly(() -> {
+                        throw new IOException("mine");
+                    }))
+                    .hasMessage("mine");
+            assertThat(Files.readSymbolicLink(own)).isEqualTo(outside);
+            assertThat(Packets.openDescriptors()).isEqualTo(before);
+        }
+    }
+
+    @Test
     void currentOneRunsCodeInPlace() throws IOException {
         assertThat(NetworkNamespace.current().call(Thread::currentThread)).isSameAs(Thread.currentThread());
         assertThat(NetworkNamespace.current()).hasToString("current");
