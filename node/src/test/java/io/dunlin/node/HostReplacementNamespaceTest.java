@@ -38,7 +38,7 @@ class HostReplacementNamespaceTest {
 
     @BeforeEach
     void createLab() {
-        Hosts.assumePossible("ping");
+        Hosts.assumePossible();
         lab = new NamespaceLab(1500);
     }
 

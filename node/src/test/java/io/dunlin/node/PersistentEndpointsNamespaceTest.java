@@ -45,7 +45,7 @@ class PersistentEndpointsNamespaceTest {
 
     @BeforeEach
     void createLab(@TempDir Path directory) {
-        Hosts.assumePossible("ping");
+        Hosts.assumePossible();
         hosts = new Hosts(1500);
         lab = hosts.lab().namespace("a").namespace("b");
         files = directory;
@@ -94,8 +94,9 @@ class PersistentEndpointsNamespaceTest {
 
     private void assertReaches(String box, Endpoint target) {
         for (IpAddress address : target.spec().addresses()) {
-            assertThat(lab.run(box, "ping", "-c1", "-W10", address.toString()).status())
-                    .isZero();
+            assertThat(hosts.reaches(box, address.toString()))
+                    .as("%s reaches %s", box, address)
+                    .isTrue();
         }
     }
 
