@@ -2,6 +2,7 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.links.Links;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.routing.NonBlocking;
 import io.dunlin.gossip.routing.ProtocolHooks;
 import io.dunlin.gossip.routing.Router;
 import io.dunlin.gossip.routing.RoutingOptions;
@@ -22,6 +23,7 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -74,9 +76,10 @@ record GossipAssembly(
         // Before Java 23, the generators of RandomGeneratorFactory are services that some class loaders cannot see.
         RandomGenerator random = new SplittableRandom(entropy.nextLong());
         TableLimits limits = config.tables();
+        BooleanSupplier hasBacklog = listener instanceof NonBlocking node ? node::hasBacklog : () -> false;
         Tables tables = limits == null
                 ? null
-                : new Tables(config.name(), clock, random, limits.within(maxHeap), thread.callbacks());
+                : new Tables(config.name(), clock, random, limits.within(maxHeap), thread.callbacks(), hasBacklog);
         TurningKeys keys = config.keyRing() == null ? null : new TurningKeys(config.keyRing());
         Router router = null;
         if (routing != null && transport instanceof SocketTransport sockets) {

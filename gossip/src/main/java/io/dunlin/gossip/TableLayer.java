@@ -17,6 +17,7 @@ import io.dunlin.gossip.wire.ProtocolException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ final class TableLayer implements Layer {
     private final Clock clock;
     private final RandomGenerator random;
     private final TableStore store;
+    private final BooleanSupplier hasBacklog;
     private @Nullable Running running;
 
     private volatile TableStats stats = new TableStats(0, 0, 0, 0, 0, 0);
@@ -52,7 +54,7 @@ final class TableLayer implements Layer {
     /** The components that communicate with peers, created by {@link #start}. */
     private record Running(TablePeers peers, RowGossip gossip, RowFetch fetch, TableSync sync, RowServer server) {}
 
-    TableLayer(String localName, Clock clock, RandomGenerator random, TableLimits limits) {
+    TableLayer(String localName, Clock clock, RandomGenerator random, TableLimits limits, BooleanSupplier hasBacklog) {
         int bytes = TableCodec.utf8Length(localName);
         if (bytes < 1 || bytes > TableCodec.MAX_NAME) {
             throw new IllegalArgumentException("invalid member name of " + bytes + " bytes (expected 1 to "
@@ -61,6 +63,7 @@ final class TableLayer implements Layer {
         this.localName = localName;
         this.clock = clock;
         this.random = random;
+        this.hasBacklog = hasBacklog;
         this.store = new TableStore(localName, Math.max(1, clock.currentTimeMillis()), limits);
         this.ownGeneration = store.local().generation();
     }
@@ -139,7 +142,7 @@ final class TableLayer implements Layer {
                 gossip.announce(owner);
             }
         });
-        var sync = new TableSync(peers, store, fetch, new TableSync.Listener() {
+        var sync = new TableSync(peers, store, fetch, hasBacklog, new TableSync.Listener() {
             @Override
             public void apply(RowRange range) {
                 TableLayer.this.apply(range, false);

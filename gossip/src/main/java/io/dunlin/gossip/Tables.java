@@ -6,6 +6,7 @@ import io.dunlin.gossip.callbacks.Callbacks;
 import io.dunlin.gossip.table.TableCodec;
 import io.dunlin.gossip.transport.Clock;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -23,12 +24,18 @@ public final class Tables {
 
     /** Creates tables that call their watchers on the protocol thread, as a simulation requires. */
     Tables(String localName, Clock clock, RandomGenerator random, TableLimits limits) {
-        this(localName, clock, random, limits, new Callbacks(localName, clock, null));
+        this(localName, clock, random, limits, new Callbacks(localName, clock, null), () -> false);
     }
 
-    Tables(String localName, Clock clock, RandomGenerator random, TableLimits limits, Callbacks callbacks) {
+    Tables(
+            String localName,
+            Clock clock,
+            RandomGenerator random,
+            TableLimits limits,
+            Callbacks callbacks,
+            BooleanSupplier hasBacklog) {
         this.callbacks = callbacks;
-        this.layer = new TableLayer(localName, clock, random, limits);
+        this.layer = new TableLayer(localName, clock, random, limits, hasBacklog);
     }
 
     /** Returns the protocol layer that replicates these tables on top of the membership protocol. */

@@ -4,13 +4,17 @@ import static io.dunlin.testkit.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.gossip.Table;
 import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.packet.DropReason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,10 +54,41 @@ class FirstConnectionTest {
         }
     }
 
+    @Test
+    void aPeerConfirmsOnlyTheEndpointsThatItHasApplied() throws Exception {
+        try (var a = start("a", "127.0.61.1");
+                var b = start("b", "127.0.61.2")) {
+            a.network(PLAIN);
+            OverlayNetwork onB = b.network(PLAIN);
+            await(() -> isConfirmedByAll(b));
+            Table stored = a.parts().membership.member().orElseThrow().table(EndpointRecord.TABLE);
+
+            synchronized (a.parts().lock) {
+                attach(onB, "new", "10.0.0.4");
+                await(() -> stored.rows().size() == 1);
+                for (int i = 0; i < 3; i++) {
+                    assertThat(b.peers().synchronize()).containsEntry("a", false);
+                }
+            }
+
+            await(() -> isConfirmedByAll(b));
+            assertThat(a.cluster().orElseThrow().endpoints()).isOne();
+        }
+    }
+
     private OverlayNode start(String name, String address) throws IOException {
         return loopback.start(loopback.config(name, address)
                 .gossip(loopback.gossip(name)
                         .encrypted(KeyRing.of("k".repeat(16).getBytes(UTF_8)))));
+    }
+
+    private static boolean isConfirmedByAll(OverlayNode node) {
+        try {
+            Map<String, Boolean> answers = node.peers().synchronize();
+            return !answers.isEmpty() && !answers.containsValue(false);
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     private static boolean isReady(OverlayNode node) {

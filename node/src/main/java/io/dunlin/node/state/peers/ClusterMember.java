@@ -92,7 +92,7 @@ public final class ClusterMember implements AutoCloseable {
     private final List<Update> batch = new ArrayList<>(MAX_BATCH);
 
     /** The number of updates that have been queued, and that the node has not finished applying. */
-    private final AtomicInteger undelivered = new AtomicInteger();
+    private final AtomicInteger undelivered;
 
     // This node's record, and the generation for which it was signed. Guarded by this.
     private NodeRecord announced;
@@ -117,15 +117,27 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Keeps the watchers on the gossip thread, which {@link #awaitCurrentMessage} and {@link #synchronize()} rely on. */
-    private record MessageListener(Consumer<Bytes> messages) implements GossipListener, NonBlocking {
+    private record MessageListener(Consumer<Bytes> messages, AtomicInteger undelivered)
+            implements GossipListener, NonBlocking {
         @Override
         public void message(Bytes data) {
             messages.accept(data);
         }
+
+        @Override
+        public boolean hasBacklog() {
+            return undelivered.get() > 0;
+        }
     }
 
-    private ClusterMember(Gossip gossip, NodeRecord self, NodeRecordSigner signer, Consumer<List<Update>> learn) {
+    private ClusterMember(
+            Gossip gossip,
+            AtomicInteger undelivered,
+            NodeRecord self,
+            NodeRecordSigner signer,
+            Consumer<List<Update>> learn) {
         this.gossip = gossip;
+        this.undelivered = undelivered;
         this.announced = self;
         this.signer = signer;
         this.nodes = gossip.tables().table(NodeRecord.TABLE);
@@ -156,8 +168,9 @@ public final class ClusterMember implements AutoCloseable {
             Consumer<Bytes> messages)
             throws IOException {
         var withTables = config.tables() == null ? config.tables(TableLimits.DEFAULT) : config;
-        var listener = new MessageListener(messages);
-        var member = new ClusterMember(starter.start(withTables, listener), self, signer, learn);
+        var listener = new MessageListener(messages, new AtomicInteger());
+        var member =
+                new ClusterMember(starter.start(withTables, listener), listener.undelivered(), self, signer, learn);
         member.announce(self);
         member.watch(member.nodes);
         member.watch(member.table(GroupRecord.TABLE));
