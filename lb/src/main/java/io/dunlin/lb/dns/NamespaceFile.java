@@ -86,6 +86,9 @@ final class NamespaceFile {
     Outcome write(String namespace, boolean isOwnDirectory, String text) throws IOException {
         byte[] content = content(namespace, isOwnDirectory, text);
         Path target = target(namespace);
+        if (owners.containsKey(namespace) && adopt(namespace, target, content)) {
+            return Outcome.TAKEN_OVER;
+        }
         // Create the temporary file outside the namespace's directory, because ip netns exec bind-mounts every file in
         // that directory.
         Path staged = hidden(target);
@@ -100,6 +103,17 @@ final class NamespaceFile {
         } finally {
             Files.deleteIfExists(staged);
         }
+    }
+
+    /** Takes over a persistent file without writing it, if only its PID would change. That also works on a full disk. */
+    private boolean adopt(String namespace, Path target, byte[] content) throws IOException {
+        byte[] existing = read(target);
+        boolean isSame = WritingProcess.withoutPid(new String(existing, StandardCharsets.ISO_8859_1))
+                .equals(WritingProcess.withoutPid(new String(content, StandardCharsets.ISO_8859_1)));
+        if (isSame) {
+            written.put(namespace, existing);
+        }
+        return isSame;
     }
 
     /** Makes the file outlive this process once it has next been written or changed. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Manages {@code /etc/netns/NAME/resolv.conf}, which {@code ip netns exec} bind-mounts over {@code /etc/resolv.conf}
@@ -55,6 +56,10 @@ public final class NamespaceResolvConf {
      * one.
      */
     private final Set<String> ownDirectories = new HashSet<>();
+
+    // The host's nsswitch.conf as it was last read, and the namespaces' file that follows from it.
+    private @Nullable String lastHostFile;
+    private @Nullable String lastLookup;
 
     /**
      * Creates a manager for one node's per-namespace resolv.conf files.
@@ -103,7 +108,9 @@ public final class NamespaceResolvConf {
         String contents = format(nameservers, search);
         Path directory = root.resolve(namespace);
         boolean isOwnDirectory = Files.notExists(directory) || servers.hasOwnDirectory(namespace);
-        Files.createDirectories(directory);
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(directory);
+        }
         Outcome outcome;
         try {
             outcome = servers.write(namespace, isOwnDirectory, contents);
@@ -168,9 +175,12 @@ public final class NamespaceResolvConf {
             // resolv.conf.
             return;
         }
-        String changed = HostsLookup.withoutDaemons(hostFile);
-        if (changed != null) {
-            lookup.write(namespace, isOwnDirectory, changed);
+        if (!hostFile.equals(lastHostFile)) {
+            lastLookup = HostsLookup.withoutDaemons(hostFile);
+            lastHostFile = hostFile;
+        }
+        if (lastLookup != null) {
+            lookup.write(namespace, isOwnDirectory, lastLookup);
         }
     }
 

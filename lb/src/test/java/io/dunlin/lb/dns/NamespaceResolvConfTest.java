@@ -243,6 +243,28 @@ class NamespaceResolvConfTest {
         assertThat(names(root)).isEmpty();
     }
 
+    @Test
+    void aPersistentFileIsRewrittenOnlyIfMoreThanItsPidChanges() throws IOException {
+        WritingProcess process = processIn("1", "monday");
+        var before = files("node-01", process);
+        var next = files("node-01", process);
+        for (String namespace : List.of("same", "moved")) {
+            before.persist(namespace, "cluster");
+            next.persist(namespace, "cluster");
+            write(before, namespace);
+            Files.writeString(
+                    file(namespace), Files.readString(file(namespace)).replaceFirst("process \\d+", "process 0"));
+        }
+
+        assertThat(write(next, "same")).isEqualTo(Outcome.TAKEN_OVER);
+        next.write("moved", Zones.addresses("10.9.9.1"), List.of());
+        assertThat(file("same")).content().contains("process 0 ");
+        assertThat(file("moved")).content().contains("nameserver 10.9.9.1").doesNotContain("process 0 ");
+
+        next.remove("same");
+        assertThat(names(root)).containsExactly("moved");
+    }
+
     /** However often the node is killed, the file that it takes over keeps its marker about the directory. */
     @Test
     void takingOverAFileDoesNotClaimAForeignDirectory() throws IOException {

@@ -39,6 +39,7 @@ import io.dunlin.vxlan.io.Traffic;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -363,7 +364,7 @@ public final class LocalEndpoints {
         endpoint.stopBackgroundWork();
         sockets.shutDown(List.of(endpoint));
         try {
-            detach(endpoint);
+            detach(List.of(endpoint));
         } finally {
             closeDevices(endpoint::equals);
         }
@@ -382,34 +383,60 @@ public final class LocalEndpoints {
         }
     }
 
-    /** Detaches an endpoint, but leaves its device to {@link #closeDetachedDevices}. */
-    void detach(Attachment endpoint) throws IOException {
+    /** Detaches the endpoints, even if one fails, but leaves their devices to {@link #closeDetachedDevices}. */
+    void detach(List<Attachment> endpoints) throws IOException {
         synchronized (lock) {
             try (var _ = lock.change()) {
-                String name = endpoint.name();
-                if (!network.remove(endpoint)) {
-                    return;
+                var removed = new ArrayList<Attachment>();
+                for (Attachment endpoint : endpoints) {
+                    if (network.remove(endpoint)) {
+                        removed.add(endpoint);
+                        withdraw(endpoint);
+                    }
                 }
-                RareEvents.endpoint(env.name(), network.name(), name, "detached");
-                membership.member().ifPresent(member -> member.withdraw(network.vni(), name));
-                multicast.detached(endpoint);
-                if (!endpoint.isKept()) {
-                    names.detached(network.vni(), network.spec(), endpoint.spec());
-                }
-                services.detached(env.name(), name, endpoint.record());
-                // Publish the backend's removal before removing its routes, so that no new flow is sent to an
+                // Publish the backends' removal before removing their routes, so that no new flow is sent to an
                 // unreachable backend.
                 services.publishPending();
-                network.release(name, endpoint.spec().addresses());
-                clients.remove(network.vni(), endpoint.device(), endpoint.spec().addresses());
-                // publish before releasing the device, because workers use the device until its routes are removed
+                for (Attachment endpoint : removed) {
+                    network.release(endpoint.name(), endpoint.spec().addresses());
+                    clients.remove(
+                            network.vni(), endpoint.device(), endpoint.spec().addresses());
+                }
+                // Workers use a device until its routes are removed.
                 routes.publish();
+                releaseAll(removed);
+            }
+        }
+    }
+
+    @GuardedBy("lock")
+    private void withdraw(Attachment endpoint) {
+        String name = endpoint.name();
+        RareEvents.endpoint(env.name(), network.name(), name, "detached");
+        membership.member().ifPresent(member -> member.withdraw(network.vni(), name));
+        multicast.detached(endpoint);
+        if (!endpoint.isKept()) {
+            names.detached(network.vni(), network.spec(), endpoint.spec());
+        }
+        services.detached(env.name(), name, endpoint.record());
+    }
+
+    @GuardedBy("lock")
+    private void releaseAll(List<Attachment> endpoints) throws IOException {
+        IOException failure = null;
+        for (Attachment endpoint : endpoints) {
+            try {
                 try {
                     egress.remove(endpoint.spec());
                 } finally {
                     release(endpoint);
                 }
+            } catch (IOException e) {
+                failure = e;
             }
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 

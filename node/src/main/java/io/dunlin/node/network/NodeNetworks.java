@@ -223,20 +223,13 @@ public final class NodeNetworks {
                 network.services().close();
                 network.policies().close();
                 network.remotes().all().forEach(StaticRemotes.Remote::close);
-                IOException failure = null;
-                for (Attachment endpoint : state.endpoints().reversed()) {
-                    try {
-                        network.endpoints().detach(endpoint);
-                    } catch (IOException e) {
-                        failure = e;
-                    }
-                }
-                registry.closed(state);
-                networks.remove(state.name(), network);
-                snapshot = all();
-                membership.addresses().close(state.name());
-                if (failure != null) {
-                    throw failure;
+                try {
+                    network.endpoints().detach(state.endpoints().reversed());
+                } finally {
+                    registry.closed(state);
+                    networks.remove(state.name(), network);
+                    snapshot = all();
+                    membership.addresses().close(state.name());
                 }
             }
         }

@@ -84,11 +84,12 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
         if (endpoint.service() != null) {
             addReplyRoutes(endpoint, device);
         }
-        LOG.info(
-                "endpoint {}: {}, offloads: {}",
-                endpoint.name(),
-                device,
-                device.offloads().description());
+        String offloads = device.offloads().description();
+        if (device.isResumed()) {
+            LOG.debug("endpoint {}: adopted {}, offloads: {}", endpoint.name(), device, offloads);
+        } else {
+            LOG.info("endpoint {}: {}, offloads: {}", endpoint.name(), device, offloads);
+        }
         return device;
     }
 

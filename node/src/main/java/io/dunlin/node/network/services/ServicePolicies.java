@@ -284,7 +284,9 @@ public final class ServicePolicies {
             }
             learn();
             endpointGuards.update(endpoint, policiesOf(endpoint));
-            learnedRows = null; // The local backends decide which policies this node announces.
+            if (!servicesOf(endpoint).isEmpty()) {
+                learnedRows = null; // The local backends decide which policies this node announces.
+            }
         }
     }
 

@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -349,8 +348,8 @@ final class AddressRequests {
     }
 
     private boolean dropStoredIfInUse(Attachment attachment, NetworkRecord definition, long now) {
-        Set<IpAddress> inUse = Announcements.of(cluster, definition).ofOthers(new Holder(self, attachment.endpoint));
-        if (attachment.stored.stream().noneMatch(inUse::contains)) {
+        var holder = new Holder(self, attachment.endpoint);
+        if (!Announcements.isAnyUsedByOthers(cluster, definition, holder, attachment.stored)) {
             return false;
         }
         dropStored(attachment, now);

@@ -6,6 +6,9 @@ import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,8 +19,24 @@ import java.util.Set;
 /** A snapshot of the addresses that the live nodes announce for the endpoints and services of one network. */
 record Announcements(Map<Holder, List<IpAddress>> byHolder) {
     static Announcements of(AddressCluster cluster, NetworkRecord network) {
-        var announced = new HashMap<Holder, List<IpAddress>>();
+        return of(cluster, network, cluster.endpoints(network.vni()));
+    }
+
+    /** Returns whether another holder announces one of the addresses. It decodes only the rows that may contain them. */
+    static boolean isAnyUsedByOthers(
+            AddressCluster cluster, NetworkRecord network, Holder holder, List<IpAddress> addresses) {
+        var candidates = new ArrayList<Row>();
         for (Row row : cluster.endpoints(network.vni())) {
+            if (EndpointRecord.mayContainAny(row.value(), addresses)) {
+                candidates.add(row);
+            }
+        }
+        return !Collections.disjoint(of(cluster, network, candidates).ofOthers(holder), addresses);
+    }
+
+    private static Announcements of(AddressCluster cluster, NetworkRecord network, Collection<Row> endpoints) {
+        var announced = new HashMap<Holder, List<IpAddress>>();
+        for (Row row : endpoints) {
             ofEndpoint(row).ifPresent(each -> announced.put(each.getKey(), each.getValue()));
         }
         VirtualIps.announced(cluster, network.vni()).forEach(each -> announced.put(each.holder(), each.vips()));

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,10 +68,13 @@ public record KernelSocket(IpAddress address, int port, IpAddress peer, int peer
 
     /** Returns whether a TCP connection has ever been opened in the calling thread's network namespace. This is cheap. */
     public static boolean hasHadTcpConnections() throws IOException {
-        List<List<String>> rows = Files.readAllLines(TABLES.resolve("snmp")).stream()
-                .filter(line -> line.startsWith("Tcp: "))
-                .map(line -> List.of(line.split(" ", -1)))
-                .toList();
+        String table = Files.readString(TABLES.resolve("snmp"), StandardCharsets.ISO_8859_1);
+        var rows = new ArrayList<List<String>>();
+        for (int at = table.indexOf("\nTcp: "); at >= 0; at = table.indexOf("\nTcp: ", at + 1)) {
+            int end = table.indexOf('\n', at + 1);
+            rows.add(List.of(
+                    table.substring(at + 1, end < 0 ? table.length() : end).split(" ", -1)));
+        }
         // The first row has the names of RFC 4022's counters, and the second their values.
         return rows.size() != 2
                 || Stream.of("ActiveOpens", "PassiveOpens")
