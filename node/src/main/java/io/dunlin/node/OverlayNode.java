@@ -458,8 +458,9 @@ public final class OverlayNode implements AutoCloseable {
     /**
      * Closes the node. First drains the sockets of all endpoints as {@link Endpoint#close} does, with a single shared
      * timeout, and then stops the networks, gossip and the workers, in that order. Leaving a gossip cluster takes up to
-     * a second, also on an interrupted thread. Idempotent. If a {@link ServiceWatcher} calls this method, it returns at once, and another thread closes
-     * the node.
+     * a second, also on an interrupted thread. A node that still has {@linkplain EndpointOptions#persistent persistent}
+     * endpoints does not leave, because it is expected to restart. Idempotent. If a {@link ServiceWatcher} calls this
+     * method, it returns at once, and another thread closes the node.
      */
     @Override
     public void close() throws IOException {
