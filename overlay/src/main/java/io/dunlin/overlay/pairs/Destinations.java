@@ -131,11 +131,12 @@ final class Destinations {
     private Session open(IpAddress address, boolean isRenewal) throws Obstructed, IOException {
         SocketChannel channel =
                 SocketChannel.open(address.isIpv4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
+        Session session = null;
         boolean isOpened = false;
         try {
             dialing.put(channel, nanoClock.getAsLong());
             connect(channel, address, isRenewal);
-            Session session = handshake.dial(channel, table::add);
+            session = handshake.dial(channel, table::add);
             loop.adopt(session);
             Pending offer = session.ask(SessionLoop.HANDSHAKE_TIMEOUT);
             int bytes = Math.min(dataPath.mtu(), session.peer().mtu());
@@ -162,7 +163,10 @@ final class Destinations {
         } finally {
             dialing.remove(channel);
             if (!isOpened) {
-                channel.close(); // The table's next tick removes its session.
+                channel.close();
+                if (session != null) {
+                    table.remove(session); // Packets return to the previous session before the peer wipes this one.
+                }
             }
         }
     }

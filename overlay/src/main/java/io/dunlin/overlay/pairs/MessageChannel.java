@@ -22,6 +22,7 @@ final class MessageChannel {
     private final SessionCipher receiving;
     private final ByteBuffer length = ByteBuffer.allocate(Character.BYTES);
     private @Nullable ByteBuffer frame;
+    private @Nullable Runnable onNextMessage;
 
     MessageChannel(SocketChannel channel, Handshake.Session keys) {
         this.channel = channel;
@@ -41,6 +42,11 @@ final class MessageChannel {
         if (bytes.hasRemaining()) {
             throw new IOException("the peer has stopped reading its messages");
         }
+    }
+
+    /** Makes {@link #receive} run a task before it returns the next message. Only the thread that receives may call this. */
+    void onNextMessage(Runnable task) {
+        onNextMessage = task;
     }
 
     /** Reads what has arrived of the next message, and returns it if it is complete and of a known type. */
@@ -64,7 +70,13 @@ final class MessageChannel {
         frame = null;
         var sealed = new byte[current.capacity()];
         current.get(0, sealed);
-        return Message.decode(receiving.decrypt(sealed));
+        Optional<Message> message = Message.decode(receiving.decrypt(sealed));
+        Runnable task = onNextMessage;
+        if (task != null) {
+            onNextMessage = null;
+            task.run();
+        }
+        return message;
     }
 
     private boolean fill(ByteBuffer buffer) throws IOException {

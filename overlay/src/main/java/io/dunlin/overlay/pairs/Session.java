@@ -25,6 +25,7 @@ final class Session {
     private final InboundSa inbound;
 
     private volatile Message.Offer offer = Message.Offer.NONE;
+    private volatile boolean isConfirmed;
 
     /** The unanswered {@link Message.Ask}, if any. Guarded by this. */
     private @Nullable Pending asked;
@@ -39,6 +40,7 @@ final class Session {
         this.messages = messages;
         this.peer = peer;
         this.isDialed = isDialed;
+        this.isConfirmed = isDialed;
         this.openedAt = openedAt;
         this.outbound = outbound;
         this.inbound = inbound;
@@ -55,6 +57,18 @@ final class Session {
     /** Returns whether this end has dialed. */
     boolean isDialed() {
         return isDialed;
+    }
+
+    /**
+     * Returns whether the peer has shown that it has installed this session's keys. An acceptor shows it with its hello,
+     * and a dialer with its next message.
+     */
+    boolean isConfirmed() {
+        return isConfirmed;
+    }
+
+    void confirm() {
+        isConfirmed = true;
     }
 
     boolean isOlderThan(Duration age, long now) {

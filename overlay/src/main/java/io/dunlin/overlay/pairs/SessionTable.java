@@ -17,9 +17,12 @@ import java.util.stream.Stream;
 /**
  * The open sessions of each peer, and the routes and keys that the data path has for them. Thread-safe.
  *
- * <p>Packets are sent under a peer's oldest session, whose keys both ends are sure to have, and accepted under all. A closed
- * session still accepts the packets that were on their way, so replacing one loses nothing. When a peer's last session
+ * <p>Packets are sent under a peer's newest {@linkplain Session#isConfirmed confirmed} session, and accepted under all. A
+ * closed session still accepts the packets that were on their way, so replacing one loses nothing. When a peer's last session
  * ends, as the kernel makes it if the process dies, its connections are reset.
+ *
+ * <p>A session that is open here may have ended at the peer, because a partition can swallow its FIN. Any later handshake,
+ * from either end, repairs that: it replaces the sending key, and makes this end check the sessions that have grown old.
  */
 final class SessionTable {
     private static final PrintableLog LOG = PrintableLog.of(SessionTable.class);
@@ -34,7 +37,7 @@ final class SessionTable {
     /** How long a session admits new connections. A caller that has lost its key or its access cannot renew it. */
     static final Duration ADMISSION = Duration.ofMinutes(5);
 
-    /** How long a peer that the platform no longer lists may go without renewing a session. */
+    /** The age at which a session has missed its renewals. A peer that the platform no longer lists is then given up. */
     static final Duration SILENCE = Duration.ofMinutes(1);
 
     private final DataPath dataPath;
@@ -94,6 +97,42 @@ final class SessionTable {
         peers.put(
                 address, Stream.concat(of(address).stream(), Stream.of(session)).toList());
         install();
+        if (!session.isConfirmed()) {
+            session.messages().onNextMessage(() -> confirm(session));
+        }
+        checkOldSessions(address);
+    }
+
+    private synchronized void confirm(Session session) {
+        session.confirm();
+        if (isSending(session)) {
+            installOrReport();
+        }
+    }
+
+    /**
+     * Sends a message on each old session, so that the peer's kernel resets those that it no longer has. This waits for a
+     * handshake, because during a partition an unacknowledged message would end a session that is still needed.
+     */
+    private void checkOldSessions(IpAddress address) {
+        long now = nanoClock.getAsLong();
+        for (Session session : of(address)) {
+            if (session.isConfirmed() && session.isOlderThan(SILENCE, now)) {
+                var _ = session.ask(Destination.PATIENCE);
+            }
+        }
+    }
+
+    private boolean isSending(Session session) {
+        List<Session> sessions = of(session.peer().address());
+        return !sessions.isEmpty() && sendingOf(sessions).equals(session);
+    }
+
+    private static Session sendingOf(List<Session> sessions) {
+        return sessions.reversed().stream()
+                .filter(Session::isConfirmed)
+                .findFirst()
+                .orElseGet(sessions::getLast);
     }
 
     /** Closes a session. Idempotent. */
@@ -103,6 +142,7 @@ final class SessionTable {
         if (!of(address).contains(session)) {
             return;
         }
+        boolean wasSending = isSending(session);
         List<Session> others =
                 of(address).stream().filter(other -> !other.equals(session)).toList();
         if (others.isEmpty()) {
@@ -114,7 +154,7 @@ final class SessionTable {
         closed.put(session, nanoClock.getAsLong());
         if (closed.size() > MAX_PEERS) {
             wipe(List.copyOf(closed.keySet()));
-        } else {
+        } else if (wasSending) {
             installOrReport();
         }
     }
@@ -156,14 +196,14 @@ final class SessionTable {
         try {
             install();
         } catch (IOException e) {
-            LOG.warn("cannot remove the keys of a closed session", e);
+            LOG.warn("cannot update the keys of the sessions", e);
         }
     }
 
     private void install() throws IOException {
         dataPath.associate(new SecurityAssociations(
                 peers.values().stream()
-                        .map(sessions -> sessions.getFirst().outbound(port))
+                        .map(sessions -> sendingOf(sessions).outbound(port))
                         .toList(),
                 Stream.concat(peers.values().stream().flatMap(List::stream), closed.keySet().stream())
                         .map(Session::inbound)
