@@ -40,6 +40,7 @@ module io.dunlin.node {
     exports io.dunlin.node.background to
             io.dunlin.daemon,
             io.dunlin.docker,
+            io.dunlin.engine,
             io.dunlin.overlay,
             io.dunlin.runners,
             io.dunlin.swarm;

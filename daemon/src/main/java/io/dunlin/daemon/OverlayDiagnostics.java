@@ -17,6 +17,7 @@ import io.dunlin.metrics.Exposition;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.overlay.Overlay;
@@ -86,8 +87,10 @@ public final class OverlayDiagnostics {
      */
     public static Closeable openStatusPort(Overlay overlay, InetSocketAddress listen) throws IOException {
         try {
-            WebServer server =
-                    StatusSite.serve(new HostPort(listen.getHostString(), listen.getPort()), new Status(overlay));
+            WebServer server = StatusSite.serve(
+                    Supervision.outsideNode(),
+                    new HostPort(listen.getHostString(), listen.getPort()),
+                    new Status(overlay));
             return server::close;
         } catch (BadInput e) {
             throw new IOException("cannot open the status port " + e.getMessage(), e);

@@ -16,6 +16,7 @@ import io.dunlin.node.state.keys.ClusterKeys;
 import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.services.ServiceWatches;
 import io.dunlin.tcp.BufferBudget;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.List;
@@ -337,6 +338,16 @@ public final class OverlayNode implements AutoCloseable {
 
     private List<OverlayNetwork> facadesOf(List<AttachedNetwork> networks) {
         return networks.stream().map(each -> OverlayNetwork.of(node, each)).toList();
+    }
+
+    /**
+     * Returns the supervisor of the node's threads. This method serves Dunlin's own modules, and may change in any version.
+     *
+     * @since 0.7.0
+     */
+    @SuppressWarnings("exports")
+    public Supervisor supervisor() {
+        return node.env.supervisor();
     }
 
     /** Returns the node's health report. A closed node has one {@linkplain Problem#FATAL fatal} problem. */

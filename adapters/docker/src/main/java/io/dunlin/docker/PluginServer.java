@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.HttpRequest;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.node.local.LocalServer;
@@ -47,6 +48,7 @@ final class PluginServer implements AutoCloseable {
 
     PluginServer(Path socket, RequestHandler handler, RandomGenerator random) throws IOException {
         this.server = LocalServer.start(
+                Supervision.outsideNode(),
                 "docker",
                 socket,
                 PURPOSE,

@@ -1,5 +1,6 @@
 package io.dunlin.docker;
 
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.HttpRequest;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.node.local.LocalServer;
@@ -34,6 +35,7 @@ final class FakeDaemon implements AutoCloseable {
      */
     FakeDaemon(Path run) throws IOException {
         server = LocalServer.start(
+                Supervision.outsideNode(),
                 "daemon",
                 run.resolve("docker.sock"),
                 new SocketFile.Purpose("socket", "", ""),

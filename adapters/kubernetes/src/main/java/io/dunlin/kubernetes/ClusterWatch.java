@@ -6,6 +6,8 @@ import io.dunlin.kubernetes.client.ApiClient;
 import io.dunlin.kubernetes.client.Reflector;
 import io.dunlin.kubernetes.client.TlsSockets;
 import io.dunlin.kubernetes.objects.Resource;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +38,8 @@ public final class ClusterWatch implements AutoCloseable {
     /** The minimum pause between two views, which limits the CPU time that a burst of changes takes. */
     static final Duration VIEW_INTERVAL = Duration.ofMillis(50);
 
+    private static final String THREAD_PREFIX = "dunlin-kubernetes-";
+
     private final Semaphore changes = new Semaphore(0);
     private final CountDownLatch closed = new CountDownLatch(1);
     private final List<ApiClient> clients = new ArrayList<>();
@@ -55,19 +59,38 @@ public final class ClusterWatch implements AutoCloseable {
      * @param onChange receives each new view, always on the same thread, and delays later views while it runs
      */
     public static ClusterWatch start(
-            ApiAccess access, List<String> namespaces, String ownUid, Path savedView, Consumer<ClusterView> onChange) {
+            Supervisor supervisor,
+            ApiAccess access,
+            List<String> namespaces,
+            String ownUid,
+            Path savedView,
+            Consumer<ClusterView> onChange) {
         var watch = new ClusterWatch(namespaces, ownUid, savedView, onChange);
+        try {
+            watch.startThreads(supervisor, access);
+        } catch (RuntimeException e) {
+            watch.close();
+            throw e;
+        }
+        return watch;
+    }
+
+    private void startThreads(Supervisor supervisor, ApiAccess access) {
         var tls = new TlsSockets(access.caFile(), access.tls());
-        for (Resource resource : watch.state.resources()) {
+        for (Resource resource : state.resources()) {
             var client =
                     new ApiClient(access.host(), access.port(), access.tokenFile(), tls, ApiClient.Timeouts.DEFAULT);
-            watch.clients.add(client);
-            var reflector =
-                    new Reflector(client, resource, watch.state.store(resource), System::nanoTime, new Random());
-            startThread(resource.namespace() + "-" + resource.kind().plural(), () -> watch.reflect(reflector));
+            clients.add(client);
+            var reflector = new Reflector(client, resource, state.store(resource), System::nanoTime, new Random());
+            String name =
+                    THREAD_PREFIX + resource.namespace() + "-" + resource.kind().plural();
+            supervisor
+                    .platformLoop(name, Loop.OnFailure.RESTART, () -> !isClosed() && pause(reflector.step()))
+                    .start();
         }
-        startThread("view", watch::publish);
-        return watch;
+        supervisor
+                .platformLoop(THREAD_PREFIX + "view", Loop.OnFailure.RESTART, this::publish)
+                .start();
     }
 
     /** Returns the latest view, which is empty at first. */
@@ -106,42 +129,20 @@ public final class ClusterWatch implements AutoCloseable {
         clients.forEach(ApiClient::close);
     }
 
-    private void reflect(Reflector reflector) {
-        while (!isClosed()) {
-            pause(reflector.step());
+    private boolean publish() throws InterruptedException {
+        long idleNanos = publisher.update(System.nanoTime());
+        if (pause(VIEW_INTERVAL) && changes.tryAcquire(idleNanos, NANOSECONDS)) {
+            changes.drainPermits();
         }
+        return !isClosed();
     }
 
-    private void publish() {
-        while (!isClosed()) {
-            long idleNanos = publisher.update(System.nanoTime());
-            pause(VIEW_INTERVAL);
-            try {
-                if (!isClosed() && changes.tryAcquire(idleNanos, NANOSECONDS)) {
-                    changes.drainPermits();
-                }
-            } catch (InterruptedException e) {
-                // Only close() ends these threads, even if the application interrupts all of its JVM's.
-            }
-        }
-    }
-
-    private void pause(Duration duration) {
-        try {
-            var _ = closed.await(duration.toNanos(), NANOSECONDS);
-        } catch (InterruptedException e) {
-            // Only close() ends these threads, even if the application interrupts all of its JVM's.
-        }
+    /** Returns false if the watch has been closed. */
+    private boolean pause(Duration duration) throws InterruptedException {
+        return !closed.await(duration.toNanos(), NANOSECONDS);
     }
 
     private boolean isClosed() {
         return closed.getCount() == 0;
-    }
-
-    private static void startThread(String name, Runnable task) {
-        var thread = new Thread(null, task, "dunlin-kubernetes-" + name, 0, false);
-        thread.setDaemon(true);
-        thread.setContextClassLoader(ClusterWatch.class.getClassLoader());
-        thread.start();
     }
 }

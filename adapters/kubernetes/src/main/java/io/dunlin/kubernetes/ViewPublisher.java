@@ -64,24 +64,19 @@ final class ViewPublisher {
 
     /** Publishes and saves what has changed. Returns the nanoseconds until it must run again without another change. */
     long update(long now) {
-        try {
-            if (state.needsSavedView()) {
-                state.restore(load());
-            }
-            ClusterState.Snapshot snapshot = state.snapshot();
-            if (snapshot.revision() != publishedRevision) {
-                publish(builder.build(snapshot.objects()));
-                publishedRevision = snapshot.revision();
-            }
-            if (!snapshot.isSettled()) { // The file may still be needed for a list that has yet to fail.
-                return Long.MAX_VALUE;
-            }
-            firstView.countDown();
-            return saveIfDue(snapshot, now);
-        } catch (RuntimeException | Error e) { // For example, the application may have filled the heap for a moment.
-            reportUpdate(e);
-            return SAVE_INTERVAL.toNanos();
+        if (state.needsSavedView()) {
+            state.restore(load());
         }
+        ClusterState.Snapshot snapshot = state.snapshot();
+        if (snapshot.revision() != publishedRevision) {
+            publish(builder.build(snapshot.objects()));
+            publishedRevision = snapshot.revision();
+        }
+        if (!snapshot.isSettled()) { // The file may still be needed for a list that has yet to fail.
+            return Long.MAX_VALUE;
+        }
+        firstView.countDown();
+        return saveIfDue(snapshot, now);
     }
 
     private void publish(ViewBuilder.Result result) {

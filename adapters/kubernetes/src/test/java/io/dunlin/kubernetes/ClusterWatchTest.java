@@ -14,6 +14,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.kubernetes.mock.MockApiServer;
 import io.dunlin.kubernetes.objects.Resource;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,11 +34,18 @@ class ClusterWatchTest {
     @TempDir
     Path directory;
 
+    private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
+    private final Supervisor supervisor = new Supervisor(System::nanoTime, (_, failure) -> failures.add(failure));
     private final BlockingQueue<ClusterView> views = new LinkedBlockingQueue<>();
 
     private ClusterWatch start(MockApiServer server, String... namespaces) {
         return ClusterWatch.start(
-                server.access(), List.of(namespaces), "uid-self", directory.resolve("view.json"), views::add);
+                supervisor,
+                server.access(),
+                List.of(namespaces),
+                "uid-self",
+                directory.resolve("view.json"),
+                views::add);
     }
 
     private static List<Thread> threads() {
@@ -74,6 +83,27 @@ class ClusterWatchTest {
             events.add(event("ADDED", slice("web-1", "web", HTTP, pod("a", "10.1.0.1"))));
             assertThat(views.take().service(at("10.96.0.1", 80)).orElseThrow().backends())
                     .containsExactly(new Backend(at("10.1.0.1", 8080), null));
+        }
+    }
+
+    @Test
+    void theViewFollowsAgainAfterEachThreadHasRunOutOfMemory() throws Exception {
+        var events = new LinkedBlockingQueue<String>();
+        try (var server = new MockApiServer(directory);
+                var watch = start(server, "shop")) {
+            List<Loop> loops = supervisor.loops();
+            loops.forEach(loop -> loop.inject(new OutOfMemoryError()));
+            server.answer(Resource.services("shop"), ok(list("1", service("web", "10.96.0.1"))));
+            server.answer(Resource.slices("shop"), ok(list("1")), endless(events));
+            for (int i = 0; i < loops.size(); i++) {
+                assertThat(failures.take()).isInstanceOf(OutOfMemoryError.class);
+            }
+            assertThat(watch.awaitFirstView(LONG)).isTrue();
+            views.clear();
+
+            events.add(event("ADDED", slice("web-1", "web", HTTP, pod("a", "10.1.0.1"))));
+            assertThat(views.take().service(at("10.96.0.1", 80)).orElseThrow().backends())
+                    .hasSize(1);
         }
     }
 

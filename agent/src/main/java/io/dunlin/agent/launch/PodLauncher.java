@@ -9,6 +9,7 @@ import io.dunlin.agent.pod.PodMember;
 import io.dunlin.agent.sockets.SocketPatches;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.lang.instrument.Instrumentation;
 import java.net.InetSocketAddress;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Before {@code main}, it only patches the JDK, so a JVM that opens no socket starts no node.
  *   <li>The program's first socket waits while a {@link PodMember} starts.
  *   <li>If either step fails, a permissive JVM logs why and continues with the kernel's sockets. A strict one exits.
+ *   <li>The same applies if a thread of the running member fails fatally.
  *   <li>Before the application's shutdown hooks, the member drains. After them, it delivers the remaining data and stops.
  * </ol>
  */
@@ -111,6 +113,7 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
                     PodMember started = starting.get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                     member = started;
                     Console.notice(started.summary());
+                    started.onFatal(fault -> onFatal(started, fault));
                     return Optional.of(started.overlay());
                 } catch (InterruptedException _) {
                     isInterrupted = true;
@@ -135,14 +138,29 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
         }
     }
 
+    private void onFatal(PodMember failed, Supervisor.Fault fault) {
+        if (!options.isStrict()) {
+            try {
+                failed.stepAside();
+            } catch (IOException e) {
+                Console.log(Console.Level.WARN, "cannot close the pairing port", e);
+            }
+        }
+        stepAside(new IOException("thread " + fault.thread() + " has ended after " + fault.cause()));
+    }
+
     private void stepAside(Throwable failure) {
         Throwable cause =
                 failure instanceof ExecutionException && failure.getCause() != null ? failure.getCause() : failure;
-        Console.log(Console.Level.DEBUG, "the start failed", cause);
+        Console.log(Console.Level.DEBUG, "the agent has failed", cause);
         if (options.isStrict()) {
-            Console.fatal("this pod is strict, but the agent cannot protect it: " + OneLine.of(cause));
-            // Shutdown hooks could wait for the thread that is opening the first socket, or open sockets themselves.
-            Runtime.getRuntime().halt(ExitCode.FAILED);
+            try {
+                Console.fatal("this pod is strict, but the agent cannot protect it: " + OneLine.of(cause));
+            } finally {
+                // Shutdown hooks could wait for the thread that is opening the first socket, or open sockets
+                // themselves.
+                Runtime.getRuntime().halt(ExitCode.FAILED);
+            }
         }
         Console.warn("the agent steps aside, so this JVM's traffic is not encrypted: " + OneLine.of(cause));
     }

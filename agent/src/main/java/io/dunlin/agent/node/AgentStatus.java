@@ -6,6 +6,7 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.metrics.Exposition;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.Problem;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
@@ -26,7 +27,7 @@ record AgentStatus(Member member, Predicate<String> modules, ComponentWarnings w
     /** Opens the port, until the member is closed. */
     void open(HostPort listen) throws IOException {
         try {
-            WebServer server = StatusSite.serve(listen, this);
+            WebServer server = StatusSite.serve(Supervision.outsideNode(), listen, this);
             member.own(server::close);
         } catch (BadInput e) {
             throw new BadInput("cannot open the status port " + e.getMessage() + ": choose another status-port", e);

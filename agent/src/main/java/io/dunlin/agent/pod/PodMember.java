@@ -12,7 +12,7 @@ import io.dunlin.kubernetes.Pod;
 import io.dunlin.kubernetes.PodFiles;
 import io.dunlin.kubernetes.routing.Decision;
 import io.dunlin.kubernetes.routing.Dispatcher;
-import io.dunlin.node.background.RestartingLoop;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.overlay.input.OneLine;
@@ -25,7 +25,8 @@ import io.dunlin.overlay.secrets.FollowedKeys;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -45,10 +46,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -94,11 +95,18 @@ public final class PodMember implements Closeable {
     private final long startedAt = System.nanoTime();
     private volatile boolean hasWaitedForView;
 
-    /** Only the timer's thread uses this. */
-    private boolean hasAnnounced;
+    private volatile boolean hasSteppedAside;
 
-    /** Runs the periodic task, and starts the threads of probes so that they inherit nothing from the program's. */
-    private final ScheduledExecutorService timer;
+    /** Supervises the threads that the pod has besides its node's. The watch starts before the node, to save time. */
+    private final Supervisor supervisor = Supervision.outsideNode();
+
+    /** The tasks for which the pod's thread starts a thread, so that they inherit nothing from the program's. */
+    private final BlockingQueue<Runnable> spawned = new LinkedBlockingQueue<>();
+
+    // Confined to the pod's thread.
+    private final Set<String> reported = new HashSet<>();
+    private boolean hasAnnounced;
+    private long nextTick = System.nanoTime();
 
     /**
      * What a member takes from the JVM.
@@ -136,6 +144,7 @@ public final class PodMember implements Closeable {
         resources.add(keys::close);
         Optional<ServerSocketChannel> listener = listen();
         this.watch = ClusterWatch.start(
+                supervisor,
                 files.apiAccess(environment.variables(), environment.tls()),
                 files.namespaces(),
                 workload.id(),
@@ -155,30 +164,30 @@ public final class PodMember implements Closeable {
         }
         var followed = new FollowedKeys(files.keyFile(), keys, System::nanoTime, Console::notice);
         resources.add(followed);
-        followed.start(node.node().health());
+        followed.start(node.node());
         node.checkKeys(keys);
+        node.node().supervisor().include(supervisor);
         // The rules run on the data path, which must not wait for standard error.
         this.rules = new PodRules(options.policy(), line -> spawn(() -> Console.warn(line)));
         this.dispatcher = new Dispatcher(
                 address,
                 new PairedAgents(),
-                () -> watch.problems().isEmpty(),
+                () -> !hasSteppedAside && watch.problems().isEmpty(),
                 System::nanoTime,
                 new SplittableRandom());
-        this.timer = Executors.newSingleThreadScheduledExecutor(
-                Thread.ofPlatform().daemon().name("dunlin-pod").factory());
-        resources.add(timer::shutdownNow);
+
         this.firewall = new PodFirewall(address, options, watch::view, this::decide, rules, this::spawn);
         var _ = sockets().withTcp(tcp -> {
             tcp.admitOnly(this::admits);
             return tcp;
         });
-        var reported = new HashSet<String>();
-        var _ = timer.scheduleWithFixedDelay(
-                RestartingLoop.of(() -> tick(reported)), 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+        Loop loop = supervisor.platformLoop("dunlin-pod-timer", Loop.OnFailure.RESTART, this::step);
+        resources.add(loop::stop);
+        loop.start();
         if (listener.isPresent()) {
             openStatus(environment);
         }
+        resources.add(supervisor::close);
     }
 
     private static InetAddress addressOf(PodOptions options) throws IOException {
@@ -218,14 +227,18 @@ public final class PodMember implements Closeable {
     /** Opens the status socket and port. The pod works without them. */
     private void openStatus(Environment environment) {
         try {
-            resources.add(StatusSocket.serve(StatusSocket.in(environment.directory()), this::status)::close);
+            resources.add(
+                    StatusSocket.serve(supervisor, StatusSocket.in(environment.directory()), this::status)::close);
         } catch (IOException e) {
             Console.warn("the command status will not work: " + OneLine.of(e));
         }
         try {
             if (options.statusPort().isPresent()) {
-                resources.add(StatusSite.serve(
-                        options.statusPort().get(), new PodSite(this, node.node(), environment.modules()))::close);
+                resources.add(
+                        StatusSite.serve(
+                                supervisor,
+                                options.statusPort().get(),
+                                new PodSite(this, node.node(), environment.modules()))::close);
             }
         } catch (IOException | BadInput e) {
             Console.warn("cannot open the status port: " + OneLine.of(e));
@@ -237,14 +250,22 @@ public final class PodMember implements Closeable {
     }
 
     private void spawn(Runnable task) {
-        try {
-            timer.execute(() -> BlockingThreads.builder().name("dunlin-probe").start(task));
-        } catch (RejectedExecutionException _) {
-            // The JVM is halting, which closes the client's connection.
-        }
+        spawned.add(task);
     }
 
-    private void tick(Set<String> reported) {
+    private boolean step() throws InterruptedException {
+        if (nextTick - System.nanoTime() <= 0) {
+            nextTick = System.nanoTime() + TICK.toNanos();
+            tick();
+        }
+        Runnable task = spawned.poll(nextTick - System.nanoTime(), TimeUnit.NANOSECONDS);
+        if (task != null) {
+            supervisor.spawn("dunlin-probe", task);
+        }
+        return true;
+    }
+
+    private void tick() {
         boolean isComplete = watch.hasFirstView(); // An earlier view can lack the neighbors' namespace.
         ClusterView view = watch.view();
         if (!hasAnnounced && isComplete && !view.members().isEmpty()) {
@@ -271,6 +292,11 @@ public final class PodMember implements Closeable {
     }
 
     private Decision decide(InetSocketAddress destination) {
+        if (hasSteppedAside) {
+            // The view may be frozen, so kube-proxy chooses the backend. A strict pod still gets no clear text.
+            Decision decision = dispatcher.decide(watch.view(), destination);
+            return decision instanceof Decision.Refused ? decision : new Decision.Local(destination);
+        }
         if (!hasWaitedForView && !destination.getAddress().equals(address)) {
             awaitView();
         }
@@ -296,13 +322,16 @@ public final class PodMember implements Closeable {
     private final class PairedAgents implements Dispatcher.Agents {
         @Override
         public Answer ask(Pod pod, int port) {
+            if (hasSteppedAside) {
+                return new Answer.Unserved(Answer.Obstacle.FAILED, "this JVM's agent has stepped aside", false);
+            }
             return pairings.map(sessions -> sessions.ask(new InetSocketAddress(pod.address(), port), pod.uid()))
                     .orElseGet(() -> new Answer.Unserved(Answer.Obstacle.FAILED, SECOND_JVM, false));
         }
 
         @Override
         public void prepare(Pod pod) {
-            pairings.ifPresent(sessions -> sessions.prepare(pod.address(), pod.uid()));
+            pairings.filter(_ -> !hasSteppedAside).ifPresent(sessions -> sessions.prepare(pod.address(), pod.uid()));
         }
     }
 
@@ -357,9 +386,26 @@ public final class PodMember implements Closeable {
                 problems);
     }
 
+    /** Sets the reaction to the fatal failure of a thread, which {@link Supervisor#onFatal} describes. */
+    public void onFatal(Consumer<Supervisor.Fault> handler) {
+        supervisor.onFatal(handler);
+        node.node().supervisor().onFatal(handler);
+    }
+
+    /**
+     * Leaves all further connections to the kernel, in both directions. The node stays, because the program's listeners are
+     * bound to it too, and the status keeps reporting the cause. Idempotent.
+     */
+    public void stepAside() throws IOException {
+        hasSteppedAside = true;
+        if (pairings.isPresent()) {
+            pairings.get().close();
+        }
+    }
+
     /** Makes this pod its callers' last resort, and waits until its listeners can close without losing a call. */
     public void drain() throws InterruptedException {
-        if (pairings.isPresent() && pairings.get().drain(DRAIN_PATIENCE)) {
+        if (!hasSteppedAside && pairings.isPresent() && pairings.get().drain(DRAIN_PATIENCE)) {
             long deadline = System.nanoTime() + DRAIN_PATIENCE.toNanos();
             do {
                 Thread.sleep(DRAIN_DELAY);

@@ -6,6 +6,7 @@ import io.dunlin.daemon.text.JsonText;
 import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.node.local.LocalServer;
 import io.dunlin.node.local.SocketFile;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.UnixDomainSocketAddress;
@@ -49,10 +50,17 @@ public final class StatusSocket {
         return directory.resolve("status.sock");
     }
 
-    static LocalServer serve(Path socket, Supplier<PodStatus> status) throws IOException {
+    static LocalServer serve(Supervisor supervisor, Path socket, Supplier<PodStatus> status) throws IOException {
         var purpose = new SocketFile.Purpose("status socket", "the agent's volume", "another JVM");
         return LocalServer.start(
-                "dunlin-status", socket, purpose, new SecureRandom(), MAX_CLIENTS, TIMEOUT, (server, client) -> {
+                supervisor,
+                "dunlin-status",
+                socket,
+                purpose,
+                new SecureRandom(),
+                MAX_CLIENTS,
+                TIMEOUT,
+                (server, client) -> {
                     int request = server.withTimeout(
                             client, () -> Channels.newInputStream(client).read());
                     PodStatus current = status.get();

@@ -5,6 +5,7 @@ import io.dunlin.daemon.api.request.Operation;
 import io.dunlin.daemon.api.request.Request;
 import io.dunlin.daemon.api.request.RequestCodec;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.node.local.LocalServer;
 import io.dunlin.node.local.SocketFile;
@@ -109,7 +110,14 @@ public final class ControlServer implements AutoCloseable {
         var control = new ControlServer(routes);
         try {
             control.server = LocalServer.start(
-                    "control", path, PURPOSE, new SecureRandom(), MAX_CONNECTIONS, timeout, control::serve);
+                    Supervision.outsideNode(),
+                    "control",
+                    path,
+                    PURPOSE,
+                    new SecureRandom(),
+                    MAX_CONNECTIONS,
+                    timeout,
+                    control::serve);
             return control;
         } catch (SocketTakenException e) {
             throw new BadInput(e);

@@ -6,6 +6,7 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.Problem;
 import io.dunlin.node.local.HttpRequest;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -53,8 +54,8 @@ public final class StatusSite implements WebServer.Site {
      *
      * @throws io.dunlin.overlay.input.BadInput if the listen address is not local or the port is in use
      */
-    public static WebServer serve(HostPort listen, Program program) {
-        return WebServer.start(listen, new StatusSite(program));
+    public static WebServer serve(Supervisor supervisor, HostPort listen, Program program) {
+        return WebServer.start(supervisor, listen, new StatusSite(program));
     }
 
     @Override

@@ -4,11 +4,13 @@ import io.dunlin.daemon.api.HttpResponse;
 import io.dunlin.daemon.api.HttpStatus;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.local.HttpRequest;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.vxlan.threads.AcceptLoop;
 import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -26,7 +28,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A minimal HTTP server for GET and HEAD that handles one request per connection. No client can delay a probe:
@@ -48,7 +49,6 @@ public final class WebServer implements AutoCloseable {
     /** Small enough that a new connection is polled several times before later ones can evict it. */
     private static final int ACCEPTS_PER_ROUND = 16;
 
-    private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     /** The timeout for a complete request and response. */
@@ -73,7 +73,8 @@ public final class WebServer implements AutoCloseable {
     private final Selector selector;
     private final Site site;
     private final Duration timeout;
-    private final Thread thread;
+    private final AcceptLoop<SocketChannel> acceptor;
+    private final Loop loop;
     private final ExecutorService siteThreads = BlockingThreads.pool("dunlin-web-site", SITE_THREADS);
 
     /** Bounds the pool's queue, in which requests can outlive their connections. */
@@ -85,15 +86,18 @@ public final class WebServer implements AutoCloseable {
     /** The open connections, oldest first. Confined to the server's thread. */
     private final Set<WebConnection> connections = new LinkedHashSet<>();
 
-    private volatile boolean isClosed;
-
-    private WebServer(ServerSocketChannel listener, Site site, Duration timeout) throws IOException {
+    private WebServer(Supervisor supervisor, ServerSocketChannel listener, Site site, Duration timeout)
+            throws IOException {
         this.listener = listener;
         this.site = site;
         this.timeout = timeout;
         this.selector = listener.provider().openSelector();
         listener.register(selector, SelectionKey.OP_ACCEPT);
-        this.thread = Thread.ofPlatform().daemon().name("dunlin-web").unstarted(RestartingLoop.of(this::run));
+        this.acceptor = new AcceptLoop<>(listener::isOpen, listener::accept, this::admit);
+        this.loop = supervisor
+                .platformLoop("dunlin-web", Loop.OnFailure.RESTART, this::step)
+                .wakeWith(selector::wakeup)
+                .onExit(this::closeAll);
     }
 
     /**
@@ -102,19 +106,19 @@ public final class WebServer implements AutoCloseable {
      * @param listen the listen address; port 0 selects a free port
      * @throws BadInput if the listen address is not local or the port is in use
      */
-    static WebServer start(HostPort listen, Site site) {
-        return start(listen, site, TIMEOUT);
+    static WebServer start(Supervisor supervisor, HostPort listen, Site site) {
+        return start(supervisor, listen, site, TIMEOUT);
     }
 
-    static WebServer start(HostPort listen, Site site, Duration timeout) {
+    static WebServer start(Supervisor supervisor, HostPort listen, Site site, Duration timeout) {
         try {
             var listener = ServerSocketChannel.open();
             try {
                 listener.setOption(StandardSocketOptions.SO_REUSEADDR, true);
                 listener.bind(new InetSocketAddress(listen.host(), listen.port()), BACKLOG);
                 listener.configureBlocking(false);
-                var server = new WebServer(listener, site, timeout);
-                server.thread.start();
+                var server = new WebServer(supervisor, listener, site, timeout);
+                server.loop.start();
                 return server;
             } catch (IOException | RuntimeException e) {
                 listener.close();
@@ -129,15 +133,7 @@ public final class WebServer implements AutoCloseable {
         return (InetSocketAddress) listener.getLocalAddress();
     }
 
-    private void run() {
-        while (!isClosed) {
-            try {
-                poll();
-            } catch (IOException e) {
-                LOG.debug("cannot accept an HTTP connection: {}", OneLine.of(e));
-                LockSupport.parkNanos(ACCEPT_BACKOFF.toNanos()); // The JVM is probably out of descriptors.
-            }
-        }
+    private void closeAll() {
         siteThreads.shutdown();
         try (selector;
                 listener) {
@@ -147,8 +143,7 @@ public final class WebServer implements AutoCloseable {
         }
     }
 
-    private void poll() throws IOException {
-        var _ = Thread.interrupted(); // An interrupt from the application would end every wait at once.
+    private boolean step() throws IOException, InterruptedException {
         selector.select(closeExpired());
         List<SelectionKey> ready = List.copyOf(selector.selectedKeys());
         selector.selectedKeys().clear();
@@ -160,13 +155,11 @@ public final class WebServer implements AutoCloseable {
         for (Runnable response = responses.poll(); response != null; response = responses.poll()) {
             response.run();
         }
-        for (int i = 0; i < ACCEPTS_PER_ROUND; i++) {
-            SocketChannel channel = listener.accept();
-            if (channel == null) {
-                return;
-            }
-            admit(channel);
+        int accepted = 0;
+        while (accepted < ACCEPTS_PER_ROUND && acceptor.acceptOne()) {
+            accepted++;
         }
+        return true;
     }
 
     /** Returns the milliseconds until the next connection expires, or 0 if there is none. */
@@ -184,17 +177,11 @@ public final class WebServer implements AutoCloseable {
     }
 
     private void admit(SocketChannel channel) throws IOException {
-        WebConnection connection;
-        try {
-            if (connections.size() >= MAX_CONNECTIONS) {
-                evict();
-            }
-            connection = new WebConnection(channel, selector, System.nanoTime() + timeout.toNanos());
-            connections.add(connection);
-        } catch (IOException | RuntimeException | Error e) {
-            channel.close();
-            throw e;
+        if (connections.size() >= MAX_CONNECTIONS) {
+            evict();
         }
+        var connection = new WebConnection(channel, selector, System.nanoTime() + timeout.toNanos());
+        connections.add(connection);
         advance(connection);
     }
 
@@ -267,10 +254,9 @@ public final class WebServer implements AutoCloseable {
     /** Stops listening and closes all connections. */
     @Override
     public void close() throws IOException {
-        isClosed = true;
-        selector.wakeup();
+        loop.stop();
         try {
-            thread.join(CLOSE_TIMEOUT.toMillis());
+            loop.thread().join(CLOSE_TIMEOUT.toMillis());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // The server's thread closes the port in any case.
         }

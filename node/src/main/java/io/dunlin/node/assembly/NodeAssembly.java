@@ -15,6 +15,7 @@ import io.dunlin.node.Problem;
 import io.dunlin.node.RefusedException;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.RejectionLog;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.diagnosis.AddressProblems;
 import io.dunlin.node.diagnosis.DeviceProblems;
 import io.dunlin.node.diagnosis.FlowReports;
@@ -88,7 +89,7 @@ import io.dunlin.node.state.services.PolicyStore;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.sockets.SocketHosts;
 import io.dunlin.vxlan.ForwardingTable;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.Closeable;
@@ -189,7 +190,8 @@ public final class NodeAssembly {
         this.lock = new NodeLock(name, nanoClock, this::publish);
         this.shutdown = new ShutdownSequence(name);
         this.membership = new NodeMembership(name, lock, managers);
-        this.policyStore = loadPolicies(config, options, managers != null);
+        Supervisor supervisor = env.supervisor();
+        this.policyStore = loadPolicies(config, options, managers != null, supervisor);
         SecureRandom entropy = env.entropy();
         ErrorLog errors = env.errors();
         try {
@@ -250,7 +252,11 @@ public final class NodeAssembly {
             var hosts = new SocketHosts(nanoClock, entropy, bufferBudget);
             this.sockets = new NodeSockets(name, hosts, new OpenSockets(name), options.drainTimeout());
             flowTable.keepWhileOpen(sockets.open());
-            var health = new HealthChecks(lock, HealthChecks.scheduler(name), HealthChecks.probeExecutor(), errors);
+            var health = new HealthChecks(
+                    lock,
+                    supervisor.timer("dunlin-health-scheduler-" + name),
+                    task -> supervisor.spawn("dunlin-health-check", task),
+                    errors);
             shutdown.add(Component.HEALTH, health::stop);
             var registry = new NetworkRegistry(
                     peers, identityUpdates, services, names, gateway, multicast, routes, captures, recent, callers);
@@ -267,9 +273,7 @@ public final class NodeAssembly {
                     (to, message) -> membership.member().ifPresent(member -> member.sendReliably(to, message)),
                     membership.newAuthenticator(),
                     entropy,
-                    task -> BlockingThreads.builder()
-                            .name("dunlin-peer-query-" + name)
-                            .start(task),
+                    task -> supervisor.spawn("dunlin-peer-query-" + name, task),
                     errors);
             this.replyPaths = new ReplyPathQueries(env, membership, networks, queries);
             queries.handle(PeerQueries.Topic.REPLY_PATH, replyPaths);
@@ -300,6 +304,7 @@ public final class NodeAssembly {
                     traversal::problems,
                     multicast::problems,
                     this::storeProblems,
+                    () -> Supervision.problems(supervisor),
                     new DeviceProblems(networks, nanoClock),
                     new AddressProblems(lock, membership, networks));
 
@@ -313,6 +318,7 @@ public final class NodeAssembly {
                     new NodeKeyAdapter(lock, membership, peers, encryption, traversal::renewKey),
                     new NodeProbeAdapter(env, lock, membership, peers, dataPaths, traversal));
         } catch (IOException | RuntimeException e) {
+            supervisor.close();
             shutdown.run();
             throw e;
         }
@@ -338,11 +344,11 @@ public final class NodeAssembly {
     /**
      * Reads the stored policies. Clusters are distinguished only by their gossip label, and by being a swarm or not.
      */
-    private static PolicyStore loadPolicies(NodeConfig config, NodeOptions options, boolean isInSwarm)
-            throws IOException {
+    private static PolicyStore loadPolicies(
+            NodeConfig config, NodeOptions options, boolean isInSwarm, Supervisor supervisor) throws IOException {
         GossipConfig gossip = config.gossip();
         String cluster = (isInSwarm ? "swarm/" : "gossip/") + (gossip == null ? "" : gossip.label());
-        return PolicyStore.load(options.policyFile().orElse(null), cluster);
+        return PolicyStore.load(options.policyFile().orElse(null), cluster, supervisor);
     }
 
     /** Returns the gateway rules with the node's data-path, gossip and TLS ports blocked. */
@@ -503,6 +509,7 @@ public final class NodeAssembly {
     /** Stops the node. The steps that wait for other threads come first, without the lock. Idempotent. */
     public void close() throws IOException {
         sockets.shutDown(networks.endpoints());
+        env.supervisor().close();
         cluster.stop();
         policyStore.close();
         if (networks.endpoints().stream().anyMatch(each -> each.options().isPersistent())) {

@@ -89,7 +89,11 @@ final class NodeCluster {
         this.updates = updates;
         this.managers = membership.managers().orElse(null);
         this.lostPeersThread = new Agent<>(
-                "lost peers", Agent.thread("dunlin-lost-peer-check-" + env.name()), _ -> {}, () -> {}, env.errors());
+                "lost peers",
+                env.supervisor().timer("dunlin-lost-peer-check-" + env.name()),
+                _ -> {},
+                () -> {},
+                env.errors());
     }
 
     void start(LostPeers.Node forLostPeers, ClusterKeys.Node forKeys, PathProber.Node forProbes) throws IOException {
@@ -120,7 +124,8 @@ final class NodeCluster {
                 self,
                 new NodeRecordSigner(membership.newAuthenticator()),
                 withAllocationCheck(batch -> learn(batch, lostPeers)).andThen(lostPeers::learn),
-                this::onMessage);
+                this::onMessage,
+                env.supervisor());
         shutdown.add(Component.GOSSIP, member::close);
         membership.setMember(member);
         if (managers != null) {
@@ -234,7 +239,7 @@ final class NodeCluster {
                 env.wallClock(),
                 entropy,
                 env.errors(),
-                ClusterKeys.thread(config.name()));
+                env.supervisor().timer("dunlin-key-rotation-" + config.name()));
         shutdown.add(Component.KEY_ROTATION, started::stop);
         shutdown.add(Component.KEYS, started::wipe);
         started.start();

@@ -36,7 +36,7 @@ public final class Agent<M> {
      * Creates an agent.
      *
      * @param name the agent's name in the error log
-     * @param thread a dedicated executor; see {@link #thread}
+     * @param thread a dedicated executor; see {@link io.dunlin.vxlan.threads.Supervisor#timer}
      * @param handler processes one message
      * @param afterBatch runs after each task and after each batch of messages, so that a whole batch can be persisted
      *     with one disk write
@@ -52,14 +52,6 @@ public final class Agent<M> {
         this.handler = handler;
         this.afterBatch = afterBatch;
         this.errors = errors;
-    }
-
-    /** Returns an executor with one daemon thread of the given name. */
-    public static ScheduledThreadPoolExecutor thread(String name) {
-        var executor = new ScheduledThreadPoolExecutor(
-                1, Thread.ofPlatform().daemon().name(name).factory());
-        executor.setRemoveOnCancelPolicy(true);
-        return executor;
     }
 
     /** Queues a message. Thread-safe. */

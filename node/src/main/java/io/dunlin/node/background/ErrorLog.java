@@ -1,6 +1,7 @@
 package io.dunlin.node.background;
 
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -33,8 +34,14 @@ public final class ErrorLog {
     private final Map<String, String> conditions = new LinkedHashMap<>(); // guarded by failures
     private final AtomicLong unrecordedCount = new AtomicLong();
 
-    /** A distinct failure, with the description and time of its last occurrence. */
-    private record Failure(String subject, String cause, long count, long nanos) {}
+    private final Supervisor supervisor;
+
+    /**
+     * A distinct failure, with the description and time of its last occurrence.
+     *
+     * @param isSupervised whether the supervisor decides if the failure is a problem, because it sees the recovery
+     */
+    private record Failure(String subject, String cause, long count, long nanos, boolean isSupervised) {}
 
     public ErrorLog(String node) {
         this(node, System::nanoTime);
@@ -43,18 +50,25 @@ public final class ErrorLog {
     public ErrorLog(String node, LongSupplier nanoClock) {
         this.node = node;
         this.nanoClock = nanoClock;
+        this.supervisor = new Supervisor(nanoClock, (thread, failure) -> write("thread " + thread, failure, true));
+    }
+
+    /** Returns the supervisor of the node's threads, whose failures this log counts. */
+    public Supervisor supervisor() {
+        return supervisor;
     }
 
     /** Records one occurrence of a failure. */
     public void record(String subject, Throwable error) {
         try {
-            write(subject, error);
-        } catch (VirtualMachineError e) {
+            write(subject, error, false);
+        } catch (VirtualMachineError | LinkageError e) { // A full heap can leave the logging backend unusable.
+
             unrecordedCount.incrementAndGet();
         }
     }
 
-    private void write(String subject, Throwable error) {
+    private void write(String subject, Throwable error, boolean isSupervised) {
         String line = subject + ": " + error;
         long now = nanoClock.getAsLong();
         boolean first;
@@ -63,7 +77,9 @@ public final class ErrorLog {
             String key = hasRoom ? line : OVERFLOW_KEY;
             Failure before = failures.get(key);
             first = before == null;
-            failures.put(key, new Failure(subject, describe(error), before == null ? 1 : before.count() + 1, now));
+            failures.put(
+                    key,
+                    new Failure(subject, describe(error), before == null ? 1 : before.count() + 1, now, isSupervised));
         }
         if (first && error instanceof IOException) {
             LOG.warn(
@@ -91,7 +107,7 @@ public final class ErrorLog {
         return false;
     }
 
-    private static String describe(Throwable error) {
+    static String describe(Throwable error) {
         return error instanceof IOException
                 ? Objects.requireNonNullElse(error.getMessage(), error.toString())
                 : error.toString();
@@ -130,6 +146,7 @@ public final class ErrorLog {
         synchronized (failures) {
             var current = new LinkedHashMap<>(conditions);
             failures.values().stream()
+                    .filter(each -> !each.isSupervised())
                     .filter(each -> each.count() > 1 && now - each.nanos() < ACTIVE_WINDOW.toNanos())
                     .forEach(each ->
                             current.putIfAbsent(each.subject(), each.cause() + " (" + each.count() + " times)"));

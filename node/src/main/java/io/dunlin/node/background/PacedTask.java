@@ -49,8 +49,9 @@ final class PacedTask {
         }
         Future<?> previous = schedule;
         try {
+            Runnable round = this::run; // Running out of memory outside the runner would cancel the schedule.
             schedule = thread.scheduleWithFixedDelay(
-                    () -> runner.accept(this::run), next.toNanos(), next.toNanos(), TimeUnit.NANOSECONDS);
+                    () -> runner.accept(round), next.toNanos(), next.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             // The agent has stopped, so the task is no longer needed.
         }

@@ -1,8 +1,8 @@
 package io.dunlin.node.local;
 
-import io.dunlin.node.background.Agent;
-import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.AcceptLoop;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -15,7 +15,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /**
@@ -27,7 +26,6 @@ import java.util.random.RandomGenerator;
  * timeout, and when the limit is reached, a connection that has been blocked on its client for a second is evicted.
  */
 public final class LocalServer implements AutoCloseable {
-    private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
 
     /**
      * How long the server may be blocked on I/O with a client before the connection is considered stalled. A healthy
@@ -41,6 +39,7 @@ public final class LocalServer implements AutoCloseable {
      */
     private static final int BACKLOG = 4096;
 
+    private final Supervisor supervisor;
     private final String name;
     private final Closeable address;
     private final UnixAcceptor listener;
@@ -62,19 +61,21 @@ public final class LocalServer implements AutoCloseable {
     }
 
     private LocalServer(
+            Supervisor supervisor,
             String name,
             Closeable address,
             UnixAcceptor listener,
             int maxConnections,
             Duration stepTimeout,
             Service service) {
+        this.supervisor = supervisor;
         this.name = name;
         this.address = address;
         this.listener = listener;
         this.connections = new Connections(maxConnections);
         this.stepTimeout = stepTimeout;
         this.service = service;
-        this.timers = Agent.thread(name + "-limits");
+        this.timers = supervisor.timer(name + "-limits");
     }
 
     /**
@@ -87,6 +88,7 @@ public final class LocalServer implements AutoCloseable {
      * @throws SocketTakenException as for {@link SocketFile#bind}
      */
     public static LocalServer start(
+            Supervisor supervisor,
             String name,
             Path path,
             SocketFile.Purpose purpose,
@@ -108,8 +110,9 @@ public final class LocalServer implements AutoCloseable {
             var file = SocketFile.bind(
                     path, purpose, random, temporary -> listener.bind(UnixDomainSocketAddress.of(temporary), BACKLOG));
             var acceptor = new UnixAcceptor(listener);
-            var server = new LocalServer(name, file::close, acceptor, maxConnections, stepTimeout, service);
-            Thread.ofPlatform().daemon().name(name).start(RestartingLoop.of(server::accept));
+            var server = new LocalServer(supervisor, name, file::close, acceptor, maxConnections, stepTimeout, service);
+            var accepting = new AcceptLoop<>(acceptor::isOpen, acceptor::poll, server::admit);
+            supervisor.platformLoop(name, Loop.OnFailure.RESTART, accepting).start();
             return server;
         } catch (IOException | RuntimeException e) {
             listener.close();
@@ -117,26 +120,11 @@ public final class LocalServer implements AutoCloseable {
         }
     }
 
-    private void accept() {
-        while (listener.isOpen()) {
-            try {
-                admit(listener.accept());
-            } catch (InterruptedException e) {
-                return;
-            } catch (IOException | OutOfMemoryError e) {
-                if (listener.isOpen()) {
-                    // Probably out of file descriptors or memory: back off instead of spinning.
-                    LockSupport.parkNanos(ACCEPT_BACKOFF.toNanos());
-                }
-            }
-        }
-    }
-
     private void admit(SocketChannel connection) throws IOException, InterruptedException {
         boolean isServed = false;
         try {
             if (connections.admit(connection)) {
-                BlockingThreads.builder().name(name + "-connection").start(() -> serve(connection));
+                supervisor.spawn(name + "-connection", () -> serve(connection));
                 isServed = true;
             }
         } finally {

@@ -49,18 +49,24 @@ public final class UnixAcceptor implements Closeable {
     public SocketChannel accept() throws IOException {
         while (true) {
             var _ = Thread.interrupted(); // A selector does not wait while the status is set.
-            try {
-                selector.select(_ -> {});
-            } catch (ClosedSelectorException _) {
-                throw new AsynchronousCloseException();
-            }
-            headroom = new byte[headroomBytes];
-            headroom = null;
-            SocketChannel connection = listener.accept();
+            SocketChannel connection = poll();
             if (connection != null) {
                 return connection;
             }
         }
+    }
+
+    /** Like {@link #accept}, but returns null if the wait has ended without a connection, as it does after an interrupt. */
+    @Nullable
+    SocketChannel poll() throws IOException {
+        try {
+            selector.select(_ -> {});
+        } catch (ClosedSelectorException _) {
+            throw new AsynchronousCloseException();
+        }
+        headroom = new byte[headroomBytes];
+        headroom = null;
+        return listener.accept();
     }
 
     boolean isOpen() {

@@ -1,10 +1,9 @@
 package io.dunlin.node.managers;
 
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.state.peers.ClusterMember.Update;
 import io.dunlin.node.state.records.NodeRecordSigner;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -34,7 +33,7 @@ public final class CheckedGossip {
     private final Semaphore wakeups = new Semaphore(0);
     private final AtomicBoolean isUpdated = new AtomicBoolean();
     private final Runnable unwatch;
-    private final Thread thread;
+    private final Loop loop;
 
     private CheckedGossip(
             String self,
@@ -57,9 +56,7 @@ public final class CheckedGossip {
             isUpdated.set(true);
             wakeups.release();
         });
-        this.thread = BlockingThreads.builder()
-                .name("dunlin-allocation-check-" + self)
-                .unstarted(RestartingLoop.of(this::run, "checking gossip", errors));
+        this.loop = errors.supervisor().loop("dunlin-allocation-check-" + self, Loop.OnFailure.RESTART, this::step);
     }
 
     /**
@@ -80,7 +77,7 @@ public final class CheckedGossip {
             LongSupplier nanoClock,
             ErrorLog errors) {
         var checked = new CheckedGossip(self, managers, node, onAllocations, onRejected, nanoClock, errors);
-        checked.thread.start();
+        checked.loop.start();
         return checked;
     }
 
@@ -104,20 +101,15 @@ public final class CheckedGossip {
         }
     }
 
-    private void run() {
-        try {
-            while (true) {
-                if (hasUnreported()) {
-                    var _ = wakeups.tryAcquire(REPORT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-                } else {
-                    wakeups.acquire();
-                }
-                wakeups.drainPermits();
-                recheck();
-            }
-        } catch (InterruptedException e) {
-            // The node is closing.
+    private boolean step() throws InterruptedException {
+        if (hasUnreported()) {
+            var _ = wakeups.tryAcquire(REPORT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        } else {
+            wakeups.acquire();
         }
+        wakeups.drainPermits();
+        recheck();
+        return true;
     }
 
     private synchronized void recheck() {
@@ -137,6 +129,6 @@ public final class CheckedGossip {
     /** Stops the thread without waiting for it. Idempotent. */
     public void stop() {
         unwatch.run();
-        thread.interrupt();
+        loop.stop();
     }
 }

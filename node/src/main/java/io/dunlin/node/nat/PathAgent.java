@@ -127,7 +127,11 @@ public final class PathAgent {
                 env.nanoClock());
         this.sockets = new PathSockets(name, env.dataPath(), dataPaths, node::isOverlay);
         this.agent = new Agent<>(
-                "paths", Agent.thread("dunlin-nat-traversal-" + name), this::receive, this::settle, env.errors());
+                "paths",
+                env.supervisor().timer("dunlin-nat-traversal-" + name),
+                this::receive,
+                this::settle,
+                env.errors());
     }
 
     /** Starts the thread, in the network namespace of the caller. */

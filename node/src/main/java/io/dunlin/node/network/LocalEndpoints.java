@@ -6,7 +6,6 @@ import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.RefusedException;
 import io.dunlin.node.background.RareEvents;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.edge.dns.NodeDns;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.ConnectionProbes;
@@ -36,7 +35,6 @@ import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Traffic;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -207,9 +205,8 @@ public final class LocalEndpoints {
             }
             Attachment attached = register(request, device, multicast.addRoutes(network, endpoint, options));
             // The worker that notices the failure must not take the node's lock.
-            var _ = failure.thenAccept(cause -> BlockingThreads.builder()
-                    .name("dunlin-device-failure-" + endpoint.name())
-                    .start(RestartingLoop.of(() -> onDeviceFailed(attached, cause))));
+            var _ = failure.thenAccept(cause -> env.supervisor()
+                    .complete("dunlin-device-failure-" + endpoint.name(), () -> onDeviceFailed(attached, cause)));
             return attached;
         } catch (IOException | RuntimeException e) {
             devices.keepIfAdopted(device, options);
@@ -255,7 +252,7 @@ public final class LocalEndpoints {
                 EndpointGroups groups = multicast.groupsOf(network, endpoint, device);
                 var attached = new Attachment(
                         lock,
-                        env.platform(),
+                        env,
                         network,
                         request,
                         device,

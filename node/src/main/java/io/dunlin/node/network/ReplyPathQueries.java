@@ -12,7 +12,6 @@ import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.node.state.records.RecordReader;
 import io.dunlin.node.state.records.RecordWriter;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -38,9 +37,10 @@ public record ReplyPathQueries(
 
     /** Returns the source of reports for one network. It uses another thread, because a query must be signed. */
     ReplyPaths.Source in(int vni) {
-        return (backend, client, onReport) -> BlockingThreads.builder()
-                .name("dunlin-reply-path-" + env.name())
-                .start(() -> ask(vni, backend, client).ifPresent(onReport));
+        return (backend, client, onReport) -> env.supervisor()
+                .spawn(
+                        "dunlin-reply-path-" + env.name(),
+                        () -> ask(vni, backend, client).ifPresent(onReport));
     }
 
     private Optional<ReplyPath> ask(int vni, Backend backend, IpAddress client) {

@@ -3,6 +3,7 @@ package io.dunlin.node.runtime;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.platform.Platform;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -28,6 +29,10 @@ public record NodeEnvironment(
         ErrorLog errors) {
     public String name() {
         return config.name();
+    }
+
+    public Supervisor supervisor() {
+        return errors.supervisor();
     }
 
     public Instant now() {

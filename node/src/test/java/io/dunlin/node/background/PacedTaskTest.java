@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Uses delays of hours, so that the executor never runs the task by itself. */
 class PacedTaskTest {
-    private final ScheduledThreadPoolExecutor thread = Agent.thread("paced");
+    private final ScheduledThreadPoolExecutor thread = Supervision.outsideNode().timer("paced");
     private Duration delay = Duration.ofHours(5);
     private final PacedTask task = new PacedTask(thread, () -> delay, () -> {}, Runnable::run);
 

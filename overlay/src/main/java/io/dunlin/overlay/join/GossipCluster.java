@@ -208,7 +208,7 @@ final class GossipCluster implements Cluster {
         if (file.isPresent() && ring != null) {
             var keys = new FollowedKeys(file.get(), ring, System::nanoTime, progress::announce);
             resources.add(keys);
-            keys.start(node.health());
+            keys.start(node);
         }
     }
 

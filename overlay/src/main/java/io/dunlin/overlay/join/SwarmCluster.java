@@ -222,7 +222,7 @@ final class SwarmCluster implements Cluster {
     public void followSecret(OverlayNode node) throws IOException {
         if (token.isPresent()) {
             resources.add(token.get());
-            token.get().start(node.health());
+            token.get().start(node);
         }
     }
 

@@ -12,11 +12,11 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.RemoteEndpoint;
 import io.dunlin.node.RemoteSpec;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.diagnosis.KeyProblems;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
+import io.dunlin.vxlan.threads.Loop;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
@@ -81,7 +81,9 @@ public final class PairNode implements DataPath, Closeable {
                 OverlayNode.start(config, NodeOptions.DEFAULT.selfAssigning().sharedHeap());
         try {
             var started = new PairNode(node);
-            Thread.ofPlatform().daemon().name("dunlin-probes").start(RestartingLoop.of(started::answerProbes));
+            node.supervisor()
+                    .platformLoop("dunlin-probes", Loop.OnFailure.RESTART, started::answerProbe)
+                    .start();
             return started;
         } catch (IOException | RuntimeException e) {
             node.close();
@@ -192,25 +194,24 @@ public final class PairNode implements DataPath, Closeable {
         }
     }
 
-    private void answerProbes() {
-        while (!endpoint.socketHost().isClosed() && !isClosed) {
-            try {
-                OverlayDatagramSocket.Datagram probe = probes.receive(Duration.ofHours(1));
-                byte[] bytes = probe.toBytes();
-                Semaphore replies = probed.get(IpAddress.of(probe.sender().getAddress()));
-                if (bytes.length > 0 && bytes[0] == REQUEST) {
-                    bytes[0] = REPLY;
-                    probes.send(bytes, probe.sender());
-                } else if (replies != null) {
-                    replies.release();
-                }
-            } catch (SocketTimeoutException _) {
-                // No peer has called for an hour.
-            } catch (IOException e) {
-                LOG.debug("cannot answer a probe", e);
-                LockSupport.parkNanos(PROBE_INTERVAL.toNanos()); // An exiting stack fails every call at once.
+    private boolean answerProbe() {
+        try {
+            OverlayDatagramSocket.Datagram probe = probes.receive(Duration.ofHours(1));
+            byte[] bytes = probe.toBytes();
+            Semaphore replies = probed.get(IpAddress.of(probe.sender().getAddress()));
+            if (bytes.length > 0 && bytes[0] == REQUEST) {
+                bytes[0] = REPLY;
+                probes.send(bytes, probe.sender());
+            } else if (replies != null) {
+                replies.release();
             }
+        } catch (SocketTimeoutException _) {
+            // No peer has called for an hour.
+        } catch (IOException e) {
+            LOG.debug("cannot answer a probe", e);
+            LockSupport.parkNanos(PROBE_INTERVAL.toNanos()); // An exiting stack fails every call at once.
         }
+        return !endpoint.socketHost().isClosed() && !isClosed;
     }
 
     @Override

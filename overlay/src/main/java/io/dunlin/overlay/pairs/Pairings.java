@@ -2,6 +2,7 @@ package io.dunlin.overlay.pairs;
 
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.Keys;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -48,7 +49,8 @@ public final class Pairings implements Closeable {
             Workload workload,
             Keys keys,
             Predicate<InetAddress> isUnlisted,
-            LongSupplier nanoClock)
+            LongSupplier nanoClock,
+            Supervisor supervisor)
             throws IOException {
         var own = (InetSocketAddress) Objects.requireNonNull(listener.getLocalAddress());
         this.nanoClock = nanoClock;
@@ -56,7 +58,7 @@ public final class Pairings implements Closeable {
         this.handshake =
                 new SessionHandshake(workload, IpAddress.of(own.getAddress()), dataPath.mtu(), keys, nanoClock);
         this.table = new SessionTable(dataPath, own.getPort(), nanoClock);
-        this.loop = new SessionLoop(listener, handshake, table, dataPath, nanoClock);
+        this.loop = new SessionLoop(listener, handshake, table, dataPath, nanoClock, supervisor);
         this.destinations = new Destinations(own, handshake, table, loop, dataPath, nanoClock);
     }
 
@@ -88,7 +90,14 @@ public final class Pairings implements Closeable {
             Keys keys,
             Predicate<InetAddress> isUnlisted)
             throws IOException {
-        var pairings = new Pairings(listener, node, workload, keys, isUnlisted, System::nanoTime);
+        var pairings = new Pairings(
+                listener,
+                node,
+                workload,
+                keys,
+                isUnlisted,
+                System::nanoTime,
+                node.node().supervisor());
         pairings.start(pairings::tick);
         pairings.loop.spawn(pairings::warmUp, _ -> {});
         return pairings;

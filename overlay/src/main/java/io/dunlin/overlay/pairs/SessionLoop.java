@@ -2,12 +2,12 @@ package io.dunlin.overlay.pairs;
 
 import io.dunlin.gossip.links.streams.SocketStream;
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.AcceptLoop;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.StandardSocketOptions;
@@ -47,6 +47,8 @@ final class SessionLoop implements Closeable {
     private final SessionTable table;
     private final DataPath dataPath;
     private final LongSupplier nanoClock;
+    private final Supervisor supervisor;
+    private final AcceptLoop<SocketChannel> acceptor;
     private final Selector selector = Selector.open();
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
@@ -54,45 +56,52 @@ final class SessionLoop implements Closeable {
     private final Map<SocketChannel, Long> handshakes = new LinkedHashMap<>();
     private Message.Offer offered = Message.Offer.NONE;
     private boolean isDraining;
+    private boolean hasClient;
+    private long tickedAt = System.nanoTime();
 
     SessionLoop(
             ServerSocketChannel listener,
             SessionHandshake handshake,
             SessionTable table,
             DataPath dataPath,
-            LongSupplier nanoClock)
+            LongSupplier nanoClock,
+            Supervisor supervisor)
             throws IOException {
         this.listener = listener;
         this.handshake = handshake;
         this.table = table;
         this.dataPath = dataPath;
         this.nanoClock = nanoClock;
+        this.supervisor = supervisor;
+        this.acceptor = new AcceptLoop<>(listener::isOpen, listener::accept, this::admit);
         listener.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
     }
 
     void start(Runnable periodic) {
-        Thread.ofPlatform().daemon().name("dunlin-sessions").start(RestartingLoop.of(() -> run(periodic)));
+        supervisor
+                .platformLoop("dunlin-sessions", Loop.OnFailure.RESTART, () -> step(periodic))
+                .wakeWith(selector::wakeup)
+                .onExit(() -> handshakes.keySet().forEach(channel -> SocketStream.close(channel)))
+                .start();
     }
 
-    private void run(Runnable periodic) {
-        long tickedAt = System.nanoTime();
+    /** Accepting comes last, so that the existing sessions are served while there is no descriptor for a new one. */
+    private boolean step(Runnable periodic) throws IOException, InterruptedException {
         try {
-            while (true) {
-                var _ = selector.select(this::onReady, TICK.toMillis());
-                for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-                    task.run();
-                }
-                if (System.nanoTime() - tickedAt >= TICK.toNanos()) {
-                    tickedAt = System.nanoTime();
-                    expireHandshakes();
-                    announce();
-                    periodic.run();
-                }
+            hasClient = false;
+            var _ = selector.select(this::onReady, TICK.toMillis());
+            for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+                task.run();
             }
+            if (System.nanoTime() - tickedAt >= TICK.toNanos()) {
+                tickedAt = System.nanoTime();
+                expireHandshakes();
+                announce();
+                periodic.run();
+            }
+            return !hasClient || acceptor.run();
         } catch (ClosedSelectorException _) {
-            handshakes.keySet().forEach(channel -> SocketStream.close(channel));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            return false;
         }
     }
 
@@ -103,9 +112,7 @@ final class SessionLoop implements Closeable {
 
     /** Runs a blocking task on a new thread. The other argument is called if that cannot start, or the task throws. */
     void spawn(Runnable task, Consumer<Throwable> onFailure) {
-        post(() -> guarded(
-                onFailure,
-                () -> BlockingThreads.builder().name("dunlin-handshake").start(() -> guarded(onFailure, task))));
+        post(() -> guarded(onFailure, () -> supervisor.spawn("dunlin-handshake", () -> guarded(onFailure, task))));
     }
 
     private static void guarded(Consumer<Throwable> onFailure, Runnable task) {
@@ -134,18 +141,15 @@ final class SessionLoop implements Closeable {
     private void onReady(SelectionKey key) {
         if (key.attachment() instanceof Session session) {
             read(session);
-            return;
+        } else {
+            hasClient = true;
         }
-        try {
-            SocketChannel accepted = listener.accept();
-            if (accepted != null) {
-                handshakes.put(accepted, nanoClock.getAsLong());
-                expireHandshakes();
-                spawn(() -> accept(accepted), _ -> SocketStream.close(accepted));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot accept a peer", e); // The loop pauses before it restarts.
-        }
+    }
+
+    private void admit(SocketChannel accepted) {
+        handshakes.put(accepted, nanoClock.getAsLong());
+        expireHandshakes();
+        spawn(() -> accept(accepted), _ -> SocketStream.close(accepted));
     }
 
     private void expireHandshakes() {

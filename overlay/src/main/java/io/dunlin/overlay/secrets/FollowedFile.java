@@ -1,11 +1,10 @@
 package io.dunlin.overlay.secrets;
 
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.node.NodeHealth;
+import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,24 +58,23 @@ public abstract sealed class FollowedFile implements Closeable permits FollowedK
     abstract Optional<String> apply();
 
     /** Follows the file until this is closed. A pipe can be read only once, so it is not followed. */
-    public final void start(NodeHealth health) {
+    public final void start(OverlayNode node) {
         if (Files.isRegularFile(file)) {
-            health.include(this::problems);
-            BlockingThreads.builder().name("dunlin-secret-file").start(RestartingLoop.of(this::run));
+            node.health().include(this::problems);
+            node.supervisor()
+                    .loop("dunlin-secret-file", Loop.OnFailure.RESTART, this::step)
+                    .start();
         }
     }
 
-    private void run() {
-        try {
-            while (!closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-                synchronized (this) {
-                    if (closed.getCount() > 0) {
-                        poll();
-                    }
-                }
+    private boolean step() throws InterruptedException {
+        var _ = closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        synchronized (this) {
+            boolean isOpen = closed.getCount() > 0;
+            if (isOpen) {
+                poll();
             }
-        } catch (InterruptedException _) {
-            fail(subject + " is no longer followed, because its thread was interrupted");
+            return isOpen;
         }
     }
 

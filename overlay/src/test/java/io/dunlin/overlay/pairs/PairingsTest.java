@@ -6,7 +6,9 @@ import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.EspTable;
 import io.dunlin.ipsec.OutboundSa;
 import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.overlay.pairs.Answer.Obstacle;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -36,6 +38,7 @@ class PairingsTest {
     private static final IpAddress SERVER = IpAddress.parse("127.0.222.2");
 
     private final AtomicLong clock = new AtomicLong();
+    private final Supervisor supervisor = Supervision.outsideNode();
     private final List<Closeable> open = new ArrayList<>();
     private final RecordingDataPath clientPath = new RecordingDataPath();
     private final RecordingDataPath serverPath = new RecordingDataPath();
@@ -53,7 +56,8 @@ class PairingsTest {
                 new Workload(name + "-id", name, "shop", Map.of("tier", "back")),
                 KeyRing.of(secret),
                 _ -> isUnlisted,
-                clock::get);
+                clock::get,
+                supervisor);
         open.add(pairings);
         pairings.start(() -> {});
         return pairings;
@@ -84,6 +88,14 @@ class PairingsTest {
         for (Closeable each : open) {
             each.close();
         }
+    }
+
+    @Test
+    void pairingWorksAfterTheLoopsOfBothEndsHaveFailed() throws IOException {
+        var _ = startServer();
+        assertThat(supervisor.loops()).hasSize(2).allSatisfy(loop -> loop.inject(new AssertionError("injected")));
+
+        assertThat(ask(80)).isEqualTo(new Answer.Served("server-id", false));
     }
 
     @Test

@@ -256,6 +256,7 @@ class ArchitectureTest {
                 .onlyDependOnClassesThat(resideInAnyPackage(
                                 "io.dunlin.kubernetes..",
                                 "io.dunlin.overlay.pairs",
+                                "io.dunlin.vxlan.threads",
                                 "io.dunlin.vxlan.wire",
                                 "com.fasterxml.jackson.core..")
                         .or(JDK_AND_ANNOTATIONS))

@@ -1,6 +1,6 @@
 /**
- * Threads and locks that keep working on a JDK whose virtual threads are pinned inside monitors, and a check for
- * concurrent use. Not API.
+ * The {@link io.dunlin.vxlan.threads.Supervisor} of a node's threads, locks that keep working on a JDK whose virtual threads
+ * are pinned inside monitors, and a check for concurrent use. Not API.
  */
 @NullMarked
 package io.dunlin.vxlan.threads;

@@ -4,6 +4,7 @@ import io.dunlin.engine.events.SwarmFollower;
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.engine.proxy.HostEngine;
 import io.dunlin.engine.server.ApiServer;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.LocalServer;
 import io.dunlin.node.local.SocketFile;
 import java.io.Closeable;
@@ -49,6 +50,7 @@ public final class EngineSocket implements Closeable {
         this.clock = clock;
         this.follower = new SwarmFollower(host, clock);
         this.listener = LocalServer.start(
+                Supervision.outsideNode(),
                 "engine-api",
                 path,
                 new SocketFile.Purpose("Engine API socket", setting, "another path (" + setting + ")"),

@@ -3,6 +3,7 @@ package io.dunlin.engine.server;
 import io.dunlin.engine.fixture.ApiClient;
 import io.dunlin.engine.http.Router;
 import io.dunlin.engine.proxy.HostEngine;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.LocalServer;
 import io.dunlin.node.local.SocketFile;
 import java.io.IOException;
@@ -27,7 +28,14 @@ final class TestServer extends ApiClient implements AutoCloseable {
         server = new ApiServer(router, engine, log::add);
         var purpose = new SocketFile.Purpose("test socket", "", "");
         listener = LocalServer.start(
-                "test", socket(), purpose, new Random(), ApiServer.MAX_CONNECTIONS, Duration.ofHours(1), server);
+                Supervision.outsideNode(),
+                "test",
+                socket(),
+                purpose,
+                new Random(),
+                ApiServer.MAX_CONNECTIONS,
+                Duration.ofHours(1),
+                server);
     }
 
     Router router() {

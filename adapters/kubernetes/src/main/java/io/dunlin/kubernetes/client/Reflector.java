@@ -83,7 +83,9 @@ public final class Reflector {
             }
         } catch (IOException e) {
             fail(e);
-        } catch (RuntimeException | Error e) { // For example, the application may have filled the heap for a moment.
+        } catch (RuntimeException | Error e) {
+            // An event may be half applied, so a list must follow. If the heap is too full for the report, the loop
+            // restarts.
             version = "";
             store.failed(ApiFailure.unavailable("cannot follow " + resource, e, "if this lasts, restart the pod"));
         } finally {

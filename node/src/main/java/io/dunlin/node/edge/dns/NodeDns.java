@@ -11,7 +11,6 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NamesConfig;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
-import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -91,7 +90,7 @@ public final class NodeDns implements AutoCloseable {
                         new NamespaceResolvConf(root, node.name()),
                         owner,
                         errors,
-                        Agent.thread("dunlin-resolv-conf-" + node.name()));
+                        errors.supervisor().timer("dunlin-resolv-conf-" + node.name()));
         if (files != null) {
             files.setAsideAbandoned();
         }

@@ -1,10 +1,10 @@
 package io.dunlin.node.edge.host;
 
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.linux.EpollPoller;
+import io.dunlin.vxlan.threads.Loop;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +27,7 @@ final class DescriptorWatch {
     /** Pending socket registrations and removals, which the polling thread applies. */
     private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
 
-    private final Thread thread;
+    private final Loop loop;
     private volatile boolean isClosed;
 
     /** A change to the set of sockets that the poller watches. */
@@ -39,15 +39,15 @@ final class DescriptorWatch {
         this.sockets = sockets;
         this.errors = errors;
         this.poller = poller;
-        this.thread = Thread.ofPlatform()
-                .name("dunlin-host-descriptors")
-                .daemon()
-                .unstarted(RestartingLoop.of(this::run, "host descriptors", errors));
+        this.loop = errors.supervisor()
+                .platformLoop("dunlin-host-descriptors", Loop.OnFailure.RESTART, this::step)
+                .wakeWith(poller::raise)
+                .onExit(poller::close);
     }
 
     static DescriptorWatch start(HostSockets sockets, ErrorLog errors) throws IOException {
         var started = new DescriptorWatch(sockets, errors, EpollPoller.open());
-        started.thread.start();
+        started.loop.start();
         return started;
     }
 
@@ -93,19 +93,17 @@ final class DescriptorWatch {
         });
     }
 
-    private void run() {
-        while (!isClosed || !changes.isEmpty()) {
-            for (Change next = changes.poll(); next != null; next = changes.poll()) {
-                runSafely(next);
-            }
-            runSafely(() -> {
-                int ready = isClosed ? 0 : poller.poll(NO_TIMEOUT);
-                for (int i = 0; i < ready; i++) {
-                    int _ = poller.ready(i).run(sockets.now());
-                }
-            });
+    private boolean step() {
+        for (Change next = changes.poll(); next != null; next = changes.poll()) {
+            runSafely(next);
         }
-        poller.close();
+        runSafely(() -> {
+            int ready = isClosed ? 0 : poller.poll(NO_TIMEOUT);
+            for (int i = 0; i < ready; i++) {
+                int _ = poller.ready(i).run(sockets.now());
+            }
+        });
+        return !isClosed || !changes.isEmpty();
     }
 
     private void runSafely(Change change) {
@@ -124,8 +122,8 @@ final class DescriptorWatch {
 
     /** Waits for the polling thread to exit. Thread-safe. */
     void join() throws InterruptedException {
-        if (!Thread.currentThread().equals(thread)) {
-            thread.join();
+        if (!Thread.currentThread().equals(loop.thread())) {
+            loop.thread().join();
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.dunlin.node.edge.host;
 
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.threads.Loop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The portable event loop for the host's sockets. Its own thread multiplexes all sockets and the tasks that other
  * threads submit. It never blocks on a single connection, so an idle connection costs only its socket and a few fields.
  */
-public final class HostSockets implements EventLoop, Runnable {
+public final class HostSockets implements EventLoop {
     /** The interval between sweeps for idle flows, in nanoseconds. */
     private static final long SWEEP_INTERVAL = Duration.ofSeconds(5).toNanos();
 
@@ -100,11 +100,13 @@ public final class HostSockets implements EventLoop, Runnable {
     public static HostSockets start(String node, NamespaceRunner namespace, LongSupplier nanoClock, ErrorLog errors)
             throws IOException {
         var sockets = new HostSockets(nanoClock, errors);
-        var thread =
-                Thread.ofPlatform().name("dunlin-host-sockets-" + node).daemon().unstarted(sockets);
-        sockets.thread = thread;
+        Loop loop = errors.supervisor()
+                .platformLoop("dunlin-host-sockets-" + node, Loop.OnFailure.RESTART, sockets::serve)
+                .onExit(sockets::closeAll);
+        sockets.thread = loop.thread();
+        sockets.nextSweepNanos = sockets.now() + SWEEP_INTERVAL;
         return namespace.call(() -> {
-            thread.start(); // The new thread inherits the node's network namespace, so its sockets are opened there.
+            loop.start(); // The new thread inherits the node's network namespace, so its sockets are opened there.
             return sockets;
         });
     }
@@ -230,10 +232,7 @@ public final class HostSockets implements EventLoop, Runnable {
         return nanoClock.getAsLong();
     }
 
-    @Override
-    public void run() {
-        nextSweepNanos = now() + SWEEP_INTERVAL;
-        RestartingLoop.of(this::serve, "host sockets", errors).run();
+    private void closeAll() {
         handlers().forEach(handler -> runSafely(handler::end));
         runTasks();
         DescriptorWatch watch = descriptors;
@@ -256,24 +255,23 @@ public final class HostSockets implements EventLoop, Runnable {
         }
     }
 
-    private void serve() {
-        while (!isClosed) {
-            try {
-                select();
-            } catch (IOException e) {
-                errors.record("host sockets", e);
-            }
-            isAsleep = false;
-            // Clear the flag first, so that any task submitted later wakes the selector again.
-            isWakeupPending.set(false);
-            runTasks();
-            while (!timers.isEmpty() && timers.element().nanos() - now() <= 0) {
-                runSafely(timers.remove().task());
-            }
-            if (nextSweepNanos - now() <= 0) {
-                sweep();
-            }
+    private boolean serve() {
+        try {
+            select();
+        } catch (IOException e) {
+            errors.record("host sockets", e);
         }
+        isAsleep = false;
+        // Clear the flag first, so that any task submitted later wakes the selector again.
+        isWakeupPending.set(false);
+        runTasks();
+        while (!timers.isEmpty() && timers.element().nanos() - now() <= 0) {
+            runSafely(timers.remove().task());
+        }
+        if (nextSweepNanos - now() <= 0) {
+            sweep();
+        }
+        return !isClosed;
     }
 
     private void select() throws IOException {

@@ -114,7 +114,11 @@ public final class PathProber implements ProbeStage.Prober {
         this.standIns = standIns;
         this.discriminator = env.entropy().nextInt(1, Integer.MAX_VALUE);
         this.agent = new Agent<>(
-                "probes", Agent.thread("dunlin-path-prober-" + name), this::handleResponse, () -> {}, env.errors());
+                "probes",
+                env.supervisor().timer("dunlin-path-prober-" + name),
+                this::handleResponse,
+                () -> {},
+                env.errors());
     }
 
     /**

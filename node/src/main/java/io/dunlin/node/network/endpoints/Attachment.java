@@ -5,6 +5,7 @@ import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.node.runtime.FacadeSlot;
+import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.services.EndpointHealth;
@@ -78,7 +79,7 @@ public final class Attachment {
 
     public Attachment(
             NodeLock lock,
-            Platform platform,
+            NodeEnvironment env,
             NetworkState network,
             EndpointRequest request,
             PacketDevice device,
@@ -88,7 +89,7 @@ public final class Attachment {
             Function<MemoryDevice, SocketHost> openSockets,
             Consumer<Attachment> onHealthChanged) {
         this.lock = lock;
-        this.platform = platform;
+        this.platform = env.platform();
         this.network = network;
         this.request = request;
         this.spec = request.spec();
@@ -100,7 +101,8 @@ public final class Attachment {
         boolean pinsNamespace = platform.isResumed(device) || request.options().isPersistent();
         this.routes = spec.routes().isEmpty() && !hasMulticastRoutes && !pinsNamespace || device instanceof MemoryDevice
                 ? Optional.empty()
-                : Optional.of(RouteMonitor.start(spec.name(), () -> restoreRoutes(hasMulticastRoutes)));
+                : Optional.of(
+                        RouteMonitor.start(env.supervisor(), spec.name(), () -> restoreRoutes(hasMulticastRoutes)));
         if (request.isForSockets() && device instanceof MemoryDevice memory) {
             this.sockets = openSockets.apply(memory);
         }

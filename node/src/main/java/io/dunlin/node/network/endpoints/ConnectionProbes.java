@@ -1,11 +1,9 @@
 package io.dunlin.node.network.endpoints;
 
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.state.services.KernelSocket;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.linux.LinuxException;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.List;
@@ -40,10 +38,11 @@ public final class ConnectionProbes {
             return;
         }
         if (inNamespace(endpoint, KernelSocket::hasHadTcpConnections, false)) {
-            BlockingThreads.builder()
-                    .name("dunlin-inherited-connections-" + endpoint.name())
-                    .start(RestartingLoop.of(() -> InheritedConnections.probe(
-                            () -> list(endpoint), endpoint::staysAttachedFor, isTranslated, toWorkload)));
+            env.supervisor()
+                    .complete(
+                            "dunlin-inherited-connections-" + endpoint.name(),
+                            () -> InheritedConnections.probe(
+                                    () -> list(endpoint), endpoint::staysAttachedFor, isTranslated, toWorkload));
         }
     }
 

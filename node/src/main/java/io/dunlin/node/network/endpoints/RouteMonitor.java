@@ -1,7 +1,7 @@
 package io.dunlin.node.network.endpoints;
 
-import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -30,20 +30,20 @@ final class RouteMonitor {
         this.restorer = restorer;
     }
 
-    static RouteMonitor start(String endpoint, RouteRestorer restorer) {
+    static RouteMonitor start(Supervisor supervisor, String endpoint, RouteRestorer restorer) {
         var monitor = new RouteMonitor(restorer);
-        BlockingThreads.builder().name("dunlin-route-monitor-" + endpoint).start(RestartingLoop.of(monitor::run));
+        supervisor
+                .loop("dunlin-route-monitor-" + endpoint, Loop.OnFailure.RESTART, monitor::step)
+                .start();
         return monitor;
     }
 
-    private void run() {
-        try {
-            while (!closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-                restoreRoutes();
-            }
-        } catch (InterruptedException e) {
-            // Nothing interrupts this thread; if it happens, just stop.
+    private boolean step() throws InterruptedException {
+        boolean isOpen = !closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        if (isOpen) {
+            restoreRoutes();
         }
+        return isOpen;
     }
 
     private void restoreRoutes() {

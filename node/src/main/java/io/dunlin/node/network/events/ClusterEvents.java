@@ -5,7 +5,6 @@ import io.dunlin.node.ClusterListener;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.peers.GossipedPeers;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.Closeable;
 import java.util.Map;
@@ -64,8 +63,8 @@ public final class ClusterEvents {
                 view = new ClusterView(peers);
             }
             publish(view);
-            var threads = BlockingThreads.builder().name("dunlin-cluster-listener-" + node);
-            var subscription = new Subscription(listener, view.snapshot(), threads, errors);
+
+            var subscription = new Subscription(listener, view.snapshot(), "dunlin-cluster-listener-" + node, errors);
             subscription.start();
             subscriptions.add(subscription);
             return () -> {

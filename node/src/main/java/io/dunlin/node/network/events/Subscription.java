@@ -3,6 +3,7 @@ package io.dunlin.node.network.events;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.ClusterListener;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.vxlan.threads.Loop;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ final class Subscription {
 
     private final ClusterListener listener;
     private final ErrorLog errors;
-    private final Thread thread;
+    private final Loop loop;
 
     @GuardedBy("this")
     private final DiffQueue queue = new DiffQueue(MAX_QUEUED);
@@ -24,15 +25,15 @@ final class Subscription {
 
     private volatile boolean isClosed;
 
-    Subscription(ClusterListener listener, ClusterDiff initial, Thread.Builder threads, ErrorLog errors) {
+    Subscription(ClusterListener listener, ClusterDiff initial, String thread, ErrorLog errors) {
         this.listener = listener;
         this.initial = initial;
         this.errors = errors;
-        this.thread = threads.unstarted(this::run);
+        this.loop = errors.supervisor().loop(thread, Loop.OnFailure.RESTART, this::step);
     }
 
     void start() {
-        thread.start();
+        loop.start();
     }
 
     /** Queues a difference. Never waits for the listener. */
@@ -43,12 +44,14 @@ final class Subscription {
         }
     }
 
-    private void run() {
-        deliver(takeInitial());
-        call(ClusterListener::initialized);
-        while (!isClosed) {
-            deliver(take());
+    private boolean step() throws InterruptedException {
+        ClusterDiff state = takeInitial();
+        if (state != null) {
+            deliver(state);
+            call(ClusterListener::initialized);
         }
+        deliver(take());
+        return !isClosed;
     }
 
     private synchronized @Nullable ClusterDiff takeInitial() {
@@ -58,13 +61,9 @@ final class Subscription {
     }
 
     /** Waits for the next difference. Returns null if the subscription has been closed. */
-    private synchronized @Nullable ClusterDiff take() {
+    private synchronized @Nullable ClusterDiff take() throws InterruptedException {
         while (queue.size() == 0 && !isClosed) {
-            try {
-                wait();
-            } catch (InterruptedException _) {
-                // The interrupt was meant for the listener's code. Only close() ends the subscription.
-            }
+            wait();
         }
         return queue.poll();
     }

@@ -5,7 +5,6 @@ import io.dunlin.gossip.Row;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.Problem;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.packet.policy.Guards;
@@ -19,7 +18,6 @@ import io.dunlin.node.state.services.OwnPolicies;
 import io.dunlin.node.state.services.PolicyAnnouncements;
 import io.dunlin.node.state.services.PolicyStore;
 import io.dunlin.node.state.services.Seniority;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -255,7 +253,7 @@ public final class ServicePolicies {
             if (gossiped.review(
                             rows, local::contains, seniority, env.nanoClock().getAsLong())
                     && !isReviewScheduled) {
-                BlockingThreads.builder().name("dunlin-policy-review").start(RestartingLoop.of(this::reviewLater));
+                env.supervisor().complete("dunlin-policy-review", this::reviewLater);
                 isReviewScheduled = true;
             }
         }

@@ -2,10 +2,11 @@ package io.dunlin.node.packet.workers;
 
 import io.dunlin.node.RefusedException;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.Signal;
+import io.dunlin.vxlan.threads.Loop;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;
@@ -48,6 +49,7 @@ final class Worker implements AutoCloseable {
     private final Poller poller;
     private final LongSupplier nanoClock;
     private final ErrorLog errors;
+    private final Loop loop;
     private final Thread thread;
     private final Tasks tasks = new Tasks();
 
@@ -75,7 +77,12 @@ final class Worker implements AutoCloseable {
         this.nanoClock = nanoClock;
         this.alarms = alarms.toArray(Alarm[]::new);
         this.errors = errors;
-        this.thread = Thread.ofPlatform().name("dunlin-" + name).daemon().unstarted(this::run);
+        // The duty cycle handles the failures of its sources and tasks. One that escapes it is therefore fatal.
+        this.loop = errors.supervisor()
+                .platformLoop("dunlin-" + name, Loop.OnFailure.FATAL, this::runUntilStopped)
+                .wakeWith(tasks::stop)
+                .onExit(tasks::shutDown); // No caller is left waiting for a task.
+        this.thread = loop.thread();
         try {
             poller.add(tasks, tasks);
         } catch (IOException | RuntimeException e) {
@@ -85,7 +92,7 @@ final class Worker implements AutoCloseable {
     }
 
     void start() {
-        thread.start();
+        loop.start();
     }
 
     /**
@@ -137,10 +144,27 @@ final class Worker implements AutoCloseable {
      * registered.
      */
     void remove(Pollable source) throws IOException {
-        call(() -> {
-            unregister(source);
-            return true;
-        });
+        release(() -> unregister(source));
+    }
+
+    /** Like {@link #call}, but runs the task on the caller's thread after a fatal failure, so that the node can still close. */
+    void release(Closeable task) throws IOException {
+        try {
+            call(() -> {
+                task.close();
+                return true;
+            });
+        } catch (IllegalStateException e) {
+            if (!loop.hasFailedFatally()) {
+                throw e;
+            }
+            running.lock();
+            try {
+                task.close();
+            } finally {
+                running.unlock();
+            }
+        }
     }
 
     /** Adds an alarm for the rest of the worker's life. */
@@ -258,19 +282,11 @@ final class Worker implements AutoCloseable {
         }
     }
 
-    private void run() {
-        try {
-            RestartingLoop.of(this::runUntilStopped, "worker", errors).run();
-        } finally {
-            // Cancel the pending tasks regardless of how the thread exits, so that no caller is left waiting.
-            tasks.shutDown();
-        }
-    }
-
-    private void runUntilStopped() {
+    private boolean runUntilStopped() {
         while (!stopped) {
             runReady();
         }
+        return false;
     }
 
     /**

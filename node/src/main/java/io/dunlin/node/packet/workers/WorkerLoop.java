@@ -196,10 +196,9 @@ public final class WorkerLoop implements EventLoop {
         try {
             worker.remove(tasks);
             worker.remove(descriptors);
-            worker.call(() -> {
+            worker.release(() -> {
                 sockets.handlers().forEach(handler -> runSafely(handler::end));
                 timers.queue.clear();
-                return true;
             });
         } catch (IOException e) {
             errors.record(DESCRIPTION, e);

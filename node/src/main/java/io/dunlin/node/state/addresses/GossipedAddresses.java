@@ -101,7 +101,7 @@ public final class GossipedAddresses implements AddressAuthority {
         this.fileLock = fileLock;
         this.agent = new Agent<>(
                 "addresses",
-                Agent.thread("dunlin-address-allocator-" + self),
+                errors.supervisor().timer("dunlin-address-allocator-" + self),
                 protocol::onMessage,
                 protocol::flush,
                 errors);

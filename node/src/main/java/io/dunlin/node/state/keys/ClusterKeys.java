@@ -169,7 +169,7 @@ public final class ClusterKeys {
     /**
      * Loads the key ring. Nothing else happens until {@link #start} is called.
      *
-     * @param thread a dedicated executor; see {@link #thread}
+     * @param thread a dedicated executor
      * @throws IOException if the key ring file exists but is unusable
      */
     public ClusterKeys(
@@ -221,11 +221,6 @@ public final class ClusterKeys {
             throw new IOException(
                     e.getMessage() + ". If it is corrupt, remove it: the node gets the keys from the cluster again", e);
         }
-    }
-
-    /** Returns a new single-threaded executor for running key rotation on the named node. */
-    public static ScheduledThreadPoolExecutor thread(String name) {
-        return Agent.thread("dunlin-key-rotation-" + name);
     }
 
     public void start() {

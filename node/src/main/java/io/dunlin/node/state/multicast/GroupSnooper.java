@@ -37,7 +37,11 @@ public final class GroupSnooper {
         this.sender = sender;
         this.nanoClock = nanoClock;
         this.agent = new Agent<>(
-                "multicast groups", Agent.thread("dunlin-multicast-snooper-" + node), this::apply, () -> {}, errors);
+                "multicast groups",
+                errors.supervisor().timer("dunlin-multicast-snooper-" + node),
+                this::apply,
+                () -> {},
+                errors);
     }
 
     public void start() {

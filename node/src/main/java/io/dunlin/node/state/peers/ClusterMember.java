@@ -17,7 +17,6 @@ import io.dunlin.gossip.routing.NonBlocking;
 import io.dunlin.gossip.routing.Routing;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.GroupRecord;
 import io.dunlin.node.state.records.NetworkRecord;
@@ -26,6 +25,8 @@ import io.dunlin.node.state.records.NodeRecordSigner;
 import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -83,7 +84,7 @@ public final class ClusterMember implements AutoCloseable {
     private final Table endpoints;
     private final Table services;
     private final BlockingQueue<Update> updates = new LinkedBlockingQueue<>();
-    private final Thread dispatcher;
+    private final Loop dispatcher;
 
     /**
      * The updates that the dispatcher is delivering. They stay here if it runs out of memory, and are delivered again,
@@ -135,7 +136,8 @@ public final class ClusterMember implements AutoCloseable {
             AtomicInteger undelivered,
             NodeRecord self,
             NodeRecordSigner signer,
-            Consumer<List<Update>> learn) {
+            Consumer<List<Update>> learn,
+            Supervisor supervisor) {
         this.gossip = gossip;
         this.undelivered = undelivered;
         this.announced = self;
@@ -144,10 +146,8 @@ public final class ClusterMember implements AutoCloseable {
         this.endpoints = gossip.tables().table(EndpointRecord.TABLE);
         this.services = gossip.tables().table(ServiceRecord.TABLE);
         // An application that keeps all carrier threads busy would starve a virtual thread.
-        this.dispatcher = Thread.ofPlatform()
-                .daemon()
-                .name("dunlin-peer-updates-" + gossip.config().name())
-                .unstarted(RestartingLoop.of(() -> dispatch(learn)));
+        this.dispatcher = supervisor.platformLoop(
+                "dunlin-peer-updates-" + gossip.config().name(), Loop.OnFailure.RESTART, () -> dispatch(learn));
     }
 
     /**
@@ -165,12 +165,13 @@ public final class ClusterMember implements AutoCloseable {
             NodeRecord self,
             NodeRecordSigner signer,
             Consumer<List<Update>> learn,
-            Consumer<Bytes> messages)
+            Consumer<Bytes> messages,
+            Supervisor supervisor)
             throws IOException {
         var withTables = config.tables() == null ? config.tables(TableLimits.DEFAULT) : config;
         var listener = new MessageListener(messages, new AtomicInteger());
-        var member =
-                new ClusterMember(starter.start(withTables, listener), listener.undelivered(), self, signer, learn);
+        var member = new ClusterMember(
+                starter.start(withTables, listener), listener.undelivered(), self, signer, learn, supervisor);
         member.announce(self);
         member.watch(member.nodes);
         member.watch(member.table(GroupRecord.TABLE));
@@ -197,24 +198,19 @@ public final class ClusterMember implements AutoCloseable {
         });
     }
 
-    private void dispatch(Consumer<List<Update>> learn) {
-        try {
-            while (true) {
-                if (batch.isEmpty()) {
-                    batch.add(updates.take());
-                    updates.drainTo(batch, MAX_BATCH - 1);
-                }
-                if (batch.stream().anyMatch(ClusterMember::addsNode)) {
-                    awaitCurrentMessage();
-                }
-                renewSignature();
-                deliver(learn);
-                undelivered.addAndGet(-batch.size());
-                batch.clear();
-            }
-        } catch (InterruptedException e) {
-            // interrupted by close(): exit the dispatcher thread
+    private boolean dispatch(Consumer<List<Update>> learn) throws InterruptedException {
+        if (batch.isEmpty()) {
+            batch.add(updates.take());
+            updates.drainTo(batch, MAX_BATCH - 1);
         }
+        if (batch.stream().anyMatch(ClusterMember::addsNode)) {
+            awaitCurrentMessage();
+        }
+        renewSignature();
+        deliver(learn);
+        undelivered.addAndGet(-batch.size());
+        batch.clear();
+        return true;
     }
 
     private static boolean addsNode(Update update) {
@@ -243,7 +239,7 @@ public final class ClusterMember implements AutoCloseable {
         try {
             learn.accept(batch);
         } catch (RuntimeException | Error e) {
-            if (RestartingLoop.isOutOfMemory(e)) {
+            if (Supervisor.isOutOfMemory(e)) {
                 throw e; // The dispatcher restarts with the same batch.
             }
             LOG.error(
@@ -536,6 +532,6 @@ public final class ClusterMember implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         gossip.close();
-        dispatcher.interrupt();
+        dispatcher.stop();
     }
 }

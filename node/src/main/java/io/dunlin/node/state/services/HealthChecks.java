@@ -1,15 +1,12 @@
 package io.dunlin.node.state.services;
 
 import io.dunlin.node.HealthCheck;
-import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -47,21 +44,6 @@ public final class HealthChecks {
         this.scheduler = scheduler;
         this.probeExecutor = probeExecutor;
         this.errors = errors;
-    }
-
-    /**
-     * Returns a scheduler for the health checks of the named node. Its thread is started when the first check is
-     * scheduled.
-     */
-    public static ScheduledExecutorService scheduler(String node) {
-        ScheduledThreadPoolExecutor scheduler = Agent.thread("dunlin-health-scheduler-" + node);
-        scheduler.setRemoveOnCancelPolicy(true);
-        return scheduler;
-    }
-
-    /** Returns an executor that runs each probe on a new virtual thread. */
-    public static Executor probeExecutor() {
-        return task -> BlockingThreads.builder().name("dunlin-health-check").start(task);
     }
 
     /** Replaces the set of health checks. Unchanged checks keep their schedule and state. */

@@ -3,11 +3,10 @@ package io.dunlin.node.state.services;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.local.PrivateFile;
 import io.dunlin.node.state.services.PolicyFile.Network;
 import io.dunlin.vxlan.host.PrivateFiles;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +41,7 @@ public final class PolicyStore {
 
     private final @Nullable Path file;
     private final String cluster;
+    private final Supervisor supervisor;
 
     /** Serializes writes. It is acquired before this object's monitor, which is never held during I/O. */
     private final Object writeLock = new Object();
@@ -55,7 +55,8 @@ public final class PolicyStore {
     private boolean isClosed;
     private @Nullable String failure;
 
-    private PolicyStore(@Nullable Path file, String cluster) {
+    private PolicyStore(@Nullable Path file, String cluster, Supervisor supervisor) {
+        this.supervisor = supervisor;
         this.file = file;
         this.cluster = cluster;
     }
@@ -67,8 +68,8 @@ public final class PolicyStore {
      * @param cluster identifies the node's cluster; the stored policies of other clusters are kept, but not applied
      * @throws IOException if the file exists but cannot be used, because starting without its rules would open services
      */
-    public static PolicyStore load(@Nullable Path file, String cluster) throws IOException {
-        var store = new PolicyStore(file, cluster);
+    public static PolicyStore load(@Nullable Path file, String cluster, Supervisor supervisor) throws IOException {
+        var store = new PolicyStore(file, cluster, supervisor);
         if (file == null || Files.notExists(file, NOFOLLOW_LINKS)) {
             return store;
         }
@@ -127,7 +128,7 @@ public final class PolicyStore {
         }
         changes++;
         if (!hasWriter) {
-            BlockingThreads.builder().name("dunlin-policy-writer").start(RestartingLoop.of(this::writeUntilCurrent));
+            supervisor.complete("dunlin-policy-writer", this::writeUntilCurrent);
             hasWriter = true;
         }
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.lb.dns.NamespaceResolvConf;
 import io.dunlin.node.EndpointSpec;
-import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
@@ -20,8 +20,11 @@ class NamespaceFilesTest {
     @Test
     void aFileThatCannotBeWrittenIsReportedAndWrittenLater(@TempDir Path root) throws IOException {
         var errors = new ErrorLog("host1");
-        var files =
-                new NamespaceFiles(new NamespaceResolvConf(root, "host1"), "owner", errors, Agent.thread("retries"));
+        var files = new NamespaceFiles(
+                new NamespaceResolvConf(root, "host1"),
+                "owner",
+                errors,
+                Supervision.outsideNode().timer("retries"));
         Path obstacle = Files.createFile(root.resolve("web"));
         try {
             EndpointSpec endpoint = EndpointSpec.named("web").namespace("/run/netns/web");

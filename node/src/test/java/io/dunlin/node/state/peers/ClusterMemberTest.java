@@ -6,6 +6,7 @@ import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.node.state.records.NodeRecordSigner;
@@ -39,7 +40,8 @@ class ClusterMemberTest {
                     }
                     heard.countDown();
                 },
-                message -> {})) {
+                message -> {},
+                Supervision.outsideNode())) {
             assertThat(wrong.await(30, TimeUnit.SECONDS)).isTrue();
             member.announce("web", new EndpointRecord(new Vni(4096), 0, List.of(ADDRESS)));
             assertThat(heard.await(30, TimeUnit.SECONDS)).isTrue();

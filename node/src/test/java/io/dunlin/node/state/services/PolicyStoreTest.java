@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,14 +25,14 @@ class PolicyStoreTest {
     }
 
     private void store(Path file) throws IOException {
-        PolicyStore store = PolicyStore.load(file, "blue");
+        PolicyStore store = PolicyStore.load(file, "blue", Supervision.outsideNode());
         store.save("backend", policies);
         store.close();
     }
 
     private static GossipedPolicies restored(Path file, String cluster, String network) throws IOException {
         GossipedPolicies restored = empty();
-        PolicyStore.load(file, cluster).restore(network, restored);
+        PolicyStore.load(file, cluster, Supervision.outsideNode()).restore(network, restored);
         return restored;
     }
 
@@ -70,7 +71,7 @@ class PolicyStoreTest {
             damaged[i] ^= 1;
             for (byte[] bad : new byte[][] {damaged, Arrays.copyOf(content, i)}) {
                 Files.write(file, bad);
-                assertThatThrownBy(() -> PolicyStore.load(file, "blue"))
+                assertThatThrownBy(() -> PolicyStore.load(file, "blue", Supervision.outsideNode()))
                         .isInstanceOf(IOException.class)
                         .hasMessageContainingAll(file.toString(), "delete it");
             }
@@ -80,7 +81,7 @@ class PolicyStoreTest {
     @Test
     void aFailedWriteIsReportedAndRetried(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("state/policies");
-        PolicyStore store = PolicyStore.load(file, "blue");
+        PolicyStore store = PolicyStore.load(file, "blue", Supervision.outsideNode());
         Path obstacle = Files.createFile(directory.resolve("state"));
         policies.set("db", API, 10);
         store.save("backend", policies);

@@ -9,6 +9,7 @@ import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.interop.lab.ReleasedJars;
+import io.dunlin.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -188,6 +189,66 @@ class PodNamespaceTest {
                 .contains("pod web is strict, and its JVM does not listen");
         assertThat(ask(caller, "send " + WEB + ":9")).contains("UDP is not encrypted");
         assertThat(status(web)).contains("refused outsiders: 3", "1 not allowed, the latest from pod client");
+    }
+
+    @Test
+    void aPodPairsAgainAfterItsProgramHasUsedAllDescriptors() throws IOException {
+        Lab.assumeNamespaces("prlimit");
+        prepare("strict");
+        Child server = member(web, "strict").start();
+        var _ = ask(server, "listen socket 0.0.0.0:8080");
+        assertThat(ask(server, "limit-descriptors")).isEqualTo("0");
+        assertThat(ask(server, "take-descriptors")).contains("Too many open files");
+
+        Child caller = member(client, "permissive").start();
+        while (!server.output().contains("thread dunlin-sessions")) {
+            var _ = ask(server, "take-descriptors"); // The JVM may have closed one of its own.
+            var _ = ask(caller, "call socket " + SERVICE + " /");
+        }
+        var _ = ask(server, "return-descriptors");
+
+        awaitEncryptedCall(caller);
+        Await.await(() -> !status(web).contains("thread dunlin-sessions"));
+    }
+
+    @Test
+    void noThreadOfAPodEndsWhileItsHeapIsFull() throws IOException {
+        prepare("strict");
+        Child caller = member(client, "permissive")
+                .options("-Xmx128m", "-XX:+UseSerialGC")
+                .start();
+        var _ = ask(member(web, "strict").start(), "listen socket 0.0.0.0:8080");
+        awaitEncryptedCall(caller);
+
+        assertThat(ask(caller, "fill-heap")).isEqualTo("[]");
+        awaitEncryptedCall(caller);
+    }
+
+    @Test
+    void aFatalFailureEndsAStrictPodAndMakesAPermissiveOneStepAside() throws IOException {
+        prepare("permissive");
+        Child server = member(web, "permissive").start();
+        Child caller = member(client, "strict,host-port=8080").start();
+        listenWithAll(server, "0.0.0.0");
+        var _ = ask(caller, "listen socket 0.0.0.0:8080");
+        awaitEncryptedCall(caller);
+
+        server.send("fail-loops");
+        var _ = server.awaitLine("the agent steps aside");
+        assertThat(status(web)).contains("problem: thread dunlin-pod: it has ended after java.lang.AssertionError");
+        assertThat(ask(server, "listen socket 0.0.0.0:8083")).isEqualTo("listening");
+        for (int port = 8080; port <= 8083; port++) {
+            assertThat(ask(caller, "call socket " + WEB + ":" + port + " /")).endsWith("unknown at " + CLIENT);
+        }
+        assertThat(ask(server, "call channel " + CLIENT + ":8080 /")).endsWith("unknown at " + WEB);
+
+        caller.send("fail-loops");
+        assertThat(caller.awaitExit()).isEqualTo(1);
+        assertThat(caller.output()).contains("this pod is strict, but the agent cannot protect it: thread dunlin-pod");
+    }
+
+    private static void awaitEncryptedCall(Child caller) {
+        Await.await(() -> ask(caller, "call socket " + WEB + ":8080 /").endsWith("client at " + CLIENT));
     }
 
     @Test

@@ -1,0 +1,39 @@
+package io.dunlin.node.background;
+
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.Problem;
+import io.dunlin.vxlan.threads.Supervisor;
+import java.util.List;
+
+/** Connects a {@link Supervisor}, whose module has no logger, to the log and to the health report. */
+public final class Supervision {
+    private static final PrintableLog LOG = PrintableLog.of(Supervision.class);
+
+    private Supervision() {}
+
+    /** Returns a supervisor for threads that start before their node, or outlive it. It logs each distinct failure once. */
+    public static Supervisor outsideNode() {
+        var logged = new LogOnce();
+        return new Supervisor(System::nanoTime, (thread, failure) -> {
+            if (logged.isNew(thread + ": " + failure)) {
+                LOG.warn("thread {} has failed: {}", thread, failure.toString());
+                LOG.debug("thread {} has failed", thread, failure);
+            }
+        });
+    }
+
+    public static List<Problem> problems(Supervisor supervisor) {
+        return supervisor.faults().stream().map(Supervision::problem).toList();
+    }
+
+    public static Problem problem(Supervisor.Fault fault) {
+        String subject = "thread " + fault.thread();
+        String cause = ErrorLog.describe(fault.cause());
+        return fault.isFatal()
+                ? new Problem(Problem.FATAL, subject, "it has ended after " + cause + ": restart the program")
+                : new Problem(
+                        Problem.ERROR,
+                        subject,
+                        "it has failed " + fault.count() + " times, and keeps retrying: " + cause);
+    }
+}

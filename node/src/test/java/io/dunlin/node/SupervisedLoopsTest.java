@@ -1,0 +1,117 @@
+package io.dunlin.node;
+
+import static io.dunlin.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.vxlan.threads.Loop;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** Fails the loops that a running node's supervisor lists, so a new loop is covered without a change here. */
+@Timeout(180)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
+class SupervisedLoopsTest {
+    private static final NetworkSpec NETWORK =
+            NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").encrypted();
+
+    private final LoopbackNodes loopback = new LoopbackNodes();
+
+    private OverlayNode start(String name, int host) throws IOException {
+        return loopback.start(loopback.config(name, "127.0.233." + host)
+                .workers(1)
+                .gossip(loopback.gossip(name)
+                        .encrypted(KeyRing.of("k".repeat(16).getBytes(UTF_8)))));
+    }
+
+    private static Endpoint attach(OverlayNode node, int host) throws IOException {
+        return node.network(NETWORK)
+                .attach(EndpointSpec.named(node.name())
+                        .address("10.0.0." + host)
+                        .inMemory());
+    }
+
+    private static List<Problem> problemsOfThreads(OverlayNode node) {
+        return node.health().problems().stream()
+                .filter(problem -> problem.subject().startsWith("thread "))
+                .toList();
+    }
+
+    private static boolean isReady(OverlayNode node) {
+        return node.cluster().orElseThrow().endpoints() == 1
+                && node.keys().orElseThrow().peers() == 1
+                && node.waitsFor().isEmpty();
+    }
+
+    /** Fails a loop, and waits until the node has counted that. */
+    private static void fail(OverlayNode node, Loop loop) {
+        var failure = new AssertionError("injected");
+        loop.inject(failure);
+        await(loop::name, () -> node.stats().errors().containsKey("thread " + loop.name() + ": " + failure));
+    }
+
+    @Test
+    void eachLoopRecoversAndOnlyTheWorkerIsFatal() throws Exception {
+        try (var node = start("failing", 1);
+                var _ = node.peers().subscribe(new ClusterListener() {})) {
+            Endpoint own = attach(node, 2);
+            List<Loop> loops = node.supervisor().loops();
+            List<Loop> workers = loops.stream()
+                    .filter(loop -> loop.name().equals("dunlin-failing"))
+                    .toList();
+            assertThat(loops).hasSizeGreaterThan(5);
+
+            for (Loop loop : loops) {
+                if (!workers.contains(loop)) {
+                    fail(node, loop);
+                }
+            }
+
+            // A new peer needs gossip, its updates, a key and the data path.
+            try (var peer = start("peer", 2)) {
+                Endpoint other = attach(peer, 3);
+                await(() -> isReady(node) && isReady(peer));
+                LoopbackNodes.carries(own, other, 1);
+                LoopbackNodes.carries(other, own, 2);
+            }
+            assertThat(node.supervisor().loops().stream().map(Loop::name))
+                    .containsAll(loops.stream().map(Loop::name).toList());
+            assertThat(problemsOfThreads(node)).isEmpty();
+
+            workers.getFirst().inject(new AssertionError("injected"));
+            await(() -> !problemsOfThreads(node).isEmpty());
+            assertThat(problemsOfThreads(node))
+                    .containsExactly(new Problem(
+                            Problem.FATAL,
+                            "thread dunlin-failing",
+                            "it has ended after java.lang.AssertionError: injected: restart the program"));
+        }
+    }
+
+    @Test
+    void aLoopThatKeepsFailingIsAProblemUntilItRecovers() throws IOException {
+        var isBroken = new AtomicBoolean(true);
+        try (var node = start("retrying", 3)) {
+            node.supervisor().complete("task", () -> {
+                if (isBroken.get()) {
+                    throw new IllegalStateException("broken");
+                }
+            });
+            await(() -> !problemsOfThreads(node).isEmpty());
+            assertThat(problemsOfThreads(node)).singleElement().satisfies(problem -> {
+                assertThat(problem.kind()).isEqualTo(Problem.ERROR);
+                assertThat(problem.detail()).endsWith("keeps retrying: java.lang.IllegalStateException: broken");
+            });
+
+            isBroken.set(false);
+            await(() -> node.supervisor().faults().isEmpty());
+            assertThat(problemsOfThreads(node)).isEmpty();
+        }
+    }
+}
