@@ -1,11 +1,10 @@
 package io.dunlin.kubernetes;
 
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
 import io.dunlin.kubernetes.client.ApiClient;
 import io.dunlin.kubernetes.client.Reflector;
 import io.dunlin.kubernetes.client.TlsSockets;
 import io.dunlin.kubernetes.objects.Resource;
+import io.dunlin.vxlan.threads.Flag;
 import io.dunlin.vxlan.threads.Loop;
 import io.dunlin.vxlan.threads.Supervisor;
 import java.nio.file.Path;
@@ -14,8 +13,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
@@ -40,14 +37,14 @@ public final class ClusterWatch implements AutoCloseable {
 
     private static final String THREAD_PREFIX = "dunlin-kubernetes-";
 
-    private final Semaphore changes = new Semaphore(0);
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Flag changes = new Flag();
+    private final Flag closed = new Flag();
     private final List<ApiClient> clients = new ArrayList<>();
     private final ClusterState state;
     private final ViewPublisher publisher;
 
     private ClusterWatch(List<String> namespaces, String ownUid, Path savedView, Consumer<ClusterView> onChange) {
-        state = new ClusterState(namespaces, System::nanoTime, changes::release);
+        state = new ClusterState(namespaces, System::nanoTime, changes::set);
         publisher = new ViewPublisher(state, ownUid, savedView, onChange, System.nanoTime());
     }
 
@@ -124,25 +121,25 @@ public final class ClusterWatch implements AutoCloseable {
     /** Closes the connections, without waiting for the threads. A view that is being built may still be delivered. */
     @Override
     public void close() {
-        closed.countDown();
-        changes.release();
+        closed.set();
+        changes.set();
         clients.forEach(ApiClient::close);
     }
 
     private boolean publish() throws InterruptedException {
         long idleNanos = publisher.update(System.nanoTime());
-        if (pause(VIEW_INTERVAL) && changes.tryAcquire(idleNanos, NANOSECONDS)) {
-            changes.drainPermits();
+        if (pause(VIEW_INTERVAL)) {
+            changes.awaitAndClear(idleNanos);
         }
         return !isClosed();
     }
 
     /** Returns false if the watch has been closed. */
     private boolean pause(Duration duration) throws InterruptedException {
-        return !closed.await(duration.toNanos(), NANOSECONDS);
+        return !closed.await(duration.toNanos());
     }
 
     private boolean isClosed() {
-        return closed.getCount() == 0;
+        return closed.isSet();
     }
 }

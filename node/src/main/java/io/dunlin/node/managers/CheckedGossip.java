@@ -3,11 +3,10 @@ package io.dunlin.node.managers;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.state.peers.ClusterMember.Update;
 import io.dunlin.node.state.records.NodeRecordSigner;
+import io.dunlin.vxlan.threads.Flag;
 import io.dunlin.vxlan.threads.Loop;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -30,7 +29,7 @@ public final class CheckedGossip {
     private final LongSupplier nanoClock;
     private final ErrorLog errors;
     private final AllocationFilter filter;
-    private final Semaphore wakeups = new Semaphore(0);
+    private final Flag wakeup = new Flag();
     private final AtomicBoolean isUpdated = new AtomicBoolean();
     private final Runnable unwatch;
     private final Loop loop;
@@ -54,7 +53,7 @@ public final class CheckedGossip {
         onAllocations.accept(stored);
         this.unwatch = managers.watchAllocations(() -> {
             isUpdated.set(true);
-            wakeups.release();
+            wakeup.set();
         });
         this.loop = errors.supervisor().loop("dunlin-allocation-check-" + self, Loop.OnFailure.RESTART, this::step);
     }
@@ -86,7 +85,7 @@ public final class CheckedGossip {
         boolean hadUnreported = filter.hasUnreported();
         List<Update> accepted = filter.filter(batch, nanoClock.getAsLong());
         if (!hadUnreported && filter.hasUnreported()) {
-            wakeups.release();
+            wakeup.set();
         }
         deliver(accepted);
     }
@@ -102,12 +101,7 @@ public final class CheckedGossip {
     }
 
     private boolean step() throws InterruptedException {
-        if (hasUnreported()) {
-            var _ = wakeups.tryAcquire(REPORT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        } else {
-            wakeups.acquire();
-        }
-        wakeups.drainPermits();
+        wakeup.awaitAndClear(hasUnreported() ? REPORT_INTERVAL.toNanos() : Long.MAX_VALUE);
         recheck();
         return true;
     }

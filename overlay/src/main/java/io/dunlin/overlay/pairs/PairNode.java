@@ -16,6 +16,7 @@ import io.dunlin.node.diagnosis.KeyProblems;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
+import io.dunlin.vxlan.threads.Flag;
 import io.dunlin.vxlan.threads.Loop;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -28,8 +29,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -55,7 +54,7 @@ public final class PairNode implements DataPath, Closeable {
     private final Endpoint endpoint;
     private final OverlayDatagramSocket probes;
     private final Map<IpAddress, RemoteEndpoint> remotes = new ConcurrentHashMap<>();
-    private final Map<IpAddress, Semaphore> probed = new ConcurrentHashMap<>();
+    private final Map<IpAddress, Flag> probed = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
 
     private PairNode(OverlayNode node) throws IOException {
@@ -175,13 +174,13 @@ public final class PairNode implements DataPath, Closeable {
     @Override
     public boolean probe(IpAddress peer, int bytes, Duration timeout) throws IOException {
         var request = new byte[Math.max(1, bytes - (peer.isIpv4() ? IPV4_AND_UDP_HEADERS : IPV6_AND_UDP_HEADERS))];
-        var replies = new Semaphore(0);
+        var replies = new Flag();
         probed.put(peer, replies);
         try {
             // Counting the probes, instead of the time, keeps a pause of this JVM from ending the wait.
             for (long left = timeout.dividedBy(PROBE_INTERVAL); left > 0 && remotes.containsKey(peer); left--) {
                 probes.send(request, new InetSocketAddress(peer.toInetAddress(), PROBE_PORT));
-                if (replies.tryAcquire(PROBE_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)) {
+                if (replies.await(PROBE_INTERVAL.toNanos())) {
                     return true;
                 }
             }
@@ -198,12 +197,12 @@ public final class PairNode implements DataPath, Closeable {
         try {
             OverlayDatagramSocket.Datagram probe = probes.receive(Duration.ofHours(1));
             byte[] bytes = probe.toBytes();
-            Semaphore replies = probed.get(IpAddress.of(probe.sender().getAddress()));
+            Flag replies = probed.get(IpAddress.of(probe.sender().getAddress()));
             if (bytes.length > 0 && bytes[0] == REQUEST) {
                 bytes[0] = REPLY;
                 probes.send(bytes, probe.sender());
             } else if (replies != null) {
-                replies.release();
+                replies.set();
             }
         } catch (SocketTimeoutException _) {
             // No peer has called for an hour.

@@ -4,6 +4,7 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.vxlan.threads.Flag;
 import io.dunlin.vxlan.threads.Loop;
 import java.io.Closeable;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.zip.CRC32;
@@ -27,7 +27,7 @@ import java.util.zip.CRC32;
  */
 public abstract sealed class FollowedFile implements Closeable permits FollowedKeys, FollowedToken {
     private static final PrintableLog LOG = PrintableLog.of(FollowedFile.class);
-    private static final long POLL_MILLIS = 1000;
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** More than a valid file has. */
     private static final int MAX_BYTES = 8192;
@@ -37,7 +37,7 @@ public abstract sealed class FollowedFile implements Closeable permits FollowedK
     final Path file;
     private final String subject;
     private final Consumer<String> report;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Flag closed = new Flag();
     private volatile List<Problem> problems = List.of();
 
     // The checksums of the contents, guarded by this. The first polls apply the file, which may have changed already.
@@ -68,9 +68,9 @@ public abstract sealed class FollowedFile implements Closeable permits FollowedK
     }
 
     private boolean step() throws InterruptedException {
-        var _ = closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = closed.await(POLL_NANOS);
         synchronized (this) {
-            boolean isOpen = closed.getCount() > 0;
+            boolean isOpen = !closed.isSet();
             if (isOpen) {
                 poll();
             }
@@ -121,6 +121,6 @@ public abstract sealed class FollowedFile implements Closeable permits FollowedK
     /** Waits for a running poll, so that the caller can then wipe the secret. */
     @Override
     public final synchronized void close() {
-        closed.countDown();
+        closed.set();
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.OutboundSa;
 import io.dunlin.ipsec.Spi;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -59,7 +60,8 @@ class PairingsPartitionTest {
                     workload(),
                     key(),
                     _ -> seesPeerUnlisted,
-                    clock::get);
+                    clock::get,
+                    Supervision.outsideNode());
             open.add(pairings);
             pairings.start(() -> {});
         }

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 final class FullHeapProgram {
     private static final int FAILURES = 4;
 
+    private final Flag never = new Flag();
     private Object @Nullable [] hoard;
     private int size = 1 << 16;
     private int failures;
@@ -23,7 +24,8 @@ final class FullHeapProgram {
         System.out.print(program.hasRecovered ? "recovered" : "died");
     }
 
-    private boolean step() {
+    private boolean step() throws InterruptedException {
+        var _ = never.await(1_000_000);
         if (failures++ == FAILURES) {
             hoard = null;
             hasRecovered = true;

@@ -1,11 +1,10 @@
 package io.dunlin.node.network.endpoints;
 
+import io.dunlin.vxlan.threads.Flag;
 import io.dunlin.vxlan.threads.Loop;
 import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Restores an endpoint's routes after the kernel has deleted them, which happens when the workload brings its interface
@@ -18,7 +17,7 @@ final class RouteMonitor {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     private final RouteRestorer restorer;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Flag closed = new Flag();
 
     /** Re-adds any of the endpoint's routes that are missing. */
     @FunctionalInterface
@@ -39,7 +38,7 @@ final class RouteMonitor {
     }
 
     private boolean step() throws InterruptedException {
-        boolean isOpen = !closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        boolean isOpen = !closed.await(POLL_INTERVAL.toNanos());
         if (isOpen) {
             restoreRoutes();
         }
@@ -55,6 +54,6 @@ final class RouteMonitor {
     }
 
     void close() {
-        closed.countDown();
+        closed.set();
     }
 }

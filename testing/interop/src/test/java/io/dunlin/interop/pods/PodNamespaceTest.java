@@ -13,6 +13,7 @@ import io.dunlin.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -222,6 +223,11 @@ class PodNamespaceTest {
 
         assertThat(ask(caller, "fill-heap")).isEqualTo("[]");
         awaitEncryptedCall(caller);
+        // A loop that hangs after its failures would remain a problem for a minute.
+        Await.await(
+                Duration.ofSeconds(40),
+                () -> status(client),
+                () -> !status(client).contains("problem: thread"));
     }
 
     @Test
