@@ -232,7 +232,8 @@ public final class HostSockets implements EventLoop {
         return nanoClock.getAsLong();
     }
 
-    private void closeAll() {
+    /** Ends the handlers, and releases the selector. The loop's thread does this when it ends. */
+    public void closeAll() {
         handlers().forEach(handler -> runSafely(handler::end));
         runTasks();
         DescriptorWatch watch = descriptors;

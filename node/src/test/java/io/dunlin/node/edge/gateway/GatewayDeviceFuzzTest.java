@@ -121,7 +121,7 @@ class GatewayDeviceFuzzTest {
             gateway.device().close();
         }
         sockets.close();
-        sockets.run(); // returns immediately
+        sockets.closeAll();
         assertThat(errors.snapshot()).isEmpty();
         assertThat(budget.used()).as("memory that was not released").isZero();
     }
