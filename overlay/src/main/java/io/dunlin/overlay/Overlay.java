@@ -444,6 +444,9 @@ public final class Overlay implements Closeable {
         /**
          * Sets how long {@link #start} waits for the cluster. The default is 30 seconds, or five minutes for a seed that is
          * only slow. A step that takes less than 2.5 seconds never times out.
+         *
+         * <p>By default, a seed that refuses the key, or belongs to another swarm, fails the start at once. With a timeout, it
+         * causes a warning and further attempts instead, because DNS may still list an address that another cluster has reused.
          */
         public Builder timeout(Duration limit) {
             if (limit.isNegative()) {
@@ -514,7 +517,8 @@ public final class Overlay implements Closeable {
                     rules.isEmpty() ? AccessPolicy.OPEN : AccessPolicy.of(rules),
                     ruleMode,
                     state.isPresent());
-            var progress = Progress.limited(timeout, wording, System::nanoTime, line -> LOG.info(log, line));
+            var progress = Progress.limited(
+                    timeout, wording, System::nanoTime, line -> LOG.info(log, line), line -> LOG.warn(log, line));
             var member = new Member(settings, endpoint, progress);
             ready.map(CallbackCheck::new).ifPresent(member.readiness()::use);
             try {

@@ -21,6 +21,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,12 +45,14 @@ class OverlayInSwarmTest {
 
     @BeforeEach
     void startSwarm() throws IOException {
-        NodeConfig node = NodeConfig.named("manager").dataPath(MANAGER).port(14_789);
-        manager = SwarmNode.init(SwarmConfig.of(node, directory.resolve("manager"))
-                .listen(MANAGER)
-                .options(NO_PROXY));
+        manager = SwarmNode.init(managerIn("manager"));
         swarm = manager.swarm();
         swarm.createNetwork(SwarmNetworkSpec.named("backend").encrypted());
+    }
+
+    private SwarmConfig managerIn(String folder) {
+        NodeConfig node = NodeConfig.named("manager").dataPath(MANAGER).port(14_789);
+        return SwarmConfig.of(node, directory.resolve(folder)).listen(MANAGER).options(NO_PROXY);
     }
 
     @AfterEach
@@ -104,6 +107,31 @@ class OverlayInSwarmTest {
             assertThat(web.caller(accepted).orElseThrow().endpoint()).isEqualTo("app");
         }
         assertThat(swarm.members()).extracting(SwarmMember::name).containsExactlyInAnyOrder("manager", "web");
+    }
+
+    @Test
+    void aProgramWithATimeoutWaitsWhileItsManagersAddressBelongsToAnotherSwarm() throws Exception {
+        String token = scopedToken();
+        var patient = new FutureTask<>(program("app", 3).token(token)::start);
+        manager.close();
+        try (SwarmNode _ = SwarmNode.init(managerIn("other"))) {
+            new Thread(patient).start();
+            Overlay.Builder hasty = Overlay.named("hasty")
+                    .address("127.0.121.2")
+                    .join(MANAGER)
+                    .nodeOptions(NO_PROXY)
+                    .token(token);
+            assertThatIOException().isThrownBy(hasty::start).withMessageNotContaining("gave up");
+            assertThatIOException()
+                    .isThrownBy(hasty.timeout(Duration.ofSeconds(5))::start)
+                    .withMessageContainingAll("not issued by this swarm", "gave up after");
+        }
+
+        manager = SwarmNode.resume(managerIn("manager")).orElseThrow();
+
+        try (Overlay app = patient.get()) {
+            assertThat(app.network().spec().name()).isEqualTo("backend");
+        }
     }
 
     @Test

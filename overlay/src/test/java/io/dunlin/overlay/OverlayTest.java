@@ -8,11 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipam.Usage;
 import io.dunlin.node.Caller;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
+import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -212,15 +215,57 @@ class OverlayTest {
     }
 
     @Test
-    void aRefusedKeyFailsWithoutWaiting() throws IOException {
-        try (Overlay web = program("web", 1).start()) {
+    void aRefusedKeyFailsWithoutWaitingByDefault() throws IOException {
+        try (Overlay other = stranger(1).start()) {
             assertThatIOException()
-                    .isThrownBy(() -> keyless("app", 2)
-                            .key("k".repeat(32).getBytes(UTF_8))
-                            .join(web.joinAddress())
-                            .timeout(FOREVER)
-                            .start())
-                    .withMessageContaining("give all nodes the same keyFile");
+                    .isThrownBy(program("app", 2).join(other.joinAddress())::start)
+                    .withMessageContaining("give all nodes the same keyFile")
+                    .withMessageNotContaining("gave up");
+        }
+    }
+
+    private static Overlay.Builder stranger(int host) {
+        return keyless("stranger", host).key("k".repeat(32).getBytes(UTF_8));
+    }
+
+    @Test
+    @Tag("slow")
+    void programsWithATimeoutWaitForAStrangerToLeaveTheirSeedsAddressAndFoundNoCluster() throws Exception {
+        var patient = new FutureTask<>(program("app", 2).join(host(1)).timeout(FOREVER)::start);
+        try (Overlay _ = stranger(1).start()) {
+            new Thread(patient).start();
+            assertThatIOException()
+                    .isThrownBy(program("seed", 3).join(host(1), host(3)).timeout(Duration.ofSeconds(5))::start)
+                    .withMessageContainingAll("give all nodes the same keyFile", "gave up after");
+            assertNothingRunsOn(3);
+        }
+        try (Overlay web = program("web", 1).start();
+                Overlay app = patient.get()) {
+            assertThat(app.resolve("web")).containsExactly(web.address());
+        }
+    }
+
+    /** The daemon starts such a node, which has no time limit. */
+    @Test
+    @Tag("slow")
+    void aPlainNodeReportsAStrangerAtItsSeedAndJoinsTheSuccessor() throws IOException {
+        NodeConfig config = NodeConfig.named("daemon")
+                .dataPath(host(2))
+                .gossip(GossipConfig.named("daemon")
+                        .listen(host(2) + ":" + GossipConfig.DEFAULT_PORT)
+                        .seeds(List.of(new HostPort(host(1), GossipConfig.DEFAULT_PORT)))
+                        .encrypted(KeyRing.of(KEY)));
+        Overlay other = stranger(1).start();
+        try (other;
+                OverlayNode node =
+                        OverlayNode.start(config, NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy()))) {
+            await(() -> node.health().problems().stream()
+                    .anyMatch(problem -> problem.detail().contains("joined none of its seeds")));
+            other.close();
+
+            try (Overlay _ = program("web", 1).start()) {
+                await(() -> !node.peers().all().isEmpty());
+            }
         }
     }
 

@@ -110,7 +110,8 @@ public final class Launcher {
     }
 
     private CallerLookup start(AgentOptions options) throws IOException, ExecutionException, InterruptedException {
-        var progress = Progress.limited(options.waitLimit(), options.wording(), System::nanoTime, Console::notice);
+        var progress = Progress.limited(
+                options.waitLimit(), options.wording(), System::nanoTime, Console::notice, Console::warn);
         var node = new AgentNode(options, progress, jvm::loadModule);
         Future<JvmPatches> patches =
                 threads.submit("dunlin-patch", () -> JvmPatches.prepare(instrumentation, new SocketPatches()));

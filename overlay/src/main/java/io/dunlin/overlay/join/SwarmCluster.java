@@ -169,9 +169,15 @@ final class SwarmCluster implements Cluster {
             throw failure;
         }
         if (SwarmJoin.isRejection(failure) && ++rejections > TOLERATED_REJECTIONS) {
-            throw new JoinRefusedException("cannot join the swarm: " + OneLine.of(failure), failure);
+            var refusal = new JoinRefusedException("cannot join the swarm: " + OneLine.of(failure), failure);
+            if (!SwarmJoin.isUntrusted(failure)) {
+                throw refusal; // It comes from the token's own swarm, so no other address would help.
+            }
+            progress.refusedBy(refusal);
+        } else {
+            progress.blockedBy(settings.wording().swarmUnreachable(OneLine.of(failure)));
         }
-        progress.retryAfter(settings.wording().swarmUnreachable(OneLine.of(failure)));
+        progress.awaitRetry();
     }
 
     private SwarmMembership.Settings memberSettings() throws IOException {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A connection that is closed without a response counts as a closed port, because a proxy accepts every connection.
  *   <li>A refusal is final in the second attempt in a row. One proves nothing, because the seed may have started between
  *       the questions of an attempt.
+ *   <li>A node founds no cluster while a seed refuses it, nor in the attempt after that, which a busy seed may have missed.
  * </ul>
  *
  * @param knowsNetwork whether the node has been given the name of its network
@@ -45,7 +46,12 @@ record SeedRules(Wording wording, boolean hasKey, boolean isGuest, boolean knows
         RETRY_PATIENTLY,
         /** Begin another attempt, in which a refusal is final. */
         CONFIRM_REFUSAL,
-        FAIL
+        /** End the start, or begin another attempt if the user has asked for a wait. */
+        FAIL;
+
+        boolean isRefusal() {
+            return this == CONFIRM_REFUSAL || this == FAIL;
+        }
     }
 
     /** An action, and what keeps the node from starting, if anything. */
@@ -91,7 +97,7 @@ record SeedRules(Wording wording, boolean hasKey, boolean isGuest, boolean knows
         if (suspicion != null) {
             return awaitRemedy(suspicion, previous);
         }
-        if (mayFound) {
+        if (mayFound && !previous.isRefusal()) {
             return new Decision(Action.FOUND, "");
         }
         if (isGuest && replies.stream().anyMatch(reply -> reply.answer() instanceof Answer.Closed)) {
@@ -124,7 +130,7 @@ record SeedRules(Wording wording, boolean hasKey, boolean isGuest, boolean knows
     }
 
     private static Decision refuse(String reason, Action previous) {
-        return new Decision(previous == Action.CONFIRM_REFUSAL ? Action.FAIL : Action.CONFIRM_REFUSAL, reason);
+        return new Decision(previous.isRefusal() ? Action.FAIL : Action.CONFIRM_REFUSAL, reason);
     }
 
     /** A guest has a person waiting for it, and no time limit. */

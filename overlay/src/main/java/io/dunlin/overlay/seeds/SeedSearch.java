@@ -49,6 +49,7 @@ public final class SeedSearch {
     private final Progress progress;
 
     private Action lastAction = Action.RETRY;
+    private RefusingSeeds refusing = RefusingSeeds.NONE;
 
     /** The address at which a seed has responded, if no member advertises it. */
     private @Nullable InetAddress unadvertisedSeed;
@@ -174,7 +175,9 @@ public final class SeedSearch {
                     own = rules.isGuest() ? own : ownAddressAmong(targets);
                 }
                 case Replied(Reply reply) -> {
-                    latest = reply.answer() instanceof Answer.Members members ? examine(members) : reply.answer();
+                    latest = reply.answer() instanceof Answer.Members members
+                            ? examine(members)
+                            : refusing.answerOf(reply);
                     replies.put(reply.target(), new Reply(reply.target(), latest, reply.isFinal()));
                 }
             }
@@ -184,6 +187,8 @@ public final class SeedSearch {
                     own.isPresent(),
                     lastAction);
             if (decision.action() != Action.WAIT) {
+                refusing =
+                        decision.action() == Action.FAIL ? RefusingSeeds.among(replies.values()) : RefusingSeeds.NONE;
                 return conclude(decision, latest, own);
             }
             if (!decision.obstacle().isEmpty()) {
@@ -206,7 +211,7 @@ public final class SeedSearch {
             case FOUND -> {
                 return Optional.of(new Found(own.orElseThrow(), Optional.empty(), true));
             }
-            case FAIL -> throw new JoinRefusedException(decision.obstacle());
+            case FAIL -> progress.refusedBy(new JoinRefusedException(decision.obstacle()));
             case WAIT, RETRY_PATIENTLY -> progress.blockedBySlowPeer(decision.obstacle());
             case RETRY, CONFIRM_REFUSAL -> progress.blockedBy(decision.obstacle());
         }

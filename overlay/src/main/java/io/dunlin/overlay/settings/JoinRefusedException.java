@@ -2,7 +2,7 @@ package io.dunlin.overlay.settings;
 
 import java.io.IOException;
 
-/** Thrown if a cluster or a swarm has responded, and does not admit the node. Another attempt would not help. */
+/** Thrown if a cluster or a swarm has responded, and does not admit the node. */
 public final class JoinRefusedException extends IOException {
     private static final long serialVersionUID = 1;
 

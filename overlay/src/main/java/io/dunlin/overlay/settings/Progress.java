@@ -33,11 +33,13 @@ public final class Progress {
     private final Wording wording;
     private final LongSupplier nanoClock;
     private final Consumer<String> report;
+    private final Consumer<String> warnings;
     private final long startedAt;
 
     private @Nullable String obstacle;
     private @Nullable String reported;
     private long blockedAt;
+    private boolean isRefused;
     private boolean isPeerSlow;
     private long slowSince;
 
@@ -50,13 +52,22 @@ public final class Progress {
      * @param report receives a line for each obstacle that lasts
      */
     public static Progress unlimited(Wording wording, LongSupplier nanoClock, Consumer<String> report) {
-        return new Progress(Optional.empty(), false, wording, nanoClock, report);
+        return new Progress(Optional.empty(), false, wording, nanoClock, report, report);
     }
 
-    /** Like {@link #unlimited}, with the user's time limit, or else a default that a slow peer extends. */
+    /**
+     * Like {@link #unlimited}, with the user's time limit, or else a default that a slow peer extends.
+     *
+     * @param warnings receives the lines about a {@linkplain #refusedBy refusal} that lasts
+     */
     public static Progress limited(
-            Optional<Duration> given, Wording wording, LongSupplier nanoClock, Consumer<String> report) {
-        return new Progress(Optional.of(given.orElse(DEFAULT_LIMIT)), given.isEmpty(), wording, nanoClock, report);
+            Optional<Duration> given,
+            Wording wording,
+            LongSupplier nanoClock,
+            Consumer<String> report,
+            Consumer<String> warnings) {
+        return new Progress(
+                Optional.of(given.orElse(DEFAULT_LIMIT)), given.isEmpty(), wording, nanoClock, report, warnings);
     }
 
     private Progress(
@@ -64,7 +75,9 @@ public final class Progress {
             boolean awaitsSlowPeers,
             Wording wording,
             LongSupplier nanoClock,
-            Consumer<String> report) {
+            Consumer<String> report,
+            Consumer<String> warnings) {
+        this.warnings = warnings;
         this.limit = limit;
         this.awaitsSlowPeers = awaitsSlowPeers;
         this.wording = wording;
@@ -79,7 +92,22 @@ public final class Progress {
             blockedAt = nanoClock.getAsLong();
         }
         obstacle = reason;
+        isRefused = false;
         excuseSlowPeer();
+    }
+
+    /**
+     * Like {@link #blockedBy}, for a node that refuses this one. It may belong to another cluster, and have an address that
+     * DNS still lists for ours, so the start continues if the user has asked for a wait.
+     *
+     * @throws JoinRefusedException if the user has set no time limit
+     */
+    public synchronized void refusedBy(JoinRefusedException refusal) throws JoinRefusedException {
+        if (limit.isEmpty() || awaitsSlowPeers) {
+            throw refusal;
+        }
+        blockedBy(String.valueOf(refusal.getMessage()));
+        isRefused = true;
     }
 
     /** Like {@link #blockedBy}, for a peer that is known to be there, and therefore gets more time. */
@@ -130,10 +158,12 @@ public final class Progress {
      * @throws IOException if the time limit has passed
      */
     public void check() throws IOException {
-        newObstacle().ifPresent(report);
+        newObstacle().ifPresent(line -> (line.isWarning() ? warnings : report).accept(line.text()));
     }
 
-    private synchronized Optional<String> newObstacle() throws IOException {
+    private record Line(String text, boolean isWarning) {}
+
+    private synchronized Optional<Line> newObstacle() throws IOException {
         long now = nanoClock.getAsLong();
         if (obstacle == null || now - blockedAt < NORMAL_DELAY.toNanos()) {
             return Optional.empty();
@@ -142,15 +172,16 @@ public final class Progress {
         Optional<Duration> allowed = isPeerSlow ? Optional.of(SLOW_PEER_LIMIT) : limit;
         if (allowed.isPresent()
                 && elapsed.minusNanos(isPeerSlow ? 0 : excusedNanos).compareTo(allowed.get()) >= 0) {
-            throw new IOException(obstacle + " (gave up after " + elapsed.toSeconds() + " s; the option "
-                    + wording.option("wait") + " sets the limit)");
+            String message = obstacle + " (gave up after " + elapsed.toSeconds() + " s; the option "
+                    + wording.option("wait") + " sets the limit)";
+            throw isRefused ? new JoinRefusedException(message) : new IOException(message);
         }
         if (obstacle.equals(reported)) {
             return Optional.empty();
         }
         reported = obstacle;
-        return Optional.of(allowed.map(time -> "waiting up to " + time.toSeconds() + " s: ")
-                        .orElse("")
-                + obstacle);
+        String prefix = allowed.map(time -> "waiting up to " + time.toSeconds() + " s: ")
+                .orElse("");
+        return Optional.of(new Line(prefix + obstacle, isRefused));
     }
 }

@@ -11,6 +11,7 @@ import io.dunlin.overlay.settings.Wording;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,6 +35,10 @@ class SeedRulesTest implements Wording {
             paused          | guest again      | RETRY_PATIENTLY | paused
             refused         | seed             | CONFIRM_REFUSAL | rejects
             refused         | seed again       | FAIL            | rejects
+            refused down    | seed waiting     | FAIL            | rejects
+            closed          | seed waiting     | RETRY           | closed at once
+            down            | seed again       | RETRY           | cannot reach
+            members refused | seed waiting     | JOIN            | ''
             swarm           | again            | FAIL            | swarm
             garbled         | seed again       | RETRY           | rejects
             garbled         | guest again      | FAIL            | rejects
@@ -54,10 +59,22 @@ class SeedRulesTest implements Wording {
                 Stream.of(answers.split(" ", -1)).map(SeedRulesTest::reply).toList(),
                 !circumstances.contains("incomplete"),
                 circumstances.contains("seed"),
-                circumstances.contains("again") ? Action.CONFIRM_REFUSAL : Action.RETRY);
+                circumstances.contains("again")
+                        ? Action.CONFIRM_REFUSAL
+                        : circumstances.contains("waiting") ? Action.FAIL : Action.RETRY);
 
         assertThat(decision.action()).isEqualTo(action);
         assertThat(decision.obstacle()).contains(obstacle);
+    }
+
+    @Test
+    void aSeedThatHasRefusedStillRefusesWhileItIsSlow() {
+        RefusingSeeds refusing = RefusingSeeds.among(List.of(reply("refused")));
+
+        assertThat(refusing.answerOf(reply("overdue"))).isInstanceOf(Answer.Refused.class);
+        assertThat(refusing.answerOf(reply("down"))).isInstanceOf(Answer.Unreachable.class);
+        assertThat(RefusingSeeds.among(List.of(reply("down"))).answerOf(reply("overdue")))
+                .isInstanceOf(Answer.Unresponsive.class);
     }
 
     private static Reply reply(String kind) {

@@ -13,8 +13,10 @@ import org.junit.jupiter.api.Test;
 
 class ProgressTest {
     private final List<String> lines = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private long nanos;
-    private final Progress progress = Progress.limited(Optional.empty(), new Plain(), () -> nanos, lines::add);
+    private final Progress progress =
+            Progress.limited(Optional.empty(), new Plain(), () -> nanos, lines::add, warnings::add);
 
     private static final class Plain implements Wording {
         @Override
@@ -30,10 +32,38 @@ class ProgressTest {
 
     @Test
     void aSlowPeerDoesNotExtendTheUsersLimit() {
-        var given = Progress.limited(Optional.of(Duration.ofSeconds(60)), new Plain(), () -> nanos, lines::add);
+        var given = Progress.limited(
+                Optional.of(Duration.ofSeconds(60)), new Plain(), () -> nanos, lines::add, warnings::add);
         given.blockedBySlowPeer("paused");
         nanos += Duration.ofSeconds(60).toNanos();
         assertThatIOException().isThrownBy(given::check);
+    }
+
+    @Test
+    void aRefusalIsAWarningUntilTheUsersLimitAndThenTheError() throws IOException {
+        var given = Progress.limited(
+                Optional.of(Duration.ofMinutes(2)), new Plain(), () -> nanos, lines::add, warnings::add);
+        for (int second = 0; second < 120; second++) {
+            given.refusedBy(new JoinRefusedException("the key differs"));
+            given.check();
+            nanos += Duration.ofSeconds(1).toNanos();
+        }
+
+        assertThat(warnings).containsExactly("waiting up to 120 s: the key differs");
+        assertThat(lines).isEmpty();
+        assertThatIOException()
+                .isThrownBy(given::check)
+                .isInstanceOf(JoinRefusedException.class)
+                .withMessageStartingWith("the key differs (gave up after 120 s");
+    }
+
+    @Test
+    void aRefusalIsFinalUnlessTheUserHasSetALimit() {
+        var refusal = new JoinRefusedException("the key differs");
+        var unlimited = Progress.unlimited(new Plain(), () -> nanos, lines::add);
+
+        assertThatIOException().isThrownBy(() -> progress.refusedBy(refusal)).isSameAs(refusal);
+        assertThatIOException().isThrownBy(() -> unlimited.refusedBy(refusal)).isSameAs(refusal);
     }
 
     @Test

@@ -72,7 +72,12 @@ public final class SwarmJoin {
     /** Returns whether an attempt failed because a manager has rejected it for good, or belongs to another swarm. */
     public static boolean isRejection(IOException failure) {
         return (failure instanceof RejectedException rejected && rejected.code() != RejectionCode.OUTAGE)
-                || failure instanceof UntrustedPeerException;
+                || isUntrusted(failure);
+    }
+
+    /** Returns whether an attempt failed because the peer has not proven to be a manager of the token's swarm. */
+    public static boolean isUntrusted(IOException failure) {
+        return failure instanceof UntrustedPeerException;
     }
 
     /** Returns whether an attempt failed because of this host, such as its disk, and must not be repeated. */

@@ -64,6 +64,26 @@ class SeedNameTest {
     }
 
     @Test
+    void aJvmWithAWaitOutlastsANameThatStillLeadsToAnotherCluster() {
+        List<Host> hosts = hosts(3);
+        Host other = hosts.get(0);
+        Host late = hosts.get(2);
+        Child stranger = other.java(Puppet.class, "listen-everywhere")
+                .agent("name=stranger,key-file=" + other.write("key", StartFailureTest.KEY.replace('M', 'N')))
+                .start();
+        Child member = jvm(List.of(hosts.get(1)), 0, "seeds.test", "").start();
+        stranger.awaitLine("ready as ");
+        member.awaitLine("ready as ");
+
+        Child jvm = jvm(List.of(other, late), 1, "seeds.test", ",wait=10m").start();
+        jvm.awaitLine("warning: waiting up to 600 s: the node at seeds.test:7946 rejects this JVM");
+        late.write("hosts", hosts.get(1).address() + " seeds.test\n");
+
+        jvm.send("call jvm0");
+        assertThat(jvm.awaitValue("call jvm0 -> ")).isEqualTo("jvm0");
+    }
+
+    @Test
     void aMisspelledNameIsAnError() {
         Child jvm = jvm(hosts(1), 0, "sedes.test", ",wait=0").start();
 
