@@ -24,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -65,8 +66,10 @@ public final class Launcher {
             String flag, Instrumentation instrumentation, Path directory) {
         PremainExit.install(instrumentation);
         try {
+            Set<String> properties = System.getProperties().stringPropertyNames();
             if (PodOptions.isRequested(flag)) {
-                var pod = new PodLauncher(PodOptions.parse(flag, System.getenv()), instrumentation, directory);
+                var pod = new PodLauncher(
+                        PodOptions.parse(flag, System.getenv(), properties), instrumentation, directory);
                 pod.install();
                 return pod;
             }
@@ -74,8 +77,7 @@ public final class Launcher {
             launcher.prepareJvm();
             AgentOptions options = AgentOptions.parse(flag, System.getenv());
             Console.setLevel(options.log());
-            IgnoredSettings.find(flag, System.getenv(), System.getProperties().stringPropertyNames())
-                    .forEach(Console::warn);
+            IgnoredSettings.find(flag, System.getenv(), properties).forEach(Console::warn);
             if (SecondJvm.isThis(flag, options)) {
                 options = AgentOptions.ofSecondJvm(System.getenv());
                 Console.notice(

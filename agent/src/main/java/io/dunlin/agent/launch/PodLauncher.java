@@ -65,7 +65,7 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
     /** Takes the first step. */
     void install() throws InterruptedException {
         Console.setLevel(options.log());
-        options.ignored().forEach(source -> Console.warn(source + " has no effect in the mode kubernetes: remove it"));
+        options.warnings().forEach(Console::warn);
         try {
             jvm.enableNativeAccess();
             jvm.loadRequiredModules();

@@ -2,6 +2,7 @@ package io.dunlin.agent.options;
 
 import io.dunlin.daemon.errors.Suggestion;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -42,15 +43,26 @@ public final class IgnoredSettings {
      * @param properties the names of the system properties
      */
     public static List<String> find(String flag, Map<String, String> environment, Set<String> properties) {
-        var values = new OptionValues(flag, environment);
+        return find(new OptionValues(flag, environment), EnumSet.allOf(Option.class), environment, properties);
+    }
+
+    /** Like the other method, with only the options that the mode supports. It recommends none of the others. */
+    static List<String> find(
+            OptionValues values, Set<Option> supported, Map<String, String> environment, Set<String> properties) {
         var warnings = new ArrayList<String>();
         for (Option option : SECURITY_OPTIONS) {
-            if (environment.containsKey(option.variable()) && !values.has(option)) {
+            if (supported.contains(option) && environment.containsKey(option.variable()) && !values.has(option)) {
                 warnings.add(option.variable() + " is empty, so this JVM runs without " + option.key()
                         + ": give the variable a value, or unset it");
             }
         }
-        if (values.source(Option.LABEL).equals(Option.LABEL.variable())
+        for (Option option : Option.values()) {
+            if (values.has(option) && !supported.contains(option)) {
+                warnings.add(values.source(option) + " has no effect in the mode kubernetes: remove it");
+            }
+        }
+        if (supported.contains(Option.LABEL)
+                && values.source(Option.LABEL).equals(Option.LABEL.variable())
                 && LabelVariable.isAmbiguous(environment.getOrDefault(Option.LABEL.variable(), ""))) {
             warnings.add(Option.LABEL.variable() + " has a word after a value, which is read as another label:"
                     + " separate labels with commas, or use the option label for a value with spaces");
@@ -63,12 +75,14 @@ public final class IgnoredSettings {
             // A variable with the exact prefix is an option, has been rejected as a misspelling, or is unrelated.
             if (!variable.startsWith(Option.VARIABLE_PREFIX)) {
                 meaningOf(variable)
+                        .filter(supported::contains)
                         .ifPresent(option -> warnings.add(
                                 "the environment variable " + variable + " is ignored: use " + option.variable()));
             }
         }
         for (String property : new TreeSet<>(properties)) {
             meaningOf(property)
+                    .filter(supported::contains)
                     .ifPresent(option -> warnings.add("the system property " + property + " is ignored: add "
                             + option.key() + " to the -javaagent flag, or set " + option.variable()));
         }

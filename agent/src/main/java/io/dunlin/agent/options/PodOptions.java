@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * @param policy the access rules of this pod
  * @param openPorts the ports on which a strict pod still serves outsiders
  * @param probes the requests that a strict pod answers for anyone, each as {@code PORT/PATH}
- * @param ignored the variables and options that belong to the other mode
+ * @param warnings one line for each {@linkplain IgnoredSettings ignored setting}, such as an option of the other mode
  */
 public record PodOptions(
         boolean isStrict,
@@ -37,7 +37,7 @@ public record PodOptions(
         Optional<String> service,
         Optional<HostPort> statusPort,
         Console.Level log,
-        List<String> ignored) {
+        List<String> warnings) {
     /** Begins the flag of this mode. There is no such variable, so that no existing JVM changes its mode by accident. */
     private static final String PREFIX = "kubernetes=";
 
@@ -59,9 +59,10 @@ public record PodOptions(
     /**
      * Parses a flag that {@linkplain #isRequested requests} this mode, and the environment variables.
      *
+     * @param properties the names of the system properties
      * @throws BadInput if a value is invalid
      */
-    public static PodOptions parse(String flag, Map<String, String> environment) {
+    public static PodOptions parse(String flag, Map<String, String> environment, Set<String> properties) {
         String[] parts = flag.substring(PREFIX.length()).split(",", 2);
         var values = new OptionValues(parts.length == 2 ? parts[1] : "", environment);
         String address = environment.getOrDefault(POD_IP, "").strip();
@@ -76,10 +77,7 @@ public record PodOptions(
                 values.one(Option.SERVICE, text -> MemberValues.hostName("service", text)),
                 values.one(Option.STATUS_PORT, AgentOptions::listenAddress),
                 values.one(Option.LOG, AgentOptions::level).orElse(Console.Level.WARN),
-                Arrays.stream(Option.values())
-                        .filter(option -> values.has(option) && !SUPPORTED.contains(option))
-                        .map(values::source)
-                        .toList());
+                IgnoredSettings.find(values, SUPPORTED, environment, properties));
     }
 
     private static Set<String> probes(String text) {
