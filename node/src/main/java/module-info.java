@@ -25,6 +25,8 @@ module io.dunlin.node {
             io.dunlin.daemon,
             io.dunlin.overlay,
             io.dunlin.swarm;
+    exports io.dunlin.node.packet.policy.matching to
+            io.dunlin.daemon;
     exports io.dunlin.node.platform to
             io.dunlin.overlay,
             io.dunlin.swarm;

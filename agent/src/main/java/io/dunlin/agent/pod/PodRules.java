@@ -1,11 +1,12 @@
 package io.dunlin.agent.pod;
 
 import io.dunlin.node.AccessPolicy;
-import io.dunlin.node.AccessRule;
+import io.dunlin.node.packet.policy.matching.RuleMatcher;
 import io.dunlin.overlay.pairs.Workload;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PodRules {
     private final AccessPolicy policy;
+    private final RuleMatcher matcher;
     private final Consumer<String> warnings;
     private final AtomicLong denied = new AtomicLong();
     private volatile @Nullable String latestDenial;
@@ -25,11 +27,12 @@ final class PodRules {
     PodRules(AccessPolicy policy, Consumer<String> warnings) {
         this.warnings = warnings;
         this.policy = policy;
+        this.matcher = new RuleMatcher(policy.rules());
     }
 
     /** Returns whether a member may connect to a port through the overlay. */
     boolean admitsMember(Workload caller, IpAddress address, int port) {
-        if (policy.isOpen() || allows(IpProtocol.TCP, port, address, caller)) {
+        if (policy.isOpen() || matcher.allowsEndpoint(sourceOf(caller), address, IpProtocol.TCP, port)) {
             return true;
         }
         String attempt = "pod " + caller.name() + " of service \"" + caller.service() + "\" on port " + port;
@@ -42,27 +45,14 @@ final class PodRules {
 
     /** Returns whether any client may use an open port through the kernel. It is not counted, because it may be a probe. */
     boolean admitsOutsider(int protocol, InetAddress client, int port) {
-        return policy.isOpen() || policy.isAudit() || allows(protocol, port, IpAddress.of(client), null);
+        return policy.isOpen() || policy.isAudit() || matcher.allowsClient(IpAddress.of(client), protocol, port);
     }
 
-    private boolean allows(int protocol, int port, IpAddress address, @Nullable Workload caller) {
-        return policy.rules().stream()
-                .filter(rule -> rule.protocol() == 0 || rule.protocol() == protocol)
-                .filter(rule -> rule.firstPort() == 0 || (port >= rule.firstPort() && port <= rule.lastPort()))
-                .anyMatch(rule -> isSource(rule, address, caller));
-    }
-
-    private static boolean isSource(AccessRule rule, IpAddress address, @Nullable Workload caller) {
-        return switch (rule.kind()) {
-            case SERVICE -> caller != null && rule.name().equalsIgnoreCase(caller.service());
-            case ENDPOINT -> caller != null && rule.name().equalsIgnoreCase(caller.name());
-            case LABEL ->
-                caller != null
-                        && caller.labels().entrySet().stream()
-                                .anyMatch(label -> rule.name().equals(label.getKey() + "=" + label.getValue()));
-            case SUBNET -> rule.subnet().orElseThrow().contains(address);
-            case OUTSIDE -> caller == null;
-        };
+    private static RuleMatcher.Source sourceOf(Workload caller) {
+        List<String> labels = caller.labels().entrySet().stream()
+                .map(label -> label.getKey() + "=" + label.getValue())
+                .toList();
+        return new RuleMatcher.Source(caller.name(), List.of(caller.service()), labels);
     }
 
     /** Returns the number of members' attempts that no rule allowed, also in audit mode. */

@@ -10,6 +10,7 @@ import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.FlowVerdict;
 import io.dunlin.node.RecentFlow;
+import io.dunlin.node.packet.policy.matching.RuleMatcher;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -42,6 +42,11 @@ final class ServiceCallers {
     private final Set<String> hosts;
     private final List<RecentFlow> flows;
     private final List<AccessRule> rules;
+    private final RuleMatcher matcher;
+
+    /** A caller that has every label that the rules name. */
+    private final RuleMatcher.Source withAllLabels;
+
     private final String mode;
 
     /** Takes the nodes that run the service's backends, and the flows to the service, most recent first. */
@@ -53,6 +58,14 @@ final class ServiceCallers {
         this.rules = access == null
                 ? List.of()
                 : access.allowFrom().stream().map(AccessRule::parse).toList();
+        this.matcher = new RuleMatcher(rules);
+        this.withAllLabels = new RuleMatcher.Source(
+                "",
+                List.of(),
+                rules.stream()
+                        .filter(rule -> rule.kind() == AccessRule.Kind.LABEL)
+                        .map(AccessRule::name)
+                        .toList());
         this.mode = access == null ? "open" : access.mode();
     }
 
@@ -121,7 +134,7 @@ final class ServiceCallers {
         note(
                 notes,
                 "Assumed to match a label or subnet rule, although their calls may be older than the rule: ",
-                names(calls, flow -> isAdmitted(flow) && !hasRule(flow, ServiceCallers::matches)));
+                names(calls, flow -> isAdmitted(flow) && !matches(flow)));
     }
 
     private void addCautions(List<String> notes, List<RecentFlow> unadmitted, boolean isComplete) {
@@ -200,35 +213,29 @@ final class ServiceCallers {
     /** Returns whether one of the current rules matches the call, which may be older than the rules. */
     private boolean isAdmitted(RecentFlow flow) {
         boolean hasPassed = flow.verdict() != FlowVerdict.DENIED && flow.verdict() != FlowVerdict.AUDITED;
-        return hasRule(flow, ServiceCallers::matches) || hasPassed && hasRule(flow, ServiceCallers::mayMatch);
+        return matches(flow) || hasPassed && mayMatch(flow);
     }
 
-    private boolean hasRule(RecentFlow flow, BiPredicate<AccessRule, RecentFlow> matchesCaller) {
-        return rules.stream()
-                .filter(rule -> rule.protocol() == 0 || rule.protocol() == flow.protocol())
-                .filter(rule ->
-                        rule.firstPort() == 0 || rule.firstPort() <= flow.port() && flow.port() <= rule.lastPort())
-                .anyMatch(rule -> matchesCaller.test(rule, flow));
-    }
-
-    private static boolean matches(AccessRule rule, RecentFlow flow) {
+    private boolean matches(RecentFlow flow) {
         RecentFlow.Party caller = flow.caller();
-        boolean isTrusted = flow.rule().isPresent();
-        return switch (rule.kind()) {
-            case SERVICE -> isTrusted && caller.services().contains(rule.name());
-            case ENDPOINT -> caller.isNameTrusted() && caller.endpoint().equalsIgnoreCase(rule.name());
-            case OUTSIDE -> caller.endpoint().isEmpty();
-            case SUBNET -> !caller.endpoint().isEmpty() && mayMatch(rule, flow);
-            case LABEL -> false;
-        };
+        if (caller.endpoint().isEmpty()) {
+            return matcher.allowsAnyClient(flow.protocol(), flow.port());
+        }
+        var source = new RuleMatcher.Source(
+                caller.isNameTrusted() ? caller.endpoint() : "",
+                flow.rule().isPresent() ? caller.services() : List.of(),
+                List.of());
+        return matcher.allowsEndpoint(source, caller.address(), flow.protocol(), flow.port());
     }
 
     /** Flows have no labels, and an outside client may have the ingress endpoint's address, which no subnet matches. */
-    private static boolean mayMatch(AccessRule rule, RecentFlow flow) {
+    private boolean mayMatch(RecentFlow flow) {
         RecentFlow.Party caller = flow.caller();
-        return rule.kind() == AccessRule.Kind.LABEL
-                ? !caller.endpoint().isEmpty() && flow.rule().isPresent()
-                : rule.subnet().filter(each -> each.contains(caller.address())).isPresent();
+        if (caller.endpoint().isEmpty()) {
+            return matcher.allowsClient(caller.address(), flow.protocol(), flow.port());
+        }
+        return flow.rule().isPresent()
+                && matcher.allowsEndpoint(withAllLabels, caller.address(), flow.protocol(), flow.port());
     }
 
     private String state(Instant now) {

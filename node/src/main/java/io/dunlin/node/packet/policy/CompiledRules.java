@@ -3,6 +3,7 @@ package io.dunlin.node.packet.policy;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.state.identity.Identity;
 import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * and binary searches among subnets and ports; it never scans the rules. The index does not depend on which endpoints
  * exist, so it stays valid as they come and go. Immutable, and lookups do not allocate.
  */
-final class CompiledRules {
+public final class CompiledRules {
     private final Map<String, PortSet> services;
     private final Map<String, PortSet> endpoints;
 
@@ -25,7 +26,7 @@ final class CompiledRules {
     private final SubnetIndex subnets;
     private final @Nullable PortSet outside;
 
-    CompiledRules(Collection<AccessRule> rules) {
+    public CompiledRules(Collection<AccessRule> rules) {
         var byService = new HashMap<String, List<AccessRule>>();
         var byEndpoint = new HashMap<String, List<AccessRule>>();
         var byLabel = new HashMap<String, List<AccessRule>>();
@@ -70,14 +71,21 @@ final class CompiledRules {
         if (!source.isTrusted()) {
             return subnets.find(high, low, target);
         }
-        AccessRule rule = findAny(services, source.services(), target);
-        if (rule == null && source.isNameTrusted()) {
-            rule = find(endpoints.get(source.lowerCaseEndpoint()), target);
+        String name = source.isNameTrusted() ? source.lowerCaseEndpoint() : "";
+        AccessRule rule = forNames(name, source.services(), source.labelPairs(), target);
+        return rule != null ? rule : subnets.find(high, low, target);
+    }
+
+    private @Nullable AccessRule forNames(
+            String endpoint, List<String> ownServices, List<String> ownLabels, int target) {
+        AccessRule rule = findAny(services, ownServices, target);
+        if (rule == null) {
+            rule = find(endpoints.get(endpoint), target);
         }
         if (rule == null && !labels.isEmpty()) {
-            rule = findAny(labels, source.labelPairs(), target);
+            rule = findAny(labels, ownLabels, target);
         }
-        return rule != null ? rule : subnets.find(high, low, target);
+        return rule;
     }
 
     /** Returns a rule that grants the target to a client of a published port that kept its address, or null. */
@@ -85,6 +93,22 @@ final class CompiledRules {
     AccessRule forClient(long high, long low, int target) {
         AccessRule rule = find(outside, target);
         return rule != null ? rule : subnets.find(high, low, target);
+    }
+
+    /** Returns whether a rule grants a port to one of the lower-case names, or to one of the {@code key=value} labels. */
+    public boolean allowsNames(
+            String endpoint, List<String> ownServices, List<String> ownLabels, int protocol, int port) {
+        return forNames(endpoint, ownServices, ownLabels, PortSet.target(protocol, port)) != null;
+    }
+
+    /** Returns whether a subnet rule grants a port to the address. */
+    public boolean allowsAddress(IpAddress address, int protocol, int port) {
+        return subnets.find(address.high(), address.low(), PortSet.target(protocol, port)) != null;
+    }
+
+    /** Returns whether a rule grants a port to {@code outside}. */
+    public boolean allowsOutside(int protocol, int port) {
+        return find(outside, PortSet.target(protocol, port)) != null;
     }
 
     private static @Nullable AccessRule findAny(Map<String, PortSet> grants, List<String> names, int target) {

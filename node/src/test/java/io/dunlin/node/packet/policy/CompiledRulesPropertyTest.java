@@ -3,6 +3,7 @@ package io.dunlin.node.packet.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.node.AccessRule;
+import io.dunlin.node.packet.policy.matching.RuleMatcher;
 import io.dunlin.node.state.identity.Identity;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
@@ -98,6 +99,29 @@ class CompiledRulesPropertyTest {
         for (IpAddress address : ADDRESSES) {
             compare(compiled, rules, null, address);
             IDENTITIES.forEach(identity -> compare(compiled, rules, identity, address));
+        }
+    }
+
+    @Property(tries = 100)
+    void theMatcherOfOtherModulesAgreesWithTheDataPath(@ForAll("rules") List<AccessRule> rules) {
+        var compiled = new CompiledRules(rules);
+        var matcher = new RuleMatcher(rules);
+        for (IpAddress at : ADDRESSES) {
+            for (int protocol : new int[] {6, 17}) {
+                for (int port : PORTS) {
+                    int target = PortSet.target(protocol, port);
+                    assertThat(matcher.allowsClient(at, protocol, port))
+                            .isEqualTo(find(compiled, null, at, target) != null);
+                    for (Identity identity : IDENTITIES) {
+                        var source =
+                                new RuleMatcher.Source(identity.endpoint(), identity.services(), identity.labelPairs());
+                        boolean isAllowed = identity.isIngress()
+                                ? matcher.allowsAnyClient(protocol, port)
+                                : matcher.allowsEndpoint(source, at, protocol, port);
+                        assertThat(isAllowed).isEqualTo(find(compiled, identity, at, target) != null);
+                    }
+                }
+            }
         }
     }
 
