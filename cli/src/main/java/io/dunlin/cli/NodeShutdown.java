@@ -1,6 +1,8 @@
 package io.dunlin.cli;
 
+import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.daemon.lifecycle.NodeHost;
+import io.dunlin.node.Problem;
 import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
@@ -42,6 +44,13 @@ final class NodeShutdown {
                     "cannot install a SIGINT handler, so SIGINT will leave the tasks running: use \"overlay-node swarm stop-tasks\" first");
         }
         Runtime.getRuntime().addShutdownHook(hook);
+        host.onFatal(this::exitAfter);
+    }
+
+    /** Exits, because nothing probes a daemon's liveness. The hook waits for the failed thread, so another one does it. */
+    private void exitAfter(Problem fatal) {
+        onError.accept(fatal.subject() + ": " + fatal.detail());
+        new Thread(() -> System.exit(ExitCode.FAILED), "exit").start();
     }
 
     private void exitWithoutTasks() {

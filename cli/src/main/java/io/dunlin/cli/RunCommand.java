@@ -209,7 +209,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
         }
         NodeHost host = host(plan, progress);
         var ports = new MonitoringPorts(metrics(plan), ui(plan));
-        FileWatcher changes = watch && config != null ? new FileWatcher(config) : null;
+        FileWatcher changes = watch && config != null ? new FileWatcher(host.supervisor(), config) : null;
         var shutdown = new NodeShutdown(host, notifier, progress, this::printNotice);
         shutdown.install(liveRestore || plan.filter(NodePlan::hasLiveRestore).isPresent());
         try {

@@ -11,6 +11,7 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Program;
@@ -47,7 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CaptureCommandTest {
     private static final String ADDRESS = "127.0.207.11";
 
-    private final ReconcileLoop loop = new ReconcileLoop();
+    private final ReconcileLoop loop = new ReconcileLoop(Supervision.outsideNode());
     private final StringWriter err = new StringWriter();
     private final List<Process> processes = new ArrayList<>();
 

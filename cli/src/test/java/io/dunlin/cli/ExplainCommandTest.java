@@ -10,6 +10,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -44,7 +45,7 @@ class ExplainCommandTest {
                 .underlayMtu(1500)
                 .socket(NodeConfig.SocketKind.PORTABLE));
         OPEN.push(node);
-        var loop = new ReconcileLoop();
+        var loop = new ReconcileLoop(Supervision.outsideNode());
         OPEN.push(loop);
         OPEN.push(StandaloneControl.serve(node, loop, false, socket()));
         OverlayNetwork red = node.network(NetworkSpec.named("red").vni(1).subnet("10.0.1.0/24"));

@@ -9,6 +9,7 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.EndpointReconciler;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
@@ -32,7 +33,7 @@ import picocli.CommandLine;
 class HealthReportTest {
     private record Result(int exitCode, String output) {}
 
-    private final ReconcileLoop loop = new ReconcileLoop();
+    private final ReconcileLoop loop = new ReconcileLoop(Supervision.outsideNode());
     private Path path;
     private OverlayNode node;
     private ControlServer server;

@@ -8,6 +8,7 @@ import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.api.reply.NodesReply;
 import io.dunlin.daemon.api.request.MemberRequests.RemoveNode;
 import io.dunlin.daemon.api.request.MemberRequests.UpdateNode;
+import io.dunlin.node.background.Supervision;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -44,6 +45,7 @@ class NodeCommandTest {
         var out = new StringWriter();
         var err = new StringWriter();
         try (var _ = ControlServer.start(
+                Supervision.outsideNode(),
                 RouteTable.of(
                         Route.of(UpdateNode.class, _ -> reply(role)), Route.of(RemoveNode.class, _ -> reply(role))),
                 socket)) {

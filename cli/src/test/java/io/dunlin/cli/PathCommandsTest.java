@@ -20,6 +20,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.RelayOptions;
 import io.dunlin.node.RemoteSpec;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -81,7 +82,7 @@ class PathCommandsTest {
                         .gossip(host == 3 ? gossip.advertise(PREFIX + 33) : gossip),
                 options);
         OPEN.push(node);
-        var loop = new ReconcileLoop();
+        var loop = new ReconcileLoop(Supervision.outsideNode());
         OPEN.push(loop);
         OPEN.push(StandaloneControl.serve(node, loop, false, socket(host)));
         OverlayNetwork network =

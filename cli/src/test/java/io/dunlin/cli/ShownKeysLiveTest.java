@@ -18,6 +18,7 @@ import io.dunlin.node.KeysConfig;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.NamespaceLab;
@@ -122,8 +123,8 @@ class ShownKeysLiveTest {
         var carried = new ArrayList<String>();
         try (var a = start("a", A);
                 var b = start("b", B, A);
-                var _ = StandaloneControl.serve(a, new ReconcileLoop(), true, onA);
-                var _ = StandaloneControl.serve(b, new ReconcileLoop(), false, onB)) {
+                var _ = StandaloneControl.serve(a, new ReconcileLoop(Supervision.outsideNode()), true, onA);
+                var _ = StandaloneControl.serve(b, new ReconcileLoop(Supervision.outsideNode()), false, onB)) {
             Endpoint atA = a.network(SECRET)
                     .attach(EndpointSpec.named("ea").address("10.0.0.2").inMemory());
             Endpoint atB = b.network(SECRET)

@@ -8,6 +8,7 @@ import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
@@ -38,6 +39,9 @@ final class StandaloneControl {
                 List.of(),
                 List.of());
         var reload = FileReload.of(node, plan, () -> plan, loop, _ -> {});
-        return ControlServer.start(Routes.forNode(node, reload, mayRevealKeys, JoinPolicy.STATIC, swarm), socket);
+        return ControlServer.start(
+                Supervision.outsideNode(),
+                Routes.forNode(node, reload, mayRevealKeys, JoinPolicy.STATIC, swarm),
+                socket);
     }
 }

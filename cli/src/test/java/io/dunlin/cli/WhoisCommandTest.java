@@ -11,6 +11,7 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.RemoteSpec;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -43,7 +44,7 @@ class WhoisCommandTest {
                 .underlayMtu(1500)
                 .socket(NodeConfig.SocketKind.PORTABLE));
         OPEN.push(node);
-        var loop = new ReconcileLoop();
+        var loop = new ReconcileLoop(Supervision.outsideNode());
         OPEN.push(loop);
         OPEN.push(StandaloneControl.serve(node, loop, false, socket()));
         OverlayNetwork backend = node.network(

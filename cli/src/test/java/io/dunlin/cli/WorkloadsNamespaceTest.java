@@ -7,6 +7,7 @@ import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.lifecycle.RunningNode;
 import io.dunlin.daemon.swarm.ClusterMode;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +77,8 @@ class WorkloadsNamespaceTest {
                         NodeFile.read(file),
                         () -> NodeFile.read(file),
                         ClusterMode.STANDALONE,
-                        new ControlSocket(directory.resolve("control.sock"), RouteTable.of()),
+                        new ControlSocket(
+                                Supervision.outsideNode(), directory.resolve("control.sock"), RouteTable.of()),
                         false,
                         lines::add)
                 .orElseThrow();

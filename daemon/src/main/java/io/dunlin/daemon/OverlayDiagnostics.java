@@ -17,7 +17,6 @@ import io.dunlin.metrics.Exposition;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.overlay.Overlay;
@@ -56,7 +55,7 @@ public final class OverlayDiagnostics {
                     Route.of(GetStatus.class, _ -> status(node)),
                     Route.of(Explain.class, request -> explain(overlay, request))
                             .rejectingConflicts()));
-            ControlServer server = ControlServer.start(routes, path);
+            ControlServer server = ControlServer.start(node.supervisor(), routes, path);
             return server::close;
         } catch (BadInput e) {
             throw new IOException(e.getMessage(), e);
@@ -65,7 +64,7 @@ public final class OverlayDiagnostics {
 
     private static StatusReply status(OverlayNode node) {
         // A program opens its networks itself, so its desired state is empty.
-        try (var loop = new ReconcileLoop()) {
+        try (var loop = new ReconcileLoop(node.supervisor())) {
             var services = new LocalServices(node, NetworkReconciler.shared(node, loop, DefaultListener.PLAIN));
             return StatusReply.of(node, services.describeAll(), List.of());
         }
@@ -88,7 +87,7 @@ public final class OverlayDiagnostics {
     public static Closeable openStatusPort(Overlay overlay, InetSocketAddress listen) throws IOException {
         try {
             WebServer server = StatusSite.serve(
-                    Supervision.outsideNode(),
+                    overlay.node().supervisor(),
                     new HostPort(listen.getHostString(), listen.getPort()),
                     new Status(overlay));
             return server::close;

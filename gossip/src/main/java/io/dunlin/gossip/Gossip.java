@@ -134,6 +134,9 @@ public final class Gossip implements AutoCloseable {
         var thread = new ProtocolThread(config.name(), threads, requireNonNull(listener, "listener"));
         try {
             thread.runAfterStop(config.retainKeyRing());
+            if (routing != null) {
+                routing.host().failureLog().ifPresent(thread.loop()::reportTo);
+            }
             GossipAssembly parts = GossipAssembly.of(config, listener, thread, network, routing);
             var gossip = new Gossip(config, thread, parts);
             thread.start(parts.protocol()::start, parts::stop);

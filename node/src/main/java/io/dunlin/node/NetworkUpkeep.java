@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 public final class NetworkUpkeep implements AutoCloseable {
     private final OverlayNetwork network;
     private final Consumer<String> news;
-    private final ReconcileLoop reconcileLoop = new ReconcileLoop();
+    private final ReconcileLoop reconcileLoop;
     private final Map<String, ResourceReconciler> reconcilers = new ConcurrentHashMap<>();
 
     /**
@@ -38,6 +38,7 @@ public final class NetworkUpkeep implements AutoCloseable {
     public NetworkUpkeep(OverlayNetwork network, Consumer<String> news) {
         this.network = network;
         this.news = news;
+        this.reconcileLoop = new ReconcileLoop(network.supervisor());
     }
 
     /**

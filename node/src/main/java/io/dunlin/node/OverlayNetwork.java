@@ -6,6 +6,7 @@ import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.EndpointRequest;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.vxlan.io.Traffic;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
@@ -43,6 +44,10 @@ public final class OverlayNetwork implements AutoCloseable {
 
     static OverlayNetwork of(NodeAssembly node, AttachedNetwork network) {
         return network.facade().get(OverlayNetwork.class, () -> new OverlayNetwork(node, network));
+    }
+
+    Supervisor supervisor() {
+        return node.env.supervisor();
     }
 
     private Endpoint facadeOf(Attachment endpoint) {

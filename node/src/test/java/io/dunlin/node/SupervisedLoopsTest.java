@@ -24,7 +24,7 @@ class SupervisedLoopsTest {
     private final LoopbackNodes loopback = new LoopbackNodes();
 
     private OverlayNode start(String name, int host) throws IOException {
-        return loopback.start(loopback.config(name, "127.0.233." + host)
+        return loopback.start(loopback.config(name, "127.0.247." + host)
                 .workers(1)
                 .gossip(loopback.gossip(name)
                         .encrypted(KeyRing.of("k".repeat(16).getBytes(UTF_8)))));

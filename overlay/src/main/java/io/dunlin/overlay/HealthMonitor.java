@@ -3,24 +3,25 @@ package io.dunlin.overlay;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.Problem;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.attach.ProgramReadiness;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Flag;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.Closeable;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Derives an overlay's health from its node, and reports changes to listeners. Thread-safe. */
 final class HealthMonitor {
     private static final PrintableLog LOG = PrintableLog.of(HealthMonitor.class);
 
     /** The node computes its problems on request, so changes are found by polling. */
-    private static final long POLL_MILLIS = 500;
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Member.Attached attached;
     private final ProgramReadiness readiness;
@@ -46,29 +47,36 @@ final class HealthMonitor {
     }
 
     Closeable watch(Consumer<OverlayHealth> listener) {
-        var stopped = new CountDownLatch(1);
-        BlockingThreads.builder()
-                .name("dunlin-health-watch-" + attached.node().name())
-                .start(RestartingLoop.of(() -> report(listener, stopped)));
-        return stopped::countDown;
+        var watch = new Watch(listener);
+        attached.node()
+                .supervisor()
+                .loop("dunlin-health-watch-" + attached.node().name(), Loop.OnFailure.RESTART, watch)
+                .start();
+        return watch.stopped::set;
     }
 
-    private void report(Consumer<OverlayHealth> listener, CountDownLatch stopped) {
-        OverlayHealth reported = null;
-        boolean isLast;
-        try {
-            do {
-                isLast = isClosed();
-                OverlayHealth health = current();
-                if (reported == null || health.differsFrom(reported)) {
-                    reported = health;
-                    deliver(listener, health);
-                }
-            } while (!isLast && !stopped.await(POLL_MILLIS, TimeUnit.MILLISECONDS));
-        } catch (InterruptedException _) {
-            LOG.warn(
-                    "node {}: a health listener gets no more calls, because its thread was interrupted",
-                    attached.node().name());
+    /** Reports the changes to one listener, until it is stopped or has been told that the endpoint is closed. */
+    private final class Watch implements Loop.Step {
+        private final Consumer<OverlayHealth> listener;
+        private final Flag stopped = new Flag();
+        private @Nullable OverlayHealth reported;
+
+        Watch(Consumer<OverlayHealth> listener) {
+            this.listener = listener;
+        }
+
+        @Override
+        public boolean run() throws InterruptedException {
+            if (reported != null && stopped.await(POLL_NANOS)) {
+                return false;
+            }
+            boolean isLast = isClosed();
+            OverlayHealth health = current();
+            if (reported == null || health.differsFrom(reported)) {
+                deliver(listener, health);
+                reported = health;
+            }
+            return !isLast;
         }
     }
 
@@ -76,7 +84,7 @@ final class HealthMonitor {
         try {
             listener.accept(health);
         } catch (Throwable e) {
-            if (RestartingLoop.isOutOfMemory(e)) {
+            if (Supervisor.isOutOfMemory(e)) {
                 throw e; // The loop restarts, and reports the health again.
             }
             LOG.error("node {}: a health listener has failed", attached.node().name(), e);

@@ -9,6 +9,7 @@ import io.dunlin.lb.Readiness;
 import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeOptions;
+import io.dunlin.vxlan.threads.Loop;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.ServerSocket;
@@ -68,6 +69,26 @@ class OverlayReadinessTest {
             isReady.set(true);
             awaitBackend(app, Backend.State.HEALTHY, Readiness.READY);
             app.socketFactory().createSocket("web", 80).close();
+        }
+    }
+
+    @Test
+    void readinessAndItsListenerStillFollowAfterEachLoopHasRunOutOfMemory() throws IOException {
+        var isReady = new AtomicBoolean();
+        var reported = new AtomicBoolean();
+        try (Overlay web = program("failing", 61).readyWhen(isReady::get).start();
+                var _ = web.watchHealth(health -> reported.set(health.isReady()))) {
+            for (Loop loop : web.node().supervisor().loops()) {
+                if (!loop.name().matches("dunlin-failing(-\\d+)?")) { // A worker's step ends only with the worker.
+                    loop.inject(new OutOfMemoryError("injected"));
+                }
+            }
+            isReady.set(true);
+            await(reported::get);
+            await(() -> web.node()
+                    .stats()
+                    .errors()
+                    .containsKey("thread dunlin-health-watch-failing: java.lang.OutOfMemoryError: injected"));
         }
     }
 

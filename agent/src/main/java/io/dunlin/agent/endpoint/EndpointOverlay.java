@@ -9,8 +9,9 @@ import io.dunlin.lb.dns.Zone;
 import io.dunlin.nio.routing.HostFirewall;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
@@ -31,7 +32,10 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
     private final OverlayNames names;
     private final IntConsumer managementPorts;
     private final Runnable periodic;
-    private final Thread watcher;
+    private final Loop watcher;
+
+    /** The zone whose names have been remembered. Confined to the watcher. */
+    private Optional<Zone> known = Optional.empty();
 
     /**
      * Starts to watch the network's names.
@@ -39,6 +43,7 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
      * @param periodic runs on the watching thread, twice a second
      */
     public EndpointOverlay(
+            Supervisor supervisor,
             OverlayNetwork network,
             Endpoint endpoint,
             EndpointFirewall firewall,
@@ -53,39 +58,33 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
         this.firewall = firewall;
         this.subnets = network.spec().subnets().toArray(new Cidr[0]);
         this.names = new OverlayNames(network.spec().name(), policy, network.services()::zone);
-        this.watcher =
-                Thread.ofPlatform().daemon().name("dunlin-endpoint-monitor").start(RestartingLoop.of(this::watch));
+        this.watcher = supervisor.platformLoop("dunlin-endpoint-monitor", Loop.OnFailure.RESTART, this::watch);
+        watcher.start();
     }
 
     /**
      * Remembers the names that appear in the network, applies changed rules to the host's connections, and reports if the
      * endpoint loses its address.
      */
-    private void watch() {
-        Optional<Zone> known = Optional.empty();
-        try {
-            while (true) {
-                Optional<Zone> current = network.services().zone();
-                if (!current.equals(known)) {
-                    known = current;
-                    network.peers().all().forEach(peer -> names.remember(peer.name()));
-                    network.services()
-                            .all()
-                            .forEach(service ->
-                                    names.rememberService(service.spec().name()));
-                }
-                firewall.review();
-                periodic.run();
-                endpoint.refusal()
-                        .ifPresent(reason -> Console.log(
-                                Console.Level.ERROR,
-                                "peers cannot reach this JVM, which has lost its address and has no other: " + reason,
-                                null));
-                Thread.sleep(WATCH_INTERVAL);
-            }
-        } catch (InterruptedException _) {
-            // The JVM is exiting.
+    private boolean watch() throws InterruptedException {
+        Optional<Zone> current = network.services().zone();
+        if (!current.equals(known)) {
+
+            network.peers().all().forEach(peer -> names.remember(peer.name()));
+            network.services()
+                    .all()
+                    .forEach(service -> names.rememberService(service.spec().name()));
+            known = current;
         }
+        firewall.review();
+        periodic.run();
+        endpoint.refusal()
+                .ifPresent(reason -> Console.log(
+                        Console.Level.ERROR,
+                        "peers cannot reach this JVM, which has lost its address and has no other: " + reason,
+                        null));
+        Thread.sleep(WATCH_INTERVAL);
+        return true;
     }
 
     @Override
@@ -159,6 +158,6 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
 
     @Override
     public void close() {
-        watcher.interrupt();
+        watcher.stop();
     }
 }

@@ -78,7 +78,7 @@ record AgentControl(
             Path path = plan.control().isPresent()
                     ? plan.control().get()
                     : ControlPath.writable(plan.node().name(), System.getenv());
-            var socket = new ControlSocket(ControlPath.checked(path), RouteTable.of());
+            var socket = new ControlSocket(node.supervisor(), ControlPath.checked(path), RouteTable.of());
             socket.serve(new RouteTable(() -> routes(nodeRoutes, path)));
             Console.info("control socket " + path);
             return Optional.of(socket);

@@ -22,6 +22,7 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.node.Reachability;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
@@ -38,6 +39,7 @@ import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NodeSetup;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.Secret;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -105,9 +107,10 @@ public final class AgentNode {
         started.readiness().startBeforeMain();
         options.ready().ifPresent(started.readiness()::use);
         var warnings = new ComponentWarnings(options, Console::warn);
+        Supervisor early = Supervision.outsideNode(); // The status port opens before the node.
         if (options.statusPort().isPresent()) {
             new AgentStatus(started, modules, warnings)
-                    .open(options.statusPort().get());
+                    .open(early, options.statusPort().get());
         }
 
         Member.Attached parts = started.attach((node, setup, own, loop) -> {
@@ -115,12 +118,14 @@ public final class AgentNode {
             return open(node, plan(file, setup, own), own.name(), loop);
         });
         attached = parts;
+        parts.node().supervisor().include(early);
         warnOfHiddenRoutes(parts.network().spec());
         reportHiddenNameServers(parts.node(), parts.network().spec());
         var firewall =
                 new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::warn);
         started.own(firewall::close);
         var overlay = new EndpointOverlay(
+                parts.node().supervisor(),
                 parts.network(),
                 parts.endpoint(),
                 firewall,

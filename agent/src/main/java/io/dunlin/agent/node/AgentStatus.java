@@ -6,9 +6,9 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.metrics.Exposition;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.Problem;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -25,9 +25,9 @@ record AgentStatus(Member member, Predicate<String> modules, ComponentWarnings w
     static final String NO_METRICS = "metrics need the module " + METRICS_MODULE + ", which this Java runtime lacks";
 
     /** Opens the port, until the member is closed. */
-    void open(HostPort listen) throws IOException {
+    void open(Supervisor supervisor, HostPort listen) throws IOException {
         try {
-            WebServer server = StatusSite.serve(Supervision.outsideNode(), listen, this);
+            WebServer server = StatusSite.serve(supervisor, listen, this);
             member.own(server::close);
         } catch (BadInput e) {
             throw new BadInput("cannot open the status port " + e.getMessage() + ": choose another status-port", e);

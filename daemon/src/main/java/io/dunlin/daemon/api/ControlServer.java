@@ -5,13 +5,13 @@ import io.dunlin.daemon.api.request.Operation;
 import io.dunlin.daemon.api.request.Request;
 import io.dunlin.daemon.api.request.RequestCodec;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.node.local.LocalServer;
 import io.dunlin.node.local.SocketFile;
 import io.dunlin.node.local.SocketTakenException;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
@@ -102,22 +102,16 @@ public final class ControlServer implements AutoCloseable {
      *
      * @throws BadInput if another node is listening at the path, or the path exists and is not a socket
      */
-    public static ControlServer start(RouteTable routes, Path path) throws IOException {
-        return start(routes, path, TIMEOUT);
+    public static ControlServer start(Supervisor supervisor, RouteTable routes, Path path) throws IOException {
+        return start(supervisor, routes, path, TIMEOUT);
     }
 
-    static ControlServer start(RouteTable routes, Path path, Duration timeout) throws IOException {
+    static ControlServer start(Supervisor supervisor, RouteTable routes, Path path, Duration timeout)
+            throws IOException {
         var control = new ControlServer(routes);
         try {
             control.server = LocalServer.start(
-                    Supervision.outsideNode(),
-                    "control",
-                    path,
-                    PURPOSE,
-                    new SecureRandom(),
-                    MAX_CONNECTIONS,
-                    timeout,
-                    control::serve);
+                    supervisor, "control", path, PURPOSE, new SecureRandom(), MAX_CONNECTIONS, timeout, control::serve);
             return control;
         } catch (SocketTakenException e) {
             throw new BadInput(e);

@@ -2,6 +2,7 @@ package io.dunlin.daemon.api;
 
 import io.dunlin.daemon.api.request.Request;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class ControlSocket implements AutoCloseable {
+    private final Supervisor supervisor;
     private final Path path;
     private final RouteTable hostRoutes;
     private volatile @Nullable ControlServer server; // writes are guarded by this
@@ -21,13 +23,19 @@ public final class ControlSocket implements AutoCloseable {
      *
      * @param hostRoutes the daemon-level routes, which are available even when no node is running
      */
-    public ControlSocket(Path path, RouteTable hostRoutes) {
+    public ControlSocket(Supervisor supervisor, Path path, RouteTable hostRoutes) {
+        this.supervisor = supervisor;
         this.path = path;
         this.hostRoutes = hostRoutes;
     }
 
     public Path path() {
         return path;
+    }
+
+    /** Returns the supervisor of this server, and of those that query it. */
+    public Supervisor supervisor() {
+        return supervisor;
     }
 
     /**
@@ -50,7 +58,7 @@ public final class ControlSocket implements AutoCloseable {
     }
 
     private void route(RouteTable routes, String fallback) throws IOException {
-        ControlServer current = server == null ? ControlServer.start(routes, path) : server;
+        ControlServer current = server == null ? ControlServer.start(supervisor, routes, path) : server;
         current.setRoutes(routes, fallback);
         server = current;
     }

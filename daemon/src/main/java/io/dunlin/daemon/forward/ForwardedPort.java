@@ -1,10 +1,11 @@
 package io.dunlin.daemon.forward;
 
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.KernelSendBuffer;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.AcceptLoop;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -13,11 +14,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** Accepts connections on a host TCP port or Unix domain socket, and forwards each one to a workload. */
@@ -40,7 +40,7 @@ public final class ForwardedPort implements Forwarding {
     private static final int CONNECTION_MEMORY = 2 * SMALL_BUFFER + 6144;
 
     /** The delay after a failed accept, which is usually caused by running out of file descriptors. */
-    private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
+    private final Supervisor supervisor;
 
     private final ForwardListener forwardListener;
     private final ServerSocketChannel listener;
@@ -50,6 +50,9 @@ public final class ForwardedPort implements Forwarding {
     private final Semaphore permits = new Semaphore(MAX_CONNECTIONS);
     private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
 
+    /** Whether the latest accept has failed. Confined to the accepting thread. */
+    private boolean isFailing;
+
     /**
      * Starts accepting connections.
      *
@@ -57,13 +60,24 @@ public final class ForwardedPort implements Forwarding {
      * @param budget the memory budget that each connection is charged to
      * @param errors receives a message for each failed connection; may be called from any thread
      */
-    public ForwardedPort(ForwardListener forwardListener, Dialer dialer, BufferBudget budget, Consumer<String> errors) {
+    public ForwardedPort(
+            Supervisor supervisor,
+            ForwardListener forwardListener,
+            Dialer dialer,
+            BufferBudget budget,
+            Consumer<String> errors) {
+        this.supervisor = supervisor;
         this.forwardListener = forwardListener;
         this.listener = forwardListener.listener();
         this.dialer = dialer;
         this.budget = budget;
         this.errors = errors;
-        BlockingThreads.builder().name("forward-accept").start(RestartingLoop.of(this::accept));
+        supervisor
+                .loop(
+                        "forward-accept",
+                        Loop.OnFailure.RESTART,
+                        new AcceptLoop<>(listener::isOpen, this::accept, this::admit))
+                .start();
     }
 
     @Override
@@ -71,21 +85,18 @@ public final class ForwardedPort implements Forwarding {
         return forwardListener.listenAddress();
     }
 
-    private void accept() {
-        boolean isFailing = false;
-        while (listener.isOpen()) {
-            try {
-                admit(forwardListener.accept());
-                isFailing = false;
-            } catch (IOException e) {
-                if (listener.isOpen()) {
-                    if (!isFailing) {
-                        errors.accept("cannot accept connections: " + OneLine.of(e));
-                    }
-                    isFailing = true;
-                    LockSupport.parkNanos(ACCEPT_BACKOFF.toNanos());
-                }
+    /** Accepts a client, and tells the user of the port about the first of a series of failures. */
+    private SocketChannel accept() throws IOException {
+        try {
+            SocketChannel client = forwardListener.accept();
+            isFailing = false;
+            return client;
+        } catch (IOException e) {
+            if (listener.isOpen() && !isFailing) {
+                errors.accept("cannot accept connections: " + OneLine.of(e));
             }
+            isFailing = true;
+            throw e;
         }
     }
 
@@ -98,14 +109,18 @@ public final class ForwardedPort implements Forwarding {
             reset(client);
             errors.accept("the node's TCP memory is exhausted: rejected a new connection");
         } else {
+            boolean isServed = false;
             try {
-                BlockingThreads.builder().name("forward-requests").start(() -> serve(client));
-            } catch (OutOfMemoryError | InternalError e) {
-                // The heap is full, or the process has reached its limit of threads.
-                budget.release(CONNECTION_MEMORY);
-                permits.release();
-                reset(client);
+                supervisor.spawn("forward-requests", () -> serve(client));
+                isServed = true;
+            } catch (RejectedExecutionException e) {
                 errors.accept("cannot start a thread: rejected a new connection (" + e.getMessage() + ")");
+            } finally {
+                if (!isServed) {
+                    budget.release(CONNECTION_MEMORY);
+                    permits.release();
+                    reset(client);
+                }
             }
         }
     }
@@ -134,9 +149,9 @@ public final class ForwardedPort implements Forwarding {
             if (client.supportedOptions().contains(StandardSocketOptions.TCP_NODELAY)) {
                 client.setOption(StandardSocketOptions.TCP_NODELAY, true);
             }
-            Thread responses = BlockingThreads.builder()
-                    .name("forward-responses")
-                    .start(() -> relay(client, workload, () -> {
+            Thread responses = supervisor.spawn(
+                    "forward-responses",
+                    () -> relay(client, workload, () -> {
                         copy(workload.getInputStream(), sinkOf(client));
                         client.shutdownOutput();
                     }));

@@ -2,11 +2,11 @@ package io.dunlin.daemon.forward;
 
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /** Forwards datagrams from a host UDP port to a workload, and relays the replies back to each client. */
@@ -33,12 +34,16 @@ public final class ForwardedUdpPort implements Forwarding {
      */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
+    private final Supervisor supervisor;
     private final DatagramChannel channel;
     private final InetSocketAddress target;
     private final Endpoint endpoint;
     private final BufferBudget budget;
     private final Consumer<String> errors;
     private final Map<SocketAddress, OverlayDatagramSocket> clients = new ConcurrentHashMap<>();
+
+    /** Confined to the thread that relays the requests. */
+    private final ByteBuffer buffer = ByteBuffer.allocate(MAX_DATAGRAM_BYTES);
 
     /**
      * Starts receiving datagrams.
@@ -47,20 +52,25 @@ public final class ForwardedUdpPort implements Forwarding {
      * @param endpoint the overlay endpoint that sends the datagrams to the target
      * @param errors receives a message for each datagram that cannot be forwarded; may be called from any thread
      */
-    public ForwardedUdpPort(HostPort address, HostPort target, Endpoint endpoint, Consumer<String> errors)
+    public ForwardedUdpPort(
+            Supervisor supervisor, HostPort address, HostPort target, Endpoint endpoint, Consumer<String> errors)
             throws IOException {
         this.target = InetSocketAddress.createUnresolved(target.host(), target.port());
+        this.supervisor = supervisor;
         this.endpoint = endpoint;
         this.budget = endpoint.socketHost().budget();
         this.errors = errors;
         this.channel = DatagramChannel.open();
         try {
             var _ = channel.bind(ForwardListener.resolve(address));
-        } catch (IOException e) {
+
+            supervisor
+                    .loop("forward-udp-requests", Loop.OnFailure.RESTART, this::relayRequest)
+                    .start();
+        } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
         }
-        BlockingThreads.builder().name("forward-udp-requests").start(RestartingLoop.of(this::run));
     }
 
     @Override
@@ -68,22 +78,20 @@ public final class ForwardedUdpPort implements Forwarding {
         return HostPort.text((InetSocketAddress) channel.getLocalAddress());
     }
 
-    private void run() {
-        var buffer = ByteBuffer.allocate(MAX_DATAGRAM_BYTES);
-        while (channel.isOpen()) {
-            try {
-                SocketAddress client = channel.receive(buffer.clear());
-                OverlayDatagramSocket socket = clients.get(client);
-                if (socket == null) {
-                    socket = addClient(client);
-                }
-                socket.send(Arrays.copyOf(buffer.array(), buffer.position()));
-            } catch (IOException e) {
-                if (channel.isOpen()) {
-                    errors.accept(target.getHostString() + ":" + target.getPort() + ": " + OneLine.of(e));
-                }
+    private boolean relayRequest() {
+        try {
+            SocketAddress client = channel.receive(buffer.clear());
+            OverlayDatagramSocket socket = clients.get(client);
+            if (socket == null) {
+                socket = addClient(client);
+            }
+            socket.send(Arrays.copyOf(buffer.array(), buffer.position()));
+        } catch (IOException e) {
+            if (channel.isOpen()) {
+                errors.accept(target.getHostString() + ":" + target.getPort() + ": " + OneLine.of(e));
             }
         }
+        return channel.isOpen();
     }
 
     /** Opens an overlay socket for a new client, so that replies can be mapped back to it. */
@@ -102,15 +110,19 @@ public final class ForwardedUdpPort implements Forwarding {
             socket.close();
             throw new IOException("the node's connection memory is exhausted: rejected a new client");
         }
-        clients.put(client, socket);
+        boolean isServed = false;
         try {
-            BlockingThreads.builder().name("forward-udp-responses").start(() -> relayReplies(client, socket));
-        } catch (OutOfMemoryError | InternalError e) {
-            // The heap is full, or the process has reached its limit of threads.
-            clients.remove(client);
-            budget.release(CLIENT_MEMORY);
-            socket.close();
+            clients.put(client, socket);
+            supervisor.spawn("forward-udp-responses", () -> relayReplies(client, socket));
+            isServed = true;
+        } catch (RejectedExecutionException e) {
             throw new IOException("cannot start a thread: rejected a new client", e);
+        } finally {
+            if (!isServed) {
+                clients.remove(client);
+                budget.release(CLIENT_MEMORY);
+                socket.close();
+            }
         }
         return socket;
     }

@@ -6,6 +6,7 @@ import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.input.TypedAddress;
 import io.dunlin.vxlan.errors.SocketError;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -63,12 +64,13 @@ public record ForwardingSpec(
      * @param errors receives a message for each forwarding failure; may be called from any thread
      * @throws BadInput if the listen address is not local or the port is in use
      */
-    public Forwarding open(Endpoint endpoint, Consumer<String> errors) {
+    public Forwarding open(Supervisor supervisor, Endpoint endpoint, Consumer<String> errors) {
         try {
             if (isUdp && listen != null && target != null) {
-                return new ForwardedUdpPort(listen, target, endpoint, errors);
+                return new ForwardedUdpPort(supervisor, listen, target, endpoint, errors);
             }
             return new ForwardedPort(
+                    supervisor,
                     listen == null ? ForwardListener.privateSocket() : ForwardListener.bind(listen),
                     dialer(endpoint),
                     endpoint.socketHost().budget(),

@@ -175,7 +175,7 @@ public final class TemporaryNode implements ForwardingNode {
             if (closed.getCount() == 0) {
                 return;
             }
-            Forwarding forwarding = desired.open(attached.endpoint(), errors);
+            Forwarding forwarding = desired.open(node.supervisor(), attached.endpoint(), errors);
             member.own(forwarding::close);
             onStart.accept(forwarding.listenAddress(), attached.network().spec().name());
         } finally {

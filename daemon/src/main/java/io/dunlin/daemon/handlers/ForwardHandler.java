@@ -9,6 +9,7 @@ import io.dunlin.daemon.handlers.plane.LocalNetworks;
 import io.dunlin.node.Endpoint;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -19,10 +20,12 @@ final class ForwardHandler {
     /** The maximum number of error messages queued for a slow client. Further messages are dropped. */
     private static final int MAX_QUEUED_FAILURES = 64;
 
+    private final Supervisor supervisor;
     private final LocalNetworks networks;
     private final AtomicInteger endpointNumber = new AtomicInteger();
 
-    ForwardHandler(LocalNetworks networks) {
+    ForwardHandler(Supervisor supervisor, LocalNetworks networks) {
+        this.supervisor = supervisor;
         this.networks = networks;
     }
 
@@ -36,7 +39,8 @@ final class ForwardHandler {
             Endpoint endpoint = networks.findAttached(network, name)
                     .orElseThrow(() -> new BadInput("cannot allocate an address for forwarding in network \"" + network
                             + "\": " + networks.waitsFor(network, name)));
-            Forwarding forwarding = NetworkNamespace.ofProgram().call(() -> spec.open(endpoint, failures::offer));
+            Forwarding forwarding =
+                    NetworkNamespace.ofProgram().call(() -> spec.open(supervisor, endpoint, failures::offer));
             return client -> serve(client, forwarding, failures, network, name);
         } catch (IOException | RuntimeException e) {
             networks.detach(network, name);

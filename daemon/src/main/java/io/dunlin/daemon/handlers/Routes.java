@@ -76,6 +76,7 @@ import io.dunlin.node.Problem;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.swarm.Swarm;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -154,7 +155,7 @@ public final class Routes {
             routes.add(Route.of(GetServiceMap.class, _ -> flows.map()).rejectingConflicts());
             routes.add(Route.streaming(CapturePackets.class, new CaptureHandler(node, networks)::capture)
                     .rejectingConflicts());
-            routes.addAll(networkResources(plane, networks, services));
+            routes.addAll(networkResources(node.supervisor(), plane, networks, services));
             swarm.ifPresent(control -> routes.addAll(swarmResources(control::swarm, node.health()::problems)));
             return routes;
         });
@@ -175,9 +176,9 @@ public final class Routes {
     }
 
     private static List<Route> networkResources(
-            ControlPlane plane, LocalNetworks localNetworks, LocalServices localServices) {
+            Supervisor supervisor, ControlPlane plane, LocalNetworks localNetworks, LocalServices localServices) {
         var endpoints = new EndpointHandler(localNetworks);
-        var forwarding = new ForwardHandler(localNetworks);
+        var forwarding = new ForwardHandler(supervisor, localNetworks);
         var services = new ServiceHandler(plane, localServices);
         return rejectingConflicts(
                 Route.of(ListNetworks.class, request -> plane.networks(request.network())),

@@ -4,8 +4,8 @@ import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
 
-import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.FileSystems;
@@ -36,7 +36,7 @@ public final class FileWatcher implements AutoCloseable {
 
     private final Path file;
     private final WatchService events = FileSystems.getDefault().newWatchService();
-    private final Thread thread = BlockingThreads.builder().name("file-watch").unstarted(RestartingLoop.of(this::run));
+    private final Loop loop;
     private Runnable onChange = () -> {};
     private Optional<FileVersion> seen;
 
@@ -44,7 +44,8 @@ public final class FileWatcher implements AutoCloseable {
     private record FileVersion(Path real, Object key, long size, long modified) {}
 
     /** Records the file's current state. Read the file after this call, so that no change is missed. */
-    public FileWatcher(Path file) throws IOException {
+    public FileWatcher(Supervisor supervisor, Path file) throws IOException {
+        this.loop = supervisor.loop("file-watch", Loop.OnFailure.RESTART, this::step);
         this.file = file.toAbsolutePath();
         this.seen = state();
         followLink();
@@ -53,26 +54,25 @@ public final class FileWatcher implements AutoCloseable {
     /** Starts watching. The callback runs on the watcher's own thread, so calls never overlap. */
     public void start(Runnable onChange) {
         this.onChange = onChange;
-        thread.start();
+        loop.start();
     }
 
-    private void run() {
+    private boolean step() throws InterruptedException {
         try {
-            while (true) {
-                await(POLL_INTERVAL);
-                Optional<FileVersion> current = state();
-                if (current.isEmpty() || current.equals(seen)) {
-                    continue; // the file is briefly missing, or another file in the directory changed
-                }
-                while (await(DEBOUNCE)) {
-                    // Wait until the writes stop.
-                }
-                seen = state();
-                onChange.run();
-                followLink();
+            await(POLL_INTERVAL);
+            Optional<FileVersion> current = state();
+            if (current.isEmpty() || current.equals(seen)) {
+                return true; // the file is briefly missing, or another file in the directory changed
             }
-        } catch (InterruptedException | ClosedWatchServiceException e) {
-            // Stopped by close().
+            while (await(DEBOUNCE)) {
+                // Wait until the writes stop.
+            }
+            seen = state();
+            onChange.run();
+            followLink();
+            return true;
+        } catch (ClosedWatchServiceException _) {
+            return false;
         }
     }
 
@@ -121,7 +121,7 @@ public final class FileWatcher implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        thread.interrupt();
+        loop.stop();
         events.close();
     }
 }

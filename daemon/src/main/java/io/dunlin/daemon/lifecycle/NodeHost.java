@@ -14,8 +14,11 @@ import io.dunlin.daemon.swarm.SwarmPlan;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.Problem;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -40,12 +43,17 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     private final Path directory;
     private final boolean mayRevealKeys;
     private final Consumer<String> log;
+
+    /** Supervises the threads that outlive a restart of the node. */
+    private final Supervisor supervisor = Supervision.outsideNode();
+
     private final SwarmHost swarm;
     private final ControlSocket controlSocket;
     private final EngineApiSocket engineApi;
     private volatile LinkOptions links = LinkOptions.DEFAULT;
     private volatile Optional<Path> engineDirectory = Optional.empty();
     private volatile boolean hasFailedToStart;
+    private volatile Consumer<Problem> fatalHandler = _ -> {};
     private volatile @Nullable NodeSupervisor node;
     private volatile @Nullable MonitoringPorts monitoringPorts;
 
@@ -75,12 +83,26 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         this.mayRevealKeys = mayRevealKeys;
         this.log = log;
         this.swarm = new SwarmHost(name, directory, this, log);
-        this.controlSocket = new ControlSocket(control, Routes.forHost(swarm));
+        this.controlSocket = new ControlSocket(supervisor, control, Routes.forHost(swarm));
         this.engineApi = new EngineApiSocket(swarm, this, log);
     }
 
     public String name() {
         return name;
+    }
+
+    public Supervisor supervisor() {
+        return supervisor;
+    }
+
+    /** Sets the reaction to the fatal failure of a thread, before {@link #start}. It runs on that thread, and must not wait for it. */
+    public void onFatal(Consumer<Problem> handler) {
+        fatalHandler = handler;
+        supervisor.onFatal(this::escalate);
+    }
+
+    private void escalate(Supervisor.Fault fault) {
+        fatalHandler.accept(Supervision.problem(fault));
     }
 
     /** Opens the read-only metrics and web ports. They stay open across node restarts. */
@@ -165,6 +187,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     private NodeSupervisor start(NodePlan plan) {
         Supplier<NodePlan> next = () -> plan().orElse(plan);
         var started = new NodeSupervisor(
+                supervisor,
                 plan,
                 next,
                 each -> RunningNode.start(
@@ -174,7 +197,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
                                 controlSocket,
                                 mayRevealKeys,
                                 log)
-                        .map(this::reportEngineApi),
+                        .map(this::adopt),
                 each -> swarm.mode().gossip(each),
                 (each, isOutboundOnly) -> file.isEmpty() && swarm.hasBetterAddress(each, isOutboundOnly),
                 log);
@@ -183,7 +206,9 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         return started;
     }
 
-    private RunningNode reportEngineApi(RunningNode running) {
+    private RunningNode adopt(RunningNode running) {
+        running.node().supervisor().include(supervisor);
+        running.node().supervisor().onFatal(this::escalate);
         running.node().health().include(engineApi::problems);
         return running;
     }

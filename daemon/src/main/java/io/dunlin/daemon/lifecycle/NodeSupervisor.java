@@ -8,18 +8,18 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.Reachability;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.InterfaceAddress;
 import io.dunlin.overlay.seeds.SeedProbe;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Flag;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -53,9 +53,9 @@ public final class NodeSupervisor implements AutoCloseable {
     private volatile boolean isDown; // true after the node has stopped for a restart, until it has started again
 
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread addressMonitor =
-            BlockingThreads.builder().name("address-monitor").unstarted(RestartingLoop.of(this::monitorAddress));
+    private final Flag closed = new Flag();
+    private final Supervisor threads;
+    private final Loop addressMonitor;
 
     /**
      * Starts the node.
@@ -68,12 +68,15 @@ public final class NodeSupervisor implements AutoCloseable {
      *     given whether it is outbound-only
      */
     NodeSupervisor(
+            Supervisor threads,
             NodePlan plan,
             Supplier<NodePlan> file,
             Function<NodePlan, Optional<RunningNode>> start,
             Function<NodePlan, Optional<GossipConfig>> gossip,
             BiPredicate<NodePlan, Boolean> hasBetterAddress,
             Consumer<String> log) {
+        this.threads = threads;
+        this.addressMonitor = threads.loop("address-monitor", Loop.OnFailure.RESTART, this::monitorAddress);
         this.start = start;
         this.gossip = gossip;
         this.hasBetterAddress = hasBetterAddress;
@@ -110,7 +113,7 @@ public final class NodeSupervisor implements AutoCloseable {
     }
 
     private void awaitReady(RunningNode started) {
-        BlockingThreads.builder().name("readiness").start(() -> {
+        threads.spawn("readiness", () -> {
             try {
                 if (started.awaitReady()) {
                     ready.complete(null);
@@ -174,14 +177,12 @@ public final class NodeSupervisor implements AutoCloseable {
         return isDown ? Optional.empty() : Optional.of(running);
     }
 
-    private void monitorAddress() {
-        try {
-            while (plan.device().isPresent() && !closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-                checkAddress();
-            }
-        } catch (InterruptedException e) {
-            // Interrupted by close().
+    private boolean monitorAddress() throws InterruptedException {
+        if (plan.device().isEmpty() || closed.await(POLL_INTERVAL.toNanos())) {
+            return false;
         }
+        checkAddress();
+        return true;
     }
 
     private void checkAddress() throws InterruptedException {
@@ -204,7 +205,7 @@ public final class NodeSupervisor implements AutoCloseable {
                 awaitReady(running);
             }
         } catch (BadInput e) {
-            if (closed.getCount() > 0) {
+            if (!closed.isSet()) {
                 LOG.warn(log, "cannot restart the node on its new address yet: " + e.getMessage());
             }
         }
@@ -213,7 +214,7 @@ public final class NodeSupervisor implements AutoCloseable {
     /** Restarts the node on its new address. Returns false if a command has just restarted it. */
     @SuppressWarnings("ReferenceEquality") // Each start has its own plan.
     private synchronized boolean move(NodePlan from) throws InterruptedException {
-        if (closed.getCount() == 0) {
+        if (closed.isSet()) {
             throw new InterruptedException("closed");
         }
         if (plan != from) {
@@ -246,7 +247,7 @@ public final class NodeSupervisor implements AutoCloseable {
     /** Restarts the node, keeping its desired state. */
     void restart(String reason) {
         synchronized (this) {
-            if (closed.getCount() == 0) {
+            if (closed.isSet()) {
                 return;
             }
             UnaryOperator<NodePlan> mergeCommandState = running::withCommands;
@@ -278,8 +279,8 @@ public final class NodeSupervisor implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        closed.countDown();
-        addressMonitor.interrupt(); // the monitor thread may be blocked indefinitely, waiting for an address
+        closed.set();
+        addressMonitor.stop(); // the monitor thread may be blocked indefinitely, waiting for an address
         synchronized (this) {
             running.close();
         }

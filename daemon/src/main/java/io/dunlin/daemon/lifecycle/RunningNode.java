@@ -36,7 +36,7 @@ public final class RunningNode implements AutoCloseable {
 
     private final Deque<Closeable> components = new ArrayDeque<>();
     private final OverlayNode node;
-    private final ReconcileLoop loop = new ReconcileLoop();
+    private final ReconcileLoop loop;
     private final Consumer<String> log;
     private final FileReload reload;
     private volatile boolean isClosed;
@@ -49,6 +49,7 @@ public final class RunningNode implements AutoCloseable {
     private RunningNode(OverlayNode node, NodePlan plan, Supplier<NodePlan> file, Consumer<String> log) {
         this.node = node;
         this.log = log;
+        this.loop = new ReconcileLoop(node.supervisor());
         this.reload = FileReload.of(node, plan, file, loop, log);
         components.push(plan.associations()::wipe);
         components.push(node::close);

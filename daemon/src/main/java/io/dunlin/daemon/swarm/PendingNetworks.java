@@ -1,12 +1,12 @@
 package io.dunlin.daemon.swarm;
 
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.swarm.assembly.NetworkAgent;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,7 +22,7 @@ final class PendingNetworks implements AutoCloseable {
     private static final PrintableLog LOG = PrintableLog.of(PendingNetworks.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-    private final Thread thread;
+    private final Loop loop;
 
     /**
      * Starts polling.
@@ -31,6 +31,7 @@ final class PendingNetworks implements AutoCloseable {
      * @param log receives a log line for each pending network and each error
      */
     PendingNetworks(
+            Supervisor supervisor,
             List<DesiredNetwork> missing,
             NetworkReconciler networks,
             NetworkAgent services,
@@ -49,16 +50,14 @@ final class PendingNetworks implements AutoCloseable {
                 LOG.warn(log, line);
             }
         };
-        this.thread = BlockingThreads.builder().name("pending-networks").start(RestartingLoop.of(() -> {
-            try {
-                while (!pending.isEmpty()) {
-                    Thread.sleep(POLL_INTERVAL);
-                    pending.removeIf(each -> exists.test(each.name()) && tryJoin(each, networks, services, logOnce));
-                }
-            } catch (InterruptedException e) {
-                // The node is shutting down.
+        this.loop = supervisor.loop("pending-networks", Loop.OnFailure.RESTART, () -> {
+            if (!pending.isEmpty()) {
+                Thread.sleep(POLL_INTERVAL);
+                pending.removeIf(each -> exists.test(each.name()) && tryJoin(each, networks, services, logOnce));
             }
-        }));
+            return !pending.isEmpty();
+        });
+        loop.start();
     }
 
     private static boolean tryJoin(
@@ -74,6 +73,6 @@ final class PendingNetworks implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        loop.stop();
     }
 }

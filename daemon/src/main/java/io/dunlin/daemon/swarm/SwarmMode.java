@@ -238,7 +238,8 @@ final class SwarmMode implements ClusterMode {
                 started,
                 containers,
                 runningSwarm,
-                new PendingNetworks(missing, networks, started.networks(), membership::hasNetwork, log),
+                new PendingNetworks(
+                        node.supervisor(), missing, networks, started.networks(), membership::hasNetwork, log),
                 () -> isSupervising = false);
     }
 

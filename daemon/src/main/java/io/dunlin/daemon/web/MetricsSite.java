@@ -6,7 +6,6 @@ import io.dunlin.daemon.api.HttpStatus;
 import io.dunlin.daemon.api.request.NodeRequests.GetMetrics;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.metrics.TextFormat;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.HttpRequest;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,7 +40,7 @@ public final class MetricsSite implements WebServer.Site {
         InetAddress address = new InetSocketAddress(listen.host(), listen.port()).getAddress();
         boolean isLoopback = address != null && address.isLoopbackAddress();
         return WebServer.start(
-                Supervision.outsideNode(),
+                controlSocket.supervisor(),
                 listen,
                 new MetricsSite(
                         controlSocket, isLoopback ? Optional.of(new HostCheck(listen.host())) : Optional.empty()));

@@ -11,7 +11,6 @@ import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
 import io.dunlin.daemon.api.request.Request;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.HttpRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -113,7 +112,7 @@ public final class PageSite implements WebServer.Site {
     public static WebServer serve(HostPort listen, ControlSocket controlSocket, Supplier<Optional<SwarmControl>> swarm)
             throws IOException {
         return WebServer.start(
-                Supervision.outsideNode(), listen, new PageSite(new HostCheck(listen.host()), controlSocket, swarm));
+                controlSocket.supervisor(), listen, new PageSite(new HostCheck(listen.host()), controlSocket, swarm));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
@@ -44,7 +45,7 @@ public class NodeUnderControl {
     /** The node's configuration, which initially has no networks. */
     protected NodePlan file;
 
-    protected final ReconcileLoop upkeep = new ReconcileLoop();
+    protected final ReconcileLoop upkeep = new ReconcileLoop(Supervision.outsideNode());
 
     @BeforeEach
     final void start() throws IOException {
@@ -57,7 +58,10 @@ public class NodeUnderControl {
         node = OverlayNode.start(config);
         file = plan(config);
         var reload = FileReload.of(node, file, () -> file, upkeep, _ -> {});
-        server = ControlServer.start(Routes.forNode(node, reload, false, JoinPolicy.STATIC, Optional.empty()), path);
+        server = ControlServer.start(
+                Supervision.outsideNode(),
+                Routes.forNode(node, reload, false, JoinPolicy.STATIC, Optional.empty()),
+                path);
     }
 
     private static NodePlan plan(NodeConfig config) {
@@ -83,7 +87,7 @@ public class NodeUnderControl {
 
         return Routes.forNode(
                 node,
-                FileReload.of(node, plan, () -> plan, new ReconcileLoop(), _ -> {}),
+                FileReload.of(node, plan, () -> plan, new ReconcileLoop(Supervision.outsideNode()), _ -> {}),
                 mayReveal,
                 JoinPolicy.STATIC,
                 swarm);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.tcp.BufferBudget;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,7 +38,11 @@ class ForwardedPortTest {
         var listener = new ExhaustedListener();
         long began = System.nanoTime();
         try (var _ = new ForwardedPort(
-                new ForwardListener(listener, null, null), _ -> new Socket(), budget, troubles::add)) {
+                Supervision.outsideNode(),
+                new ForwardListener(listener, null, null),
+                _ -> new Socket(),
+                budget,
+                troubles::add)) {
             await(() -> listener.attempts.get() >= 6);
         }
 
@@ -53,7 +58,11 @@ class ForwardedPortTest {
         int port = entrance.listener().socket().getLocalPort();
         try (var workload = new ServerSocket(0, 1, LOOPBACK);
                 var _ = new ForwardedPort(
-                        entrance, _ -> new Socket(LOOPBACK, workload.getLocalPort()), budget, troubles::add)) {
+                        Supervision.outsideNode(),
+                        entrance,
+                        _ -> new Socket(LOOPBACK, workload.getLocalPort()),
+                        budget,
+                        troubles::add)) {
             try (var client = new Socket(LOOPBACK, port);
                     Socket served = workload.accept()) {
                 served.getOutputStream().write(new byte[20_000]);
@@ -78,7 +87,11 @@ class ForwardedPortTest {
         ForwardListener listener = ForwardListener.privateSocket();
         try (var workload = new ServerSocket(0, 1, LOOPBACK);
                 var _ = new ForwardedPort(
-                        listener, _ -> new Socket(LOOPBACK, workload.getLocalPort()), budget, troubles::add);
+                        Supervision.outsideNode(),
+                        listener,
+                        _ -> new Socket(LOOPBACK, workload.getLocalPort()),
+                        budget,
+                        troubles::add);
                 var client = SocketChannel.open(listener.listener().getLocalAddress());
                 Socket served = workload.accept()) {
             served.getOutputStream().write(7);

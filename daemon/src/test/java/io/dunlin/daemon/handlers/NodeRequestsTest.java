@@ -27,6 +27,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.RemoteSpec;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.EndpointReconciler;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.testkit.Await;
@@ -148,7 +149,7 @@ class NodeRequestsTest extends NodeUnderControl {
                 .gossip(GossipConfig.named("g").listen("127.0.0.1:0"));
         Path socket = directory.resolve("g.sock");
         try (var gossiping = OverlayNode.start(config);
-                var _ = ControlServer.start(requests(gossiping, false), socket);
+                var _ = ControlServer.start(Supervision.outsideNode(), requests(gossiping, false), socket);
                 var client = ControlClient.connect(socket)) {
             assertThat(client.send(new GetStats()).cluster()).isEqualTo(new ClusterStats(1, 0, 0, 0, Map.of()));
         }
@@ -215,7 +216,7 @@ class NodeRequestsTest extends NodeUnderControl {
         }
 
         Path showing = directory.resolve("showing.sock");
-        try (var _ = ControlServer.start(requests(node, true), showing);
+        try (var _ = ControlServer.start(Supervision.outsideNode(), requests(node, true), showing);
                 var client = ControlClient.connect(showing)) {
             assertThat(client.send(new RevealKeys()).lines())
                     .containsExactly("\"IPv4\",\"127.0.0.1\",\"192.0.2.2\",\"0x00001001\","

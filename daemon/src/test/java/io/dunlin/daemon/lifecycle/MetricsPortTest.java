@@ -6,6 +6,7 @@ import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.background.Supervision;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -22,7 +23,8 @@ class MetricsPortTest extends NodeUnderControl {
     @Test
     void aScraperReadsTheNodesMetrics() throws Exception {
         var steps = new ArrayList<String>();
-        try (var socket = new ControlSocket(directory.resolve("socket").resolve("n.sock"), RouteTable.of());
+        try (var socket = new ControlSocket(
+                        Supervision.outsideNode(), directory.resolve("socket").resolve("n.sock"), RouteTable.of());
                 var ports = new MonitoringPorts(Optional.of(new HostPort("127.0.0.1", 0)), Optional.empty())) {
             ports.open(socket, steps::add);
             assertThat(steps).singleElement().asString().startsWith("metrics at http://127.0.0.1:");

@@ -22,6 +22,7 @@ import io.dunlin.node.HealthCheck;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmNetwork;
@@ -96,7 +97,7 @@ class GeneratedSpecsPropertyTest {
         swarm.createSecret("known", new byte[] {1});
         RouteTable routes =
                 NodeUnderControl.requests(manager.node, false, Optional.of(new SwarmControl(swarm, () -> true)));
-        server = ControlServer.start(routes, directory.resolve("s"));
+        server = ControlServer.start(Supervision.outsideNode(), routes, directory.resolve("s"));
     }
 
     @AfterEach

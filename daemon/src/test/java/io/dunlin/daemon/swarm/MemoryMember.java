@@ -10,6 +10,7 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
@@ -44,7 +45,7 @@ final class MemoryMember implements Closeable {
 
     private final Host host;
     private final SwarmGossip gossip;
-    private final ReconcileLoop upkeep = new ReconcileLoop();
+    private final ReconcileLoop upkeep = new ReconcileLoop(Supervision.outsideNode());
     private final TaskAgent keeper;
     private Orchestrator leader;
 

@@ -6,6 +6,7 @@ import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.background.Supervision;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +23,8 @@ class PageSiteTest extends NodeUnderControl {
 
     @BeforeEach
     void serve() throws IOException {
-        desk = new ControlSocket(directory.resolve("desk").resolve("n.sock"), RouteTable.of());
+        desk = new ControlSocket(
+                Supervision.outsideNode(), directory.resolve("desk").resolve("n.sock"), RouteTable.of());
         desk.serve(requests(node, true));
         page = PageSite.serve(new HostPort("127.0.0.1", 0), desk, Optional::empty);
     }

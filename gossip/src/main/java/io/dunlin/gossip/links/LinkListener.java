@@ -1,6 +1,8 @@
 package io.dunlin.gossip.links;
 
 import java.lang.foreign.MemorySegment;
+import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * Receives the events of a member's links. All methods are called on the one thread that serves every link, so they
@@ -25,4 +27,9 @@ public interface LinkListener {
 
     /** Called once, whichever end closed the link. The reason is a phrase for a log line. */
     void closed(Link link, String reason);
+
+    /** Returns the log for the failures that the event loop survives, each with the thread's name, or empty to just log them. */
+    default Optional<BiConsumer<String, Throwable>> failureLog() {
+        return Optional.empty();
+    }
 }

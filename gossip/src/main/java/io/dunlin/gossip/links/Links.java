@@ -98,6 +98,7 @@ public final class Links implements AutoCloseable {
             throws IOException {
         EventLoop loop = EventLoop.start("dunlin-links-" + identity.name(), nanoTime);
         try {
+            listener.failureLog().ifPresent(loop::reportTo);
             var started = new Links(loop, identity, settings, listener, random, limits);
             if (settings.tlsListen() != null) {
                 started.server.listenWithTls(settings.tlsListen(), random);

@@ -19,8 +19,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A daemon thread that serves channels, tasks and timers. Each iteration has four steps:
@@ -64,6 +66,7 @@ public final class EventLoop implements Executor {
     private final Selector selector;
     private final Thread thread;
     private volatile boolean isShutDown;
+    private volatile @Nullable BiConsumer<String, Throwable> failureLog;
 
     /** Whether the running timer has scheduled another one. Confined to the loop. */
     private boolean hasScheduled;
@@ -96,6 +99,11 @@ public final class EventLoop implements Executor {
             throw e;
         }
         return loop;
+    }
+
+    /** Passes each further failure, with the name of the thread, to the owner's log instead of logging it. */
+    public void reportTo(BiConsumer<String, Throwable> log) {
+        failureLog = log;
     }
 
     /** Returns the monotonic time in nanoseconds, from an arbitrary origin. */
@@ -329,7 +337,12 @@ public final class EventLoop implements Executor {
 
     private void report(Throwable failure) {
         try {
-            LOG.warn("unexpected failure on thread {}", thread.getName(), failure);
+            BiConsumer<String, Throwable> log = failureLog;
+            if (log == null) {
+                LOG.warn("unexpected failure on thread {}", thread.getName(), failure);
+            } else {
+                log.accept(thread.getName(), failure);
+            }
         } catch (VirtualMachineError e) {
             // Logging needs memory too. The shortage may be brief and caused by other code, so the loop must survive.
         }

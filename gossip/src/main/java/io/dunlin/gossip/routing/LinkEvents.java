@@ -6,6 +6,7 @@ import io.dunlin.gossip.forwarding.RoutingDrop;
 import io.dunlin.gossip.links.Link;
 import io.dunlin.gossip.links.LinkListener;
 import java.lang.foreign.MemorySegment;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -59,6 +60,11 @@ final class LinkEvents implements LinkListener {
     @Override
     public void packet(Link link, MemorySegment segment, long offset, int length) {
         host.packet(link, segment, offset, length);
+    }
+
+    @Override
+    public Optional<BiConsumer<String, Throwable>> failureLog() {
+        return host.failureLog();
     }
 
     @Override

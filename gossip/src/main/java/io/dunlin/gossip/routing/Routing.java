@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
 /** A node's view of its gossip member's reachability, home nodes and links. Thread-safe; no method blocks. */
 public interface Routing {
@@ -94,5 +95,10 @@ public interface Routing {
 
         /** Marks the end of a batch of packets. */
         default void packetsDone(Link link) {}
+
+        /** Returns the log for the failures that an event loop survives, each with the thread's name, or empty to just log them. */
+        default Optional<BiConsumer<String, Throwable>> failureLog() {
+            return Optional.empty();
+        }
     }
 }

@@ -6,7 +6,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * The body of a long-lived thread, which starts again if the JVM fails it. A node shares its heap with an application,
+ * The body of a long-lived thread that has no supervisor, in the swarm, the runners and the Docker driver. It starts
+ * again if the JVM fails it. A node shares its heap with an application,
  * so any allocation can throw {@link OutOfMemoryError}, including one in a catch block that logs. The failure is
  * therefore reported only after a pause, and the loop restarts once there is enough memory for the report.
  *
@@ -28,11 +29,6 @@ public final class RestartingLoop implements Runnable {
         this.report = report;
     }
 
-    /** Wraps a loop whose failures count in the node's error log, so that recurring ones appear in its health. */
-    public static Runnable of(Runnable loop, String subject, ErrorLog errors) {
-        return new RestartingLoop(loop, failure -> errors.record(subject, failure));
-    }
-
     /** Wraps a loop whose failures are logged, each distinct one once. */
     public static Runnable of(Runnable loop) {
         var logged = new LogOnce();
@@ -41,11 +37,6 @@ public final class RestartingLoop implements Runnable {
                 LOG.warn("thread {} continues after {}", Thread.currentThread().getName(), failure.toString());
             }
         });
-    }
-
-    /** Returns whether a failure is an {@link OutOfMemoryError}, or the {@link InternalError} that wraps one. */
-    public static boolean isOutOfMemory(Throwable failure) {
-        return (failure instanceof InternalError ? failure.getCause() : failure) instanceof OutOfMemoryError;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.dunlin.node.nat;
 import io.dunlin.gossip.links.Link;
 import io.dunlin.gossip.routing.Reachability;
 import io.dunlin.gossip.routing.Routing;
+import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.packet.routes.ControlListener;
 import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.node.packet.routes.PacketLink;
@@ -14,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,7 @@ final class RoutingHost implements Routing.Host, ControlListener {
     private final DataPaths dataPaths;
     private final @Nullable PathAgent agent;
     private final NodeTraversal traversal;
+    private final ErrorLog errors;
 
     /** The links that carry packets. Each has its peer's node ID, which is too expensive to compute per packet. */
     private final Map<Link, OpenLink> links = new ConcurrentHashMap<>();
@@ -47,11 +50,22 @@ final class RoutingHost implements Routing.Host, ControlListener {
      * @param advertised the data-path address that the node advertises
      * @param agent the node's agent, or null in a cluster without a gossip key, which has only the dial-back check
      */
-    RoutingHost(IpAddress advertised, DataPaths dataPaths, @Nullable PathAgent agent, NodeTraversal traversal) {
+    RoutingHost(
+            IpAddress advertised,
+            DataPaths dataPaths,
+            @Nullable PathAgent agent,
+            NodeTraversal traversal,
+            ErrorLog errors) {
+        this.errors = errors;
         this.advertised = advertised;
         this.dataPaths = dataPaths;
         this.agent = agent;
         this.traversal = traversal;
+    }
+
+    @Override
+    public Optional<BiConsumer<String, Throwable>> failureLog() {
+        return Optional.of((thread, failure) -> errors.record("thread " + thread, failure));
     }
 
     @Override

@@ -7,15 +7,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class RestartingLoopTest {
-    private final ErrorLog errors = new ErrorLog("node", () -> 0);
+
     private final AtomicInteger runs = new AtomicInteger();
 
-    private void run(Runnable loop) {
-        RestartingLoop.of(loop, "loop", errors).run();
+    private static void run(Runnable loop) {
+        RestartingLoop.of(loop).run();
     }
 
     @Test
-    void aLoopRestartsAfterRunningOutOfMemoryAndARecurrenceIsAProblem() {
+    void aLoopRestartsAfterRunningOutOfMemory() {
         var failure = new OutOfMemoryError("as asked for by a test");
         run(() -> {
             if (runs.incrementAndGet() == 1) {
@@ -25,7 +25,6 @@ class RestartingLoopTest {
             }
         });
         assertThat(runs).hasValue(4);
-        assertThat(errors.current()).containsOnlyKeys("loop");
     }
 
     @Test
@@ -37,14 +36,6 @@ class RestartingLoopTest {
         });
         assertThat(Thread.interrupted()).isTrue();
         assertThat(runs).hasValue(1);
-    }
-
-    @Test
-    void anInternalErrorMeansAFullHeapOnlyIfThatIsItsCause() {
-        var full = new OutOfMemoryError("as asked for by a test");
-        assertThat(RestartingLoop.isOutOfMemory(full)).isTrue();
-        assertThat(RestartingLoop.isOutOfMemory(new InternalError(full))).isTrue();
-        assertThat(RestartingLoop.isOutOfMemory(new InternalError())).isFalse();
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
@@ -65,7 +66,7 @@ class InvalidServicesTest {
     private MemoryClusterMember part;
     private SwarmGossip gossip;
     private OverlayNode node;
-    private final ReconcileLoop upkeep = new ReconcileLoop();
+    private final ReconcileLoop upkeep = new ReconcileLoop(Supervision.outsideNode());
     private NetworkAgent services;
     private TaskAgent agent;
     private Orchestrator orchestrator;

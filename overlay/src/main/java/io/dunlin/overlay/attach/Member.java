@@ -272,7 +272,7 @@ public final class Member implements Closeable {
 
     private NetworkReconciler open(Networks networks, OverlayNode node, NodeSetup setup, String name)
             throws IOException {
-        var loop = new ReconcileLoop();
+        var loop = new ReconcileLoop(node.supervisor());
         resources.add(loop::close);
         NetworkSettings own = settings.network();
         try {

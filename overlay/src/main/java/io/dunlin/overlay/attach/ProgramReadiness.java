@@ -1,15 +1,13 @@
 package io.dunlin.overlay.attach;
 
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.overlay.ready.CheckLoop;
 import io.dunlin.overlay.ready.CheckResults;
 import io.dunlin.overlay.ready.ReadinessCheck;
 import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class ProgramReadiness {
-    private static final PrintableLog LOG = PrintableLog.of(ProgramReadiness.class);
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final ApplicationPorts ports = new ApplicationPorts();
@@ -65,27 +63,23 @@ public final class ProgramReadiness {
         if (evidence != null) {
             node.health().include(this::problems);
             new CheckLoop(node.name(), evidence, sockets, () -> !isDraining && !sockets.isClosed(), this::onResults)
-                    .start();
+                    .start(node.supervisor());
         } else if (own != null && own.hasHealthyPeer()) {
-            BlockingThreads.builder()
-                    .name("dunlin-backend-registration")
-                    .start(RestartingLoop.of(() -> admitWhenListening(own, sockets)));
+            node.supervisor()
+                    .loop("dunlin-backend-registration", Loop.OnFailure.RESTART, () -> admitWhenListening(own, sockets))
+                    .start();
         } else if (own != null) {
             own.admit(BackendAdmission.ALL);
         }
     }
 
-    private void admitWhenListening(ServiceBackend own, SocketHost sockets) {
-        try {
-            while (!isListening.getAsBoolean() && !sockets.isClosed()) {
-                Thread.sleep(POLL_INTERVAL);
-            }
-            own.admit(BackendAdmission.ALL);
-        } catch (InterruptedException _) {
-            LOG.warn(
-                    "this JVM does not become a backend of service {}, because its thread was interrupted",
-                    own.service());
+    private boolean admitWhenListening(ServiceBackend own, SocketHost sockets) throws InterruptedException {
+        if (!isListening.getAsBoolean() && !sockets.isClosed()) {
+            Thread.sleep(POLL_INTERVAL);
+            return true;
         }
+        own.admit(BackendAdmission.ALL);
+        return false;
     }
 
     private void onResults(CheckResults latest) {

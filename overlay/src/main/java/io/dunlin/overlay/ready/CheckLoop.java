@@ -1,10 +1,11 @@
 package io.dunlin.overlay.ready;
 
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
@@ -57,30 +58,28 @@ public final class CheckLoop {
     }
 
     /** Runs the first round on this thread, so that an application that is already ready serves from the start. */
-    public void start() throws InterruptedException {
+    public void start(Supervisor supervisor) throws InterruptedException {
         try {
             round();
         } catch (InterruptedException | RuntimeException e) {
             checker.shutdownNow();
             throw e;
         }
-        BlockingThreads.builder().name("dunlin-readiness-" + name).start(RestartingLoop.of(this::run));
+        supervisor
+                .loop("dunlin-readiness-" + name, Loop.OnFailure.RESTART, this::step)
+                .onExit(checker::shutdownNow)
+                .start();
     }
 
-    private void run() {
-        while (isNeeded.getAsBoolean()) {
-            try {
-                if (pending == null) {
-                    Thread.sleep(check.interval());
-                }
-                if (isNeeded.getAsBoolean()) {
-                    round();
-                }
-            } catch (InterruptedException _) {
-                // Only the application interrupts this thread, and its readiness must not freeze because of that.
-            }
+    private boolean step() throws InterruptedException {
+        if (pending == null && isNeeded.getAsBoolean()) {
+            Thread.sleep(check.interval());
         }
-        checker.shutdownNow();
+        boolean continues = isNeeded.getAsBoolean();
+        if (continues) {
+            round();
+        }
+        return continues;
     }
 
     private void round() throws InterruptedException {
@@ -110,7 +109,7 @@ public final class CheckLoop {
 
     private void onFailure(Throwable failure) {
         // A callback can throw IOException too, if it is written in another language.
-        if (RestartingLoop.isOutOfMemory(failure) || (failure instanceof IOException && check instanceof UrlCheck)) {
+        if (Supervisor.isOutOfMemory(failure) || (failure instanceof IOException && check instanceof UrlCheck)) {
             results = results.afterSilence(OneLine.of(failure));
             return;
         }

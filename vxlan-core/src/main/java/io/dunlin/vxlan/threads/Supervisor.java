@@ -70,11 +70,13 @@ public final class Supervisor {
      *
      * @throws RejectedExecutionException if the thread cannot start
      */
-    public void spawn(String name, Runnable task) {
-        start(BlockingThreads.builder()
+    public Thread spawn(String name, Runnable task) {
+        Thread thread = BlockingThreads.builder()
                 .name(name)
                 .uncaughtExceptionHandler((_, failure) -> tryToLog(name, failure))
-                .unstarted(task));
+                .unstarted(task);
+        start(thread);
+        return thread;
     }
 
     /**

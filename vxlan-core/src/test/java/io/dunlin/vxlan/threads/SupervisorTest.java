@@ -169,6 +169,13 @@ class SupervisorTest {
     }
 
     @Test
+    void anInternalErrorMeansAFullHeapOnlyIfThatIsItsCause() {
+        assertThat(Supervisor.isOutOfMemory(new InternalError(new OutOfMemoryError())))
+                .isTrue();
+        assertThat(Supervisor.isOutOfMemory(new InternalError())).isFalse();
+    }
+
+    @Test
     void aThreadThatCannotStartIsAnException() {
         var refused = new Thread("refused") {
             @Override

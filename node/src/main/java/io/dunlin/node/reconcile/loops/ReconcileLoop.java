@@ -1,7 +1,8 @@
 package io.dunlin.node.reconcile.loops;
 
-import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Flag;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,9 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,28 +42,36 @@ public final class ReconcileLoop implements AutoCloseable {
 
     private boolean isClosed; // guarded by workers
 
+    private final Supervisor supervisor;
+
+    public ReconcileLoop(Supervisor supervisor) {
+        this.supervisor = supervisor;
+    }
+
     /** Reconciles one resource repeatedly until it is stopped. */
     private static final class Worker {
         final String name;
         final ResourceReconciler reconciler;
         final Progress progress = new Progress(new CompletableFuture<>(), new CompletableFuture<>());
-        final Thread thread;
+        final Loop loop;
 
         /**
          * Tells the worker to stop. An interrupt alone is not enough, because the reconciler may clear the interrupt
          * status.
          */
-        final CountDownLatch closed = new CountDownLatch(1);
+        final Flag closed = new Flag();
 
         /** The exception thrown by the last reconciliation pass, or null if that pass succeeded. */
         volatile @Nullable Throwable failure;
 
-        Worker(ResourceReconciler reconciler, String name) {
+        /** The time until the next round. Confined to the loop. */
+        private Duration nextDelay = Duration.ZERO;
+
+        Worker(Supervisor supervisor, ResourceReconciler reconciler, String name) {
             this.name = name;
             this.reconciler = reconciler;
-            this.thread = BlockingThreads.builder()
-                    .name("dunlin-reconcile-" + name.replace(' ', '-'))
-                    .unstarted(RestartingLoop.of(this::run));
+            this.loop =
+                    supervisor.loop("dunlin-reconcile-" + name.replace(' ', '-'), Loop.OnFailure.RESTART, this::step);
         }
 
         private Duration reconcileOnce() {
@@ -96,28 +103,25 @@ public final class ReconcileLoop implements AutoCloseable {
             progress.settled().complete(null);
         }
 
-        private void run() {
-            try {
-                Duration delay = Duration.ZERO;
-                while (!delay.equals(ResourceReconciler.NEVER)
-                        && !closed.await(delay.toNanos(), TimeUnit.NANOSECONDS)) {
-                    delay = reconcileOnce();
-                }
-            } catch (InterruptedException e) {
-                // Interrupted by stop().
+        private boolean step() throws InterruptedException {
+            if (closed.await(nextDelay.toNanos())) {
+                return false;
             }
+            nextDelay = Duration.ZERO; // If the round throws, the supervisor's pause is the only delay.
+            nextDelay = reconcileOnce();
+            return !nextDelay.equals(ResourceReconciler.NEVER);
         }
     }
 
     /** Starts reconciling a resource. Does nothing if this reconcile loop has been closed. */
     public Progress register(ResourceReconciler reconciler, String name) {
-        var worker = new Worker(reconciler, name);
+        var worker = new Worker(supervisor, reconciler, name);
         synchronized (workers) {
             if (isClosed) {
                 worker.completeProgress();
             } else {
+                worker.loop.start();
                 workers.put(reconciler, worker);
-                worker.thread.start();
             }
         }
         return worker.progress;
@@ -203,10 +207,10 @@ public final class ReconcileLoop implements AutoCloseable {
 
     private static void stop(List<Worker> all) {
         for (Worker worker : all) {
-            worker.closed.countDown();
-            worker.thread.interrupt();
+            worker.closed.set();
+            worker.loop.stop();
         }
-        all.forEach(worker -> joinUninterruptibly(worker.thread));
+        all.forEach(worker -> joinUninterruptibly(worker.loop.thread()));
     }
 
     private static void joinUninterruptibly(Thread thread) {

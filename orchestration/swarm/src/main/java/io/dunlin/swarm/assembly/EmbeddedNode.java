@@ -42,7 +42,7 @@ public final class EmbeddedNode implements Closeable {
      * @param membership the node's connection to its swarm, which is closed after the node
      */
     public EmbeddedNode(Closeable membership, OverlayNode node, AgentFactory agents, SwarmAgent.Settings settings) {
-        var reconcileLoop = new ReconcileLoop();
+        var reconcileLoop = new ReconcileLoop(node.supervisor());
         var queuedLog = new QueuedLog(settings.log());
         Consumer<String> reconcilerLog = settings.log() instanceof DefaultListener ? settings.log() : queuedLog;
         this.node = node;

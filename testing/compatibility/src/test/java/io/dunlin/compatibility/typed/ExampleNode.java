@@ -22,6 +22,7 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
@@ -88,7 +89,8 @@ final class ExampleNode implements AutoCloseable {
                             Ipv4Packet.of("10.0.0.2", "10.0.0.3").carrying(syn).bytes()));
             await(() -> !node.flows().local().flows().isEmpty());
             Path socket = directory.resolve("host1").resolve("control.sock");
-            return new ExampleNode(node, ControlServer.start(requests(node), socket), socket, web);
+            return new ExampleNode(
+                    node, ControlServer.start(Supervision.outsideNode(), requests(node), socket), socket, web);
         } catch (IOException | RuntimeException e) {
             node.close();
             throw e;
@@ -108,7 +110,7 @@ final class ExampleNode implements AutoCloseable {
 
         return Routes.forNode(
                 node,
-                FileReload.of(node, plan, () -> plan, new ReconcileLoop(), _ -> {}),
+                FileReload.of(node, plan, () -> plan, new ReconcileLoop(Supervision.outsideNode()), _ -> {}),
                 true,
                 JoinPolicy.STATIC,
                 Optional.empty());

@@ -1,0 +1,150 @@
+package io.dunlin.architecture;
+
+import static java.util.Map.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks that the library, the agent and the daemon get their threads from a supervisor (docs/adr/0101). Each list of
+ * exceptions must be exact, so a class that has been converted leaves it.
+ */
+class ThreadsArchitectureTest {
+    private static final JavaClasses CLASSES = new ClassFileImporter()
+            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .withImportOption(location -> !location.contains("/io/dunlin/vxlan/threads/"))
+            .importPackages(
+                    Stream.of("vxlan", "ipsec", "ipam", "lb", "tcp", "nio", "node", "overlay", "kubernetes", "daemon")
+                            .map("io.dunlin."::concat)
+                            .toList());
+
+    /** The members that create a thread, or an executor that does. */
+    private static final Pattern STARTS_THREADS = Pattern.compile(String.join(
+            "|",
+            "java\\.lang\\.Thread\\.(<init>|ofPlatform|ofVirtual|startVirtualThread)",
+            "java\\.util\\.Timer\\.<init>",
+            "java\\.util\\.concurrent\\.(Executors\\.new.*|(.*ThreadPoolExecutor|ForkJoinPool)\\.<init>)",
+            ".*\\.BlockingThreads\\.(builder|pool|executor)",
+            ".*\\.RestartingLoop\\.of"));
+
+    private static final Pattern STARTS_THREADS_IN_SOURCE = Pattern.compile(
+            "Thread(\\.|::)(ofPlatform|ofVirtual|startVirtualThread)|Thread::new|extends Thread\\b|Executors\\.new"
+                    + "|new (Thread|Timer|\\w*ThreadPoolExecutor|ForkJoinPool)\\("
+                    + "|BlockingThreads\\.(builder|pool|executor)|RestartingLoop");
+
+    private static final String AWAITED = "the caller waits for the thread, and gets its failure";
+    private static final String PER_REQUEST = "a thread serves one request, and its failure affects only that";
+    private static final String STANDALONE =
+            "the class is also used without a node, and its loop survives failures itself";
+    private static final String WARM_UP = "the node works without a warm-up";
+
+    private static final Map<String, String> EXCEPTIONS = Map.ofEntries(
+            entry("vxlan.io.linux.MountNamespace", AWAITED),
+            entry("vxlan.io.linux.NetworkNamespace", AWAITED),
+            entry("ipsec.endpoint.EspEndpoint", STANDALONE),
+            entry("lb.dns.server.DnsServer", STANDALONE),
+            entry("lb.dns.upstream.Forwarder", PER_REQUEST),
+            entry("tcp.sockets.NeighborCheck", PER_REQUEST),
+            entry("tcp.sockets.SocketCleaner", STANDALONE),
+            entry("tcp.sockets.TimerThread", STANDALONE),
+            entry("nio.async.HandlerThreads", "the threads run the application's completion handlers"),
+            entry("nio.async.Poller", STANDALONE),
+            entry("node.background.NodeClosing", "the thread must keep the JVM alive while it closes the node"),
+            entry("node.diagnosis.explain.Explainer", AWAITED),
+            entry("node.diagnosis.explain.PublishedPortCheck", AWAITED),
+            entry("node.diagnosis.explain.ServiceCheck", AWAITED),
+            entry("node.edge.gateway.Pings", PER_REQUEST),
+            entry(
+                    "node.network.endpoints.DeviceTeardown",
+                    "the caller waits for the threads, and does what they leave"),
+            entry("node.packet.workers.DataPaths", AWAITED),
+            entry("node.state.keys.KeyWarmUp", WARM_UP),
+            entry("overlay.attach.Member", AWAITED),
+            entry(
+                    "overlay.ready.CheckLoop",
+                    "the thread runs the application's check, and a supervised loop awaits it"),
+            entry("overlay.seeds.SeedSearch", AWAITED),
+            entry("daemon.api.Response", PER_REQUEST),
+            entry("daemon.api.client.ControlClient", "a client has no node"),
+            entry("daemon.handlers.CaptureHandler", PER_REQUEST),
+            entry("daemon.handlers.LogHandler", AWAITED),
+            entry("daemon.handlers.paths.PathHandler", AWAITED),
+            entry("daemon.lifecycle.NodeHost", WARM_UP),
+            entry("daemon.swarm.SurvivingTasks", AWAITED),
+            entry("daemon.web.WebServer", PER_REQUEST));
+
+    private static final Map<String, String> EXCEPTIONS_IN_AGENT = Map.of(
+            "AgentThreads",
+            "the threads start and stop the node",
+            "CommonPoolSize",
+            "the pool is the JDK's common pool",
+            "OverlayAcceptor",
+            "the thread accepts for the application, and passes each failure to it",
+            "PremainExit",
+            "the thread is a shutdown hook",
+            "ThreadBuilder",
+            "the class stands in for the JDK's on Java 17",
+            "Threads",
+            "the class stands in for the JDK's on Java 17");
+
+    private static Set<String> classesThat(Predicate<JavaAccess<?>> access) {
+        var names = new TreeSet<String>();
+        for (JavaClass type : CLASSES) {
+            if (type.getAccessesFromSelf().stream().anyMatch(access)) {
+                names.add(type.getName().replaceAll("^io\\.dunlin\\.|\\$.*", ""));
+            }
+        }
+        return names;
+    }
+
+    private static String target(JavaAccess<?> access) {
+        return access.getTargetOwner().getName() + "." + access.getName();
+    }
+
+    @Test
+    void threadsComeFromASupervisor() {
+        assertThat(classesThat(access -> STARTS_THREADS.matcher(target(access)).matches()))
+                .containsExactlyInAnyOrderElementsOf(EXCEPTIONS.keySet());
+    }
+
+    /** The agent's jar hides its classes, so this reads its source. */
+    @Test
+    void theAgentsThreadsComeFromASupervisor() throws IOException {
+        var names = new TreeSet<String>();
+        try (Stream<Path> files = Files.walk(Path.of("../../agent/src/main/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (STARTS_THREADS_IN_SOURCE.matcher(Files.readString(file)).find()) {
+                    names.add(file.getFileName().toString().replace(".java", ""));
+                }
+            }
+        }
+        assertThat(names).containsExactlyInAnyOrderElementsOf(EXCEPTIONS_IN_AGENT.keySet());
+    }
+
+    @Test
+    void loopsHaveNoTimedWaitThatAFullHeapMakesEndless() {
+        Set<String> loops =
+                classesThat(access -> target(access).matches(".*\\.Supervisor\\.(loop|platformLoop|complete)"));
+        List<String> waits =
+                List.of("java.util.concurrent.CountDownLatch.await", "java.util.concurrent.Semaphore.tryAcquire");
+        Set<String> waiters = classesThat(access -> waits.contains(target(access))
+                && access.getTarget().getFullName().endsWith("TimeUnit)"));
+
+        assertThat(loops).as("use Flag").isNotEmpty().doesNotContainAnyElementsOf(waiters);
+    }
+}
