@@ -14,6 +14,7 @@ import io.dunlin.daemon.text.ExplainText;
 import io.dunlin.daemon.text.JsonText;
 import io.dunlin.daemon.text.StatusText;
 import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.node.diagnosis.explain.Target;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
@@ -28,7 +29,7 @@ public final class DiagnosticCommand {
     private static final String USAGE = """
             Usage: java -jar dunlin-agent.jar status [--check] [OPTIONS]
                    java -jar dunlin-agent.jar explain NAME:PORT[/udp] [OPTIONS]
-            Queries a JVM of this user that runs with -javaagent:dunlin-agent.jar. The mode kubernetes has only status.
+            Queries a JVM of this user that runs with -javaagent:dunlin-agent.jar.
               --check          Print only the problems, and exit with 1 if there are any.
               --json           Print the result as JSON.
               --node NAME      Select the JVM by name, if several are running.
@@ -85,15 +86,19 @@ public final class DiagnosticCommand {
 
     private boolean succeedsInPod(Path directory) throws IOException {
         boolean isCheck = words.equals(List.of("status", "--check"));
-        if (!isCheck && !words.equals(List.of("status"))) {
-            throw new BadInput("invalid command \"" + String.join(" ", words)
-                    + "\": the mode kubernetes has only \"status\", which explains each unencrypted peer");
-        }
         StatusSocket.Form form =
                 isJson ? StatusSocket.Form.JSON : isCheck ? StatusSocket.Form.PROBLEMS : StatusSocket.Form.TEXT;
-        StatusSocket.Reply reply = StatusSocket.ask(StatusSocket.in(directory), form);
+        StatusSocket.Reply reply;
+        if (isCheck || words.equals(List.of("status"))) {
+            reply = StatusSocket.ask(StatusSocket.in(directory), form);
+        } else if (isExplain()) {
+            Target target = BadInput.validated("", () -> Target.parse(words.getLast()));
+            reply = StatusSocket.explain(StatusSocket.in(directory), form, target);
+        } else {
+            throw invalidCommand();
+        }
         reply.lines().forEach(System.out::println);
-        return !isCheck || reply.isHealthy();
+        return reply.isHealthy() || !(isCheck || isExplain());
     }
 
     private boolean succeeds() throws IOException {
@@ -103,12 +108,20 @@ public final class DiagnosticCommand {
             print(status, isCheck ? StatusText.health(status) : StatusText.lines(status));
             return !isCheck || status.problems().isEmpty();
         }
-        if (words.size() == 2 && words.getFirst().equals("explain")) {
+        if (isExplain()) {
             ExplainReply reply = ask(new Explain(words.getLast(), null, null));
             print(reply, ExplainText.lines(reply));
             return reply.verdict().equals(ExplainReply.REACHABLE);
         }
-        throw new BadInput("invalid command \"" + String.join(" ", words)
+        throw invalidCommand();
+    }
+
+    private boolean isExplain() {
+        return words.size() == 2 && words.getFirst().equals("explain");
+    }
+
+    private BadInput invalidCommand() {
+        return new BadInput("invalid command \"" + String.join(" ", words)
                 + "\": expected \"status\" or \"explain NAME:PORT\" (see --help)");
     }
 

@@ -11,6 +11,7 @@ import io.dunlin.kubernetes.routing.UnencryptedPeers.Direction;
 import io.dunlin.nio.routing.HostFirewall;
 import io.dunlin.nio.routing.RefusedClient;
 import io.dunlin.nio.routing.SharedAddress;
+import io.dunlin.node.Problem;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
@@ -195,13 +196,13 @@ final class PodFirewall implements HostFirewall, SharedAddress {
         relay.tick();
     }
 
-    /** Returns the faults that have kept a call from being encrypted within the given time. */
-    List<String> problems(Duration within) {
-        var problems = new ArrayList<String>();
-        unencrypted.faults(within).forEach(entry -> problems.add("traffic is not encrypted " + entry.describe()));
+    /** Returns the faults that have kept a call from being encrypted within the given time, the latest of a peer first. */
+    List<Problem> problems(Duration within) {
+        var problems = new ArrayList<Problem>();
+        unencrypted.faults(within).reversed().forEach(entry -> problems.add(PodProblems.ofClearText(entry)));
         FailedCall latest = failedCall.get();
         if (latest != null && System.nanoTime() - latest.at() <= within.toNanos()) {
-            problems.add("calls fail, because " + latest.message());
+            problems.add(PodProblems.ofFailedCall(latest.message()));
         }
         return problems;
     }

@@ -12,6 +12,7 @@ import io.dunlin.kubernetes.Pod;
 import io.dunlin.kubernetes.PodFiles;
 import io.dunlin.kubernetes.routing.Decision;
 import io.dunlin.kubernetes.routing.Dispatcher;
+import io.dunlin.node.Problem;
 import io.dunlin.node.background.Supervision;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.KeyFile;
@@ -39,7 +40,6 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.security.Provider;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -177,6 +177,8 @@ public final class PodMember implements Closeable {
                 new SplittableRandom());
 
         this.firewall = new PodFirewall(address, options, watch::view, this::decide, rules, this::spawn);
+        node.node().health().include(() -> PodProblems.ofView(watch.problems()));
+        node.node().health().include(() -> firewall.problems(FAULT_LIFETIME));
         var _ = sockets().withTcp(tcp -> {
             tcp.admitOnly(this::admits);
             return tcp;
@@ -226,9 +228,11 @@ public final class PodMember implements Closeable {
 
     /** Opens the status socket and port. The pod works without them. */
     private void openStatus(Environment environment) {
+        var explainer =
+                PodExplainer.of(address, watch::view, dispatcher, sockets().socketFactory());
         try {
-            resources.add(
-                    StatusSocket.serve(supervisor, StatusSocket.in(environment.directory()), this::status)::close);
+            resources.add(StatusSocket.serve(
+                    supervisor, StatusSocket.in(environment.directory()), this::status, explainer)::close);
         } catch (IOException e) {
             Console.warn("the command status will not work: " + OneLine.of(e));
         }
@@ -363,9 +367,7 @@ public final class PodMember implements Closeable {
     }
 
     PodStatus status() {
-        var problems = new ArrayList<>(watch.problems());
-        node.node().health().problems().forEach(problem -> problems.add(problem.subject() + ": " + problem.detail()));
-        problems.addAll(firewall.problems(FAULT_LIFETIME));
+        List<Problem> problems = node.node().health().problems();
         return new PodStatus(
                 workload.name(),
                 address.getHostAddress(),
@@ -383,6 +385,7 @@ public final class PodMember implements Closeable {
                 rules.denied(),
                 rules.latestDenial().orElse(null),
                 node.node().bottlenecks(),
+                problems.stream().map(PodProblems::textOf).toList(),
                 problems);
     }
 

@@ -2,6 +2,7 @@ package io.dunlin.agent.pod;
 
 import io.dunlin.kubernetes.routing.UnencryptedPeers;
 import io.dunlin.metrics.TextFormat;
+import io.dunlin.node.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param refusedOutsiders the number of connections and datagrams that a strict pod has refused
  * @param denied the number of attempts that no access rule allowed
  * @param bottlenecks the settings of the pod's node that have slowed its traffic down
+ * @param problems the problems as sentences
+ * @param problemDetails the same problems, in the form that a node's status has
  */
 public record PodStatus(
         String pod,
@@ -31,7 +34,8 @@ public record PodStatus(
         long denied,
         @Nullable String latestDenial,
         List<String> bottlenecks,
-        List<String> problems) {
+        List<String> problems,
+        List<Problem> problemDetails) {
     List<String> lines() {
         var lines = new ArrayList<String>();
         lines.add("pod " + pod + " (" + address + ") is " + mode + ", and encrypts with " + cipherEngine);

@@ -2,11 +2,18 @@ package io.dunlin.agent.pod;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.daemon.api.reply.ExplainReply;
+import io.dunlin.daemon.text.ExplainText;
 import io.dunlin.daemon.text.JsonText;
 import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.node.Explanation;
+import io.dunlin.node.diagnosis.explain.Target;
 import io.dunlin.node.local.LocalServer;
 import io.dunlin.node.local.SocketFile;
 import io.dunlin.vxlan.threads.Supervisor;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.UnixDomainSocketAddress;
@@ -21,11 +28,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Both ends of the Unix socket through which {@code status} asks a pod's member. The request is one byte. The response is
- * a line that says whether the pod is healthy, and then the text to print.
+ * Both ends of the Unix socket through which {@code status} and {@code explain} ask a pod's member. The request is the
+ * byte of a {@link Form}, which for {@code explain} stands between another byte and the target. The response is a line that
+ * says whether the pod or the call is healthy, and then the text to print.
  */
 public final class StatusSocket {
     private static final String HEALTHY = "healthy";
+    private static final byte EXPLAIN = 'E';
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_CLIENTS = 4;
 
@@ -40,7 +49,7 @@ public final class StatusSocket {
         }
     }
 
-    /** The text to print, and whether the pod has no problems. */
+    /** The text to print, and whether the pod has no problems, or the target is reachable. */
     public record Reply(boolean isHealthy, List<String> lines) {}
 
     private StatusSocket() {}
@@ -50,7 +59,8 @@ public final class StatusSocket {
         return directory.resolve("status.sock");
     }
 
-    static LocalServer serve(Supervisor supervisor, Path socket, Supplier<PodStatus> status) throws IOException {
+    static LocalServer serve(Supervisor supervisor, Path socket, Supplier<PodStatus> status, PodExplainer explainer)
+            throws IOException {
         var purpose = new SocketFile.Purpose("status socket", "the agent's volume", "another JVM");
         return LocalServer.start(
                 supervisor,
@@ -61,21 +71,51 @@ public final class StatusSocket {
                 MAX_CLIENTS,
                 TIMEOUT,
                 (server, client) -> {
-                    int request = server.withTimeout(
-                            client, () -> Channels.newInputStream(client).read());
-                    PodStatus current = status.get();
-                    String text = request == Form.JSON.request()
-                            ? JsonText.indented(current)
-                            : (request == Form.PROBLEMS.request() ? current.health() : current.lines())
-                                    .stream().map(PrintableText::of).collect(Collectors.joining("\n"));
-                    String reply = (current.problems().isEmpty() ? HEALTHY : "unhealthy") + "\n" + text;
+                    var in = new DataInputStream(Channels.newInputStream(client));
+                    int request = server.withTimeout(client, in::read);
+                    String reply = request == EXPLAIN
+                            ? explanation(
+                                    server.withTimeout(client, in::read),
+                                    explainer.explain(server.withTimeout(client, in::readUTF)))
+                            : status(request, status.get());
                     var _ = server.withTimeout(client, () -> client.write(ByteBuffer.wrap(reply.getBytes(UTF_8))));
                 });
     }
 
+    private static String status(int form, PodStatus status) throws IOException {
+        return reply(
+                form,
+                status.problems().isEmpty(),
+                status,
+                form == Form.PROBLEMS.request() ? status.health() : status.lines());
+    }
+
+    private static String explanation(int form, Explanation explanation) throws IOException {
+        ExplainReply reply = ExplainReply.of(explanation);
+        return reply(form, explanation.isReachable(), reply, ExplainText.lines(reply));
+    }
+
+    private static String reply(int form, boolean isHealthy, Object json, List<String> lines) throws IOException {
+        String text = form == Form.JSON.request()
+                ? JsonText.indented(json)
+                : lines.stream().map(PrintableText::of).collect(Collectors.joining("\n"));
+        return (isHealthy ? HEALTHY : "unhealthy") + "\n" + text;
+    }
+
     public static Reply ask(Path socket, Form form) throws IOException {
+        return send(socket, new byte[] {form.request()});
+    }
+
+    public static Reply explain(Path socket, Form form, Target target) throws IOException {
+        var request = new ByteArrayOutputStream();
+        request.write(new byte[] {EXPLAIN, form.request()});
+        new DataOutputStream(request).writeUTF(target.toString());
+        return send(socket, request.toByteArray());
+    }
+
+    private static Reply send(Path socket, byte[] request) throws IOException {
         try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-            channel.write(ByteBuffer.wrap(new byte[] {form.request()}));
+            channel.write(ByteBuffer.wrap(request));
             List<String> lines = new String(Channels.newInputStream(channel).readAllBytes(), UTF_8)
                     .lines()
                     .toList();

@@ -8,6 +8,8 @@ import io.dunlin.overlay.pairs.Answer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -118,6 +120,36 @@ public final class Dispatcher {
                         destination,
                         Reason.NOT_A_MEMBER,
                         service == null ? "it is not a member" : "it has no ready member");
+    }
+
+    /**
+     * Where the connections to one destination would go.
+     *
+     * @param taken the decisions among which they would alternate; never empty
+     * @param skipped what the backends that they would avoid have led to
+     */
+    public record Survey(List<Decision> taken, List<Decision> skipped) {}
+
+    /** Returns the possible results of {@link #decide}, up to a limit, without affecting the choice of later connections. */
+    public Survey survey(ClusterView view, InetSocketAddress destination, int limit) {
+        ServicePort service = view.service(destination).orElse(null);
+        if (service == null || service.backends().isEmpty() || !isDispatched(service)) {
+            return new Survey(List.of(decide(view, destination)), List.of());
+        }
+        prepare(service);
+        boolean avoidsProxy = hasStrictPod(service);
+        var taken = new ArrayList<Decision>();
+        var skipped = new ArrayList<Decision>();
+        for (int i = 0; i < service.backends().size() && taken.size() < limit; i++) {
+            Backend backend = service.backends().get(i);
+            Candidate candidate = consider(backend, avoidsProxy ? backend.address() : destination);
+            (candidate.isGood() ? taken : skipped).add(candidate.decision());
+        }
+        if (taken.isEmpty()) {
+            skipped.sort(Comparator.comparingInt(Dispatcher::rank));
+            taken.add(skipped.removeFirst());
+        }
+        return new Survey(taken, skipped);
     }
 
     /** Returns whether a Service is decided here. A view that may be out of date refuses nothing, except for a strict pod. */

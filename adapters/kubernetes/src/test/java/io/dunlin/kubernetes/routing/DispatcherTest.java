@@ -88,6 +88,43 @@ class DispatcherTest {
         return view(Duration.ZERO, backends);
     }
 
+    @Test
+    void aSurveyListsExactlyTheDecisionsThatConnectionsGet() {
+        List<Answer> possible = List.of(
+                new Answer.Served(A.uid(), false),
+                new Answer.Served(A.uid(), true),
+                new Answer.Served("its successor", false),
+                new Answer.Unserved(Obstacle.NO_AGENT, "refused", false),
+                new Answer.Unserved(Obstacle.SILENT, "silent", true));
+        answers.put(STRICT, new Answer.Unserved(Obstacle.WRONG_KEY, "another key", false));
+        for (Answer answer : possible) {
+            answers.put(A, answer);
+            for (ClusterView view : List.of(
+                    view(),
+                    view(PLAIN),
+                    view(backend(A)),
+                    view(backend(STRICT)),
+                    view(backend(A), backend(B), PLAIN, backend(OWN)),
+                    view(backend(STRICT), backend(A), backend(B)))) {
+                List<Decision> decided = Stream.generate(() -> dispatcher.decide(view, WEB))
+                        .limit(4)
+                        .toList();
+
+                assertThat(dispatcher.survey(view, WEB, 8).taken()).hasSameElementsAs(decided);
+            }
+        }
+    }
+
+    @Test
+    void aSurveyIsLimitedAndTakesNoTurn() {
+        ClusterView view = view(backend(A), backend(B));
+        Decision before = dispatcher.decide(view, WEB);
+
+        assertThat(dispatcher.survey(view, WEB, 1).taken()).hasSize(1);
+
+        assertThat(dispatcher.decide(view, WEB)).isNotEqualTo(before);
+    }
+
     private static Answer unserved(Obstacle obstacle, boolean isTransient) {
         return new Answer.Unserved(obstacle, "it is so", isTransient);
     }

@@ -9,8 +9,8 @@ import io.dunlin.vxlan.wire.IpProtocol;
  *
  * @param protocol {@link IpProtocol#TCP} or {@link IpProtocol#UDP}
  */
-record Port(int protocol, int number) {
-    boolean isTcp() {
+public record Port(int protocol, int number) {
+    public boolean isTcp() {
         return protocol == IpProtocol.TCP;
     }
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Collects the steps of an explanation. The first failure is the cause. Not thread-safe. */
-final class Report {
+public final class Report {
     private final List<Step> steps = new ArrayList<>();
     private Verdict verdict = Verdict.REACHABLE;
     private String cause = "";
@@ -41,25 +41,25 @@ final class Report {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
-    void add(Stage stage, Status status, String detail) {
+    public void add(Stage stage, Status status, String detail) {
         steps.add(new Line(stage, status, PrintableText.of(detail)));
     }
 
-    void ok(Stage stage, String detail) {
+    public void ok(Stage stage, String detail) {
         add(stage, Status.OK, detail);
     }
 
-    void unchecked(Stage stage, String reason) {
+    public void unchecked(Stage stage, String reason) {
         add(stage, Status.UNCHECKED, reason);
     }
 
-    void fail(Stage stage, String why, String fix) {
+    public void fail(Stage stage, String why, String fix) {
         add(stage, Status.FAILED, why);
         conclude(Verdict.UNREACHABLE, why, fix);
     }
 
     /** Records that the result cannot be known. A failure takes precedence. */
-    void doubt(String why, String fix) {
+    public void doubt(String why, String fix) {
         conclude(Verdict.UNKNOWN, why, fix);
     }
 
@@ -100,7 +100,7 @@ final class Report {
         };
     }
 
-    Explanation finish() {
+    public Explanation finish() {
         return new Result(verdict, List.copyOf(steps), textOf(cause), textOf(remedy));
     }
 

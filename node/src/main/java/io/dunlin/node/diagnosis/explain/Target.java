@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  *
  * @param host a name or an IP address
  */
-record Target(String host, Port port) {
+public record Target(String host, Port port) {
     private static final int MAX_PORT = 65_535;
     private static final Pattern SYNTAX = Pattern.compile(
             "(?:(?<name>[\\w.-]{1,253}?)\\.?|\\[(?<ipv6>[\\p{XDigit}:.]{2,45})])"
@@ -29,7 +29,7 @@ record Target(String host, Port port) {
      *
      * @throws IllegalArgumentException if the text is invalid
      */
-    static Target parse(String text) {
+    public static Target parse(String text) {
         Matcher parts = SYNTAX.matcher(text);
         int number = parts.matches() ? Integer.parseInt(parts.group("port")) : 0;
         if (number < 1 || number > MAX_PORT) {

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -98,6 +99,14 @@ class PodNamespaceTest {
 
     private static String status(Host pod) {
         return pod.java(List.of(), "-jar", jarOf(pod).toString(), "status").run();
+    }
+
+    private static String diagnose(Host pod, int exitStatus, String command) {
+        String[] arguments = Stream.concat(Stream.of(jarOf(pod).toString()), Stream.of(command.split(" ", -1)))
+                .toArray(String[]::new);
+        Child tool = pod.java(List.of(), "-jar", arguments).start();
+        assertThat(tool.awaitExit()).as(tool.output()).isEqualTo(exitStatus);
+        return tool.output();
     }
 
     private void drop(String match) {
@@ -258,6 +267,31 @@ class PodNamespaceTest {
     }
 
     @Test
+    void explainSaysWhetherACallWouldWorkAndBeEncrypted() throws IOException {
+        prepare("strict");
+        Child server = member(web, "strict,allow-from=client:8080").start();
+        Child caller = member(client, "permissive")
+                .environment("DUNLIN_ALLOW_FROM", "")
+                .start();
+        listenWithAll(server, "0.0.0.0");
+        assertThat(ask(caller, "listen socket 0.0.0.0:8080")).isEqualTo("listening");
+        assertThat(caller.output()).contains("warning: DUNLIN_ALLOW_FROM is empty");
+        assertThat(ask(client.java(PodProgram.class).start(), "listen socket 0.0.0.0:9000"))
+                .isEqualTo("listening");
+
+        assertThat(diagnose(client, 0, "explain " + SERVICE))
+                .containsPattern("keys +ok +encrypted to pod web.shop")
+                .contains("connected to pod web.shop (" + WEB + ") on port 8080");
+        assertThat(diagnose(client, 1, "explain " + WEB + ":8081")).contains("Connection refused", "DUNLIN_ALLOW_FROM");
+        assertThat(diagnose(client, 1, "explain " + WEB + ":8083")).contains("is strict, and its JVM does not listen");
+        assertThat(diagnose(web, 0, "explain " + CLIENT + ":9000 --json"))
+                .contains("not encrypted to pod client.shop", "\"warning\"", "\"reachable\"");
+        assertThat(diagnose(client, 2, "explain web")).contains("expected NAME:PORT");
+        assertThat(status(web)).contains("unencrypted: nothing");
+        assertThat(status(client)).contains("outgoing encrypted connections: 0");
+    }
+
+    @Test
     void aWrongKeyThatFailsEveryCallIsAProblem() throws IOException {
         prepare("strict");
         client.write("cluster.key", KEY.replace('a', 'b').replace('Y', 'Z'));
@@ -270,6 +304,8 @@ class PodNamespaceTest {
 
         assertThat(caller.output()).contains("warning: calls fail, because pod web is strict");
         assertThat(status(client)).contains("problem: calls fail, because pod web is strict, and it has another key");
+        assertThat(diagnose(client, 0, "status --json"))
+                .containsPattern("\"kind\" ?: \"node\",\\s+\"subject\" ?: \"calls\"");
     }
 
     @ParameterizedTest
