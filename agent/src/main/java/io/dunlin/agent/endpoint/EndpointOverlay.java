@@ -69,7 +69,6 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
     private boolean watch() throws InterruptedException {
         Optional<Zone> current = network.services().zone();
         if (!current.equals(known)) {
-
             network.peers().all().forEach(peer -> names.remember(peer.name()));
             network.services()
                     .all()

@@ -39,9 +39,7 @@ public final class ForwardedPort implements Forwarding {
      */
     private static final int CONNECTION_MEMORY = 2 * SMALL_BUFFER + 6144;
 
-    /** The delay after a failed accept, which is usually caused by running out of file descriptors. */
     private final Supervisor supervisor;
-
     private final ForwardListener forwardListener;
     private final ServerSocketChannel listener;
     private final Dialer dialer;

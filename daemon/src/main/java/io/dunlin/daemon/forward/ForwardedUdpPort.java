@@ -63,7 +63,6 @@ public final class ForwardedUdpPort implements Forwarding {
         this.channel = DatagramChannel.open();
         try {
             var _ = channel.bind(ForwardListener.resolve(address));
-
             supervisor
                     .loop("forward-udp-requests", Loop.OnFailure.RESTART, this::relayRequest)
                     .start();

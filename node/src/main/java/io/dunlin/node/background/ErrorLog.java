@@ -63,7 +63,6 @@ public final class ErrorLog {
         try {
             write(subject, error, false);
         } catch (VirtualMachineError | LinkageError e) { // A full heap can leave the logging backend unusable.
-
             unrecordedCount.incrementAndGet();
         }
     }
