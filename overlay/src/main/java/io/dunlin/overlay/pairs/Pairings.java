@@ -115,6 +115,11 @@ public final class Pairings implements Closeable {
         }
     }
 
+    /** Returns the number of open sessions with a peer, for tests. */
+    int sessionsWith(IpAddress peer) {
+        return table.countOf(peer);
+    }
+
     void tick() {
         table.tick(address -> isUnlisted.test(address.toInetAddress()));
         destinations.tick();

@@ -74,6 +74,10 @@ final class SessionTable {
         return peers.values().stream().map(List::getLast).toList();
     }
 
+    synchronized int countOf(IpAddress address) {
+        return of(address).size();
+    }
+
     private List<Session> of(IpAddress address) {
         return peers.getOrDefault(address, List.of());
     }

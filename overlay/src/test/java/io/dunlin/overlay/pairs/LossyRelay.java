@@ -3,6 +3,7 @@ package io.dunlin.overlay.pairs;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.concurrent.FutureTask;
  */
 final class LossyRelay implements Closeable {
     private final ServerSocket listener;
+    private final Thread acceptor;
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
 
     private static final class Connection {
@@ -48,7 +50,7 @@ final class LossyRelay implements Closeable {
 
     LossyRelay(IpAddress from, int dialedPort, IpAddress to, int actualPort) throws IOException {
         listener = new ServerSocket(dialedPort, 8, to.toInetAddress());
-        untilClosed(() -> {
+        acceptor = untilClosed(() -> {
             while (true) {
                 var connection = new Connection(
                         listener.accept(), new Socket(to.toInetAddress(), actualPort, from.toInetAddress(), 0));
@@ -59,8 +61,8 @@ final class LossyRelay implements Closeable {
         });
     }
 
-    private static void untilClosed(Task task) {
-        Thread.ofPlatform().daemon().start(new FutureTask<>(() -> {
+    private static Thread untilClosed(Task task) {
+        return Thread.ofPlatform().daemon().start(new FutureTask<>(() -> {
             task.run();
             return true;
         }));
@@ -74,6 +76,11 @@ final class LossyRelay implements Closeable {
     @Override
     public void close() throws IOException {
         listener.close();
+        try {
+            acceptor.join(); // The kernel keeps the port until the blocked accept has returned.
+        } catch (InterruptedException _) {
+            throw new InterruptedIOException();
+        }
         for (Connection connection : connections) {
             connection.near.close();
             connection.far.close();

@@ -8,6 +8,7 @@ import io.dunlin.ipsec.OutboundSa;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.background.Supervision;
 import io.dunlin.overlay.pairs.Answer.Obstacle;
+import io.dunlin.testkit.Await;
 import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
@@ -168,6 +169,8 @@ class PairingsTest {
         client.tick();
         clientPath.await(all -> !all.outbound().getFirst().sa().equals(ofClient));
         serverPath.await(all -> !all.outbound().getFirst().sa().equals(ofServer));
+        // The old session is closed only after the new one has passed its probe.
+        Await.await(() -> client.sessionsWith(SERVER) == 1);
 
         assertThat(receivingKeys(serverPath)).containsExactlyInAnyOrder(first, sendingKey(clientPath));
         assertThat(clientPath.removed).isEmpty();
