@@ -12,10 +12,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -59,9 +57,6 @@ final class TableSync {
     /** The time to wait for a member's response to {@link #synchronize}. A later response answers the next call. */
     private static final Duration COMPARISON_TIMEOUT = Duration.ofMillis(100);
 
-    /** How often a member that owes a confirmation checks whether its application has caught up. */
-    private static final Duration BACKLOG_POLL_INTERVAL = Duration.ofMillis(2);
-
     private final TablePeers peers;
     private final TableStore store;
     private final RowFetch fetch;
@@ -73,9 +68,6 @@ final class TableSync {
 
     /** The pending results of {@link #synchronize}, by member. */
     private final Map<String, CompletableFuture<Boolean>> comparisons = new HashMap<>();
-
-    /** The members that have the same rows, and wait for the local application to apply them. */
-    private final Set<String> unconfirmed = new LinkedHashSet<>();
 
     /** Created in advance, because a method reference that is first evaluated on a full heap can stay unusable. */
     private final Runnable compareRegularlyTask = this::compareRegularly;
@@ -177,39 +169,22 @@ final class TableSync {
         return result;
     }
 
+    /**
+     * Returns the bucket hashes. A peer takes equal hashes as the confirmation that this member knows its rows, so one
+     * hash is deliberately wrong until the application has applied them. That costs the digests of one bucket.
+     */
     Buckets buckets() {
-        return new Buckets(peers.localName(), store.bucketHashes());
+        var hashes = new ArrayList<>(store.bucketHashes());
+        if (hasBacklog.getAsBoolean()) {
+            hashes.set(0, ~hashes.getFirst());
+        }
+        return new Buckets(peers.localName(), hashes);
     }
 
     void summary(Summary summary) {
-        boolean asksForConfirmation = summary.hash() == ~store.summary();
-        if (asksForConfirmation && hasBacklog.getAsBoolean() && peers.isMember(summary.sender())) {
-            if (unconfirmed.isEmpty()) {
-                confirmLater(peers.nanoTime() + COMPARISON_TIMEOUT.toNanos());
-            }
-            unconfirmed.add(summary.sender());
-        } else if (summary.hash() != store.summary()) {
+        if (summary.hash() != store.summary()) {
             peers.send(summary.sender(), buckets());
         }
-    }
-
-    /** Responds once the application has applied the rows. After the deadline, the members have to ask again. */
-    private void confirmLater(long deadlineNanos) {
-        peers.schedule(BACKLOG_POLL_INTERVAL.toNanos(), () -> {
-            boolean isPostponed = false;
-            try {
-                if (!hasBacklog.getAsBoolean()) {
-                    unconfirmed.forEach(member -> peers.send(member, buckets()));
-                } else if (peers.nanoTime() - deadlineNanos < 0) {
-                    confirmLater(deadlineNanos);
-                    isPostponed = true;
-                }
-            } finally {
-                if (!isPostponed) {
-                    unconfirmed.clear();
-                }
-            }
-        });
     }
 
     void buckets(Buckets theirs) {
