@@ -26,6 +26,7 @@ import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -156,7 +157,10 @@ class RevocationTest {
 
     private Link dial(byte[] key) throws Exception {
         var silent = (LinkListener) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {LinkListener.class}, (_, _, _) -> null);
+                getClass().getClassLoader(),
+                new Class<?>[] {LinkListener.class},
+                (proxy, method, arguments) ->
+                        method.isDefault() ? InvocationHandler.invokeDefault(proxy, method, arguments) : null);
         var identity = new Links.Identity("probe-" + probes++, label, keep(KeyRing.of(key)));
         return keep(Links.start(identity, LinkSettings.NONE, silent, System::nanoTime, host.random(), 1 << 28))
                 .dial(List.of(VICTIM), "victim", Duration.ofSeconds(10))
