@@ -87,14 +87,18 @@ public final class Host {
 
     /** Prepares an {@code overlay-node} command. A node with TUN workloads needs {@link Jvm#asRoot}. */
     public Jvm overlayNode(String... arguments) {
+        return javaWithDunlin(Main.class, arguments).label("overlay-node " + String.join(" ", arguments));
+    }
+
+    /** Prepares a JVM that has the class path of the tests, and thus all of Dunlin. */
+    public Jvm javaWithDunlin(Class<?> main, String... arguments) {
         List<Path> classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .map(entry -> Path.of(entry).toAbsolutePath())
                 .filter(Files::exists)
                 .toList();
-        return java(classPath, Main.class.getName(), arguments)
+        return java(classPath, main.getName(), arguments)
                 .on(Jdk.TESTED.isOlderThanBuild() ? Jdk.BUILD : Jdk.TESTED)
-                .options("--enable-native-access=ALL-UNNAMED")
-                .label("overlay-node " + String.join(" ", arguments));
+                .options("--enable-native-access=ALL-UNNAMED");
     }
 
     boolean isNamespace() {

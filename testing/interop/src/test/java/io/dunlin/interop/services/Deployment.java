@@ -3,6 +3,7 @@ package io.dunlin.interop.services;
 import static java.util.stream.Collectors.joining;
 
 import io.dunlin.interop.lab.Child;
+import io.dunlin.interop.lab.CpuQuota;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Lab;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.dunlin.interop.services;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.interop.lab.CpuQuota;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.interop.services.Caller.Kind;
 import java.io.IOException;

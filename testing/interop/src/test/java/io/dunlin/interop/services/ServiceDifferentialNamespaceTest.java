@@ -2,6 +2,7 @@ package io.dunlin.interop.services;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.dunlin.interop.lab.CpuQuota;
 import io.dunlin.interop.lab.Lab;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
