@@ -24,8 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -54,11 +54,9 @@ final class PodFirewall implements HostFirewall, SharedAddress {
     private final HostConnections hostConnections = new HostConnections();
     private final LongAdder encrypted = new LongAdder();
     private final AtomicLong refused = new AtomicLong();
-    private final AtomicReference<@Nullable FailedCall> failedCall = new AtomicReference<>();
+    private final FailingCalls failingCalls = new FailingCalls(System::nanoTime);
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
     private volatile @Nullable InetSocketAddress latestRefused;
-
-    /** The latest call to a strict pod that a fault has prevented. */
-    private record FailedCall(String message, long at) {}
 
     PodFirewall(
             InetAddress own,
@@ -92,7 +90,11 @@ final class PodFirewall implements HostFirewall, SharedAddress {
 
     @Override
     public Choice choose(InetSocketAddress destination) throws SocketException {
-        return switch (dispatcher.apply(destination)) {
+        Decision decision = dispatcher.apply(destination);
+        if (!(decision instanceof Decision.Refused)) {
+            failingCalls.onSuccess(destination);
+        }
+        return switch (decision) {
             case Decision.Encrypted(var target) -> {
                 encrypted.increment();
                 // The overlay would check a host name against its own names.
@@ -106,8 +108,11 @@ final class PodFirewall implements HostFirewall, SharedAddress {
                 yield new Choice(false, target);
             }
             case Decision.Refused(var message, boolean isFault) -> {
-                if (isFault && failedCall.getAndSet(new FailedCall(message, System.nanoTime())) == null) {
-                    Console.warn("calls fail, because " + message);
+                if (isFault) {
+                    failingCalls.onFailure(destination, message);
+                    if (!hasWarned.getAndSet(true)) {
+                        Console.warn("calls fail, because " + message);
+                    }
                 }
                 throw new ConnectException("Connection refused: " + message);
             }
@@ -200,10 +205,7 @@ final class PodFirewall implements HostFirewall, SharedAddress {
     List<Problem> problems(Duration within) {
         var problems = new ArrayList<Problem>();
         unencrypted.faults(within).reversed().forEach(entry -> problems.add(PodProblems.ofClearText(entry)));
-        FailedCall latest = failedCall.get();
-        if (latest != null && System.nanoTime() - latest.at() <= within.toNanos()) {
-            problems.add(PodProblems.ofFailedCall(latest.message()));
-        }
+        failingCalls.latestCause(within).map(PodProblems::ofFailedCall).ifPresent(problems::add);
         return problems;
     }
 

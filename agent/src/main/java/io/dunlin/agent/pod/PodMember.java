@@ -46,9 +46,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -100,8 +97,7 @@ public final class PodMember implements Closeable {
     /** Supervises the threads that the pod has besides its node's. The watch starts before the node, to save time. */
     private final Supervisor supervisor = Supervision.outsideNode();
 
-    /** The tasks for which the pod's thread starts a thread, so that they inherit nothing from the program's. */
-    private final BlockingQueue<Runnable> spawned = new LinkedBlockingQueue<>();
+    private final PodTasks tasks = new PodTasks(supervisor);
 
     // Confined to the pod's thread.
     private final Set<String> reported = new HashSet<>();
@@ -168,7 +164,7 @@ public final class PodMember implements Closeable {
         node.checkKeys(keys);
         node.node().supervisor().include(supervisor);
         // The rules run on the data path, which must not wait for standard error.
-        this.rules = new PodRules(options.policy(), line -> spawn(() -> Console.warn(line)));
+        this.rules = new PodRules(options.policy(), line -> tasks.execute(() -> Console.warn(line)));
         this.dispatcher = new Dispatcher(
                 address,
                 new PairedAgents(),
@@ -176,7 +172,7 @@ public final class PodMember implements Closeable {
                 System::nanoTime,
                 new SplittableRandom());
 
-        this.firewall = new PodFirewall(address, options, watch::view, this::decide, rules, this::spawn);
+        this.firewall = new PodFirewall(address, options, watch::view, this::decide, rules, tasks);
         node.node().health().include(() -> PodProblems.ofView(watch.problems()));
         node.node().health().include(() -> firewall.problems(FAULT_LIFETIME));
         var _ = sockets().withTcp(tcp -> {
@@ -184,6 +180,7 @@ public final class PodMember implements Closeable {
             return tcp;
         });
         Loop loop = supervisor.platformLoop("dunlin-pod-timer", Loop.OnFailure.RESTART, this::step);
+        resources.add(tasks::close);
         resources.add(loop::stop);
         loop.start();
         if (listener.isPresent()) {
@@ -253,19 +250,12 @@ public final class PodMember implements Closeable {
         return node.endpoint().socketHost();
     }
 
-    private void spawn(Runnable task) {
-        spawned.add(task);
-    }
-
     private boolean step() throws InterruptedException {
         if (nextTick - System.nanoTime() <= 0) {
             nextTick = System.nanoTime() + TICK.toNanos();
             tick();
         }
-        Runnable task = spawned.poll(nextTick - System.nanoTime(), TimeUnit.NANOSECONDS);
-        if (task != null) {
-            supervisor.spawn("dunlin-probe", task);
-        }
+        tasks.startNext(nextTick - System.nanoTime());
         return true;
     }
 

@@ -63,23 +63,25 @@ public final class StatusSocket {
             throws IOException {
         var purpose = new SocketFile.Purpose("status socket", "the agent's volume", "another JVM");
         return LocalServer.start(
-                supervisor,
-                "dunlin-status",
-                socket,
-                purpose,
-                new SecureRandom(),
-                MAX_CLIENTS,
-                TIMEOUT,
-                (server, client) -> {
-                    var in = new DataInputStream(Channels.newInputStream(client));
-                    int request = server.withTimeout(client, in::read);
-                    String reply = request == EXPLAIN
-                            ? explanation(
-                                    server.withTimeout(client, in::read),
-                                    explainer.explain(server.withTimeout(client, in::readUTF)))
-                            : status(request, status.get());
-                    var _ = server.withTimeout(client, () -> client.write(ByteBuffer.wrap(reply.getBytes(UTF_8))));
-                });
+                        supervisor,
+                        "dunlin-status",
+                        socket,
+                        purpose,
+                        new SecureRandom(),
+                        MAX_CLIENTS,
+                        TIMEOUT,
+                        (server, client) -> {
+                            var in = new DataInputStream(Channels.newInputStream(client));
+                            int request = server.withTimeout(client, in::read);
+                            String reply = request == EXPLAIN
+                                    ? explanation(
+                                            server.withTimeout(client, in::read),
+                                            explainer.explain(server.withTimeout(client, in::readUTF)))
+                                    : status(request, status.get());
+                            var _ = server.withTimeout(
+                                    client, () -> client.write(ByteBuffer.wrap(reply.getBytes(UTF_8))));
+                        })
+                .answerWithoutThread();
     }
 
     private static String status(int form, PodStatus status) throws IOException {

@@ -1,23 +1,33 @@
 package io.dunlin.overlay.pairs;
 
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * An answer that connections wait for. They share one deadline, so a peer that has stopped delays only the first few.
  * Thread-safe.
  */
 final class Pending {
-    private final CountDownLatch done = new CountDownLatch(1);
+    // A latch loses its timeout if the heap is full, and a monitor would pin the program's virtual threads on Java 21.
+    private final Lock lock = new ReentrantLock();
+    private final Condition completed = lock.newCondition();
     private final long deadline;
+    private boolean isComplete;
 
     Pending(Duration patience) {
         this.deadline = System.nanoTime() + patience.toNanos();
     }
 
     void complete() {
-        done.countDown();
+        lock.lock();
+        try {
+            isComplete = true;
+            completed.signalAll();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
@@ -26,15 +36,18 @@ final class Pending {
      */
     boolean await() {
         boolean isInterrupted = false;
+        lock.lock();
         try {
-            while (true) {
+            while (!isComplete && deadline - System.nanoTime() > 0) {
                 try {
-                    return done.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                    var _ = completed.awaitNanos(deadline - System.nanoTime());
                 } catch (InterruptedException _) {
                     isInterrupted = true;
                 }
             }
+            return isComplete;
         } finally {
+            lock.unlock();
             if (isInterrupted) {
                 Thread.currentThread().interrupt();
             }
