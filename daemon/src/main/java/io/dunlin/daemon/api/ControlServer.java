@@ -111,7 +111,15 @@ public final class ControlServer implements AutoCloseable {
         var control = new ControlServer(routes);
         try {
             control.server = LocalServer.start(
-                    supervisor, "control", path, PURPOSE, new SecureRandom(), MAX_CONNECTIONS, timeout, control::serve);
+                            supervisor,
+                            "control",
+                            path,
+                            PURPOSE,
+                            new SecureRandom(),
+                            MAX_CONNECTIONS,
+                            timeout,
+                            control::serve)
+                    .answerWithoutThread();
             return control;
         } catch (SocketTakenException e) {
             throw new BadInput(e);
@@ -197,6 +205,12 @@ public final class ControlServer implements AutoCloseable {
             throws IOException {
         if (route.kind() != Operation.Kind.QUERY && client.isReadOnly()) {
             throw new BadInput("request " + route.name() + " cannot be sent with GET: use POST");
+        }
+        if (route.kind() != Operation.Kind.QUERY && server.isShortOfThreads()) {
+            client.sendError(
+                    HttpStatus.SERVICE_UNAVAILABLE,
+                    "the node cannot start a thread for this request: raise its limit on processes, or free memory");
+            return;
         }
         ConcurrencyLimiter lane = switch (route.kind()) {
             case QUERY -> queries;

@@ -16,6 +16,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server on a Unix socket. It accepts connections on one platform thread, and handles each connection on a thread of
@@ -47,6 +48,8 @@ public final class LocalServer implements AutoCloseable {
     private final Service service;
     private final Connections connections;
     private final ScheduledThreadPoolExecutor timers;
+    private volatile boolean answersWithoutThread;
+    private volatile @Nullable Thread acceptingThread;
 
     /** Handles one connection, which is closed afterwards. */
     @FunctionalInterface
@@ -127,12 +130,32 @@ public final class LocalServer implements AutoCloseable {
                 supervisor.spawn(name + "-connection", () -> serve(connection));
                 isServed = true;
             }
+        } catch (RejectedExecutionException e) {
+            if (answersWithoutThread) {
+                acceptingThread = Thread.currentThread();
+                serve(connection);
+            }
+            throw e;
         } finally {
             if (!isServed) {
                 connections.remove(connection);
                 connection.close();
             }
         }
+    }
+
+    /**
+     * Makes the accepting thread serve a connection itself if no other can start, so that a status can report just that.
+     * The service must then answer only {@linkplain #isShortOfThreads brief requests}.
+     */
+    public LocalServer answerWithoutThread() {
+        answersWithoutThread = true;
+        return this;
+    }
+
+    /** Returns whether the current request keeps all other clients waiting. */
+    public boolean isShortOfThreads() {
+        return Thread.currentThread().equals(acceptingThread);
     }
 
     private void serve(SocketChannel connection) {

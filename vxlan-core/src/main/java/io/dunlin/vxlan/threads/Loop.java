@@ -164,6 +164,7 @@ public final class Loop {
         }
         throwIfInjected();
         failures.onSuccess();
+        supervisor.startDeferredTimers();
         log();
         return continues;
     }

@@ -23,6 +23,7 @@ public final class Supervisor {
     private final BiConsumer<String, Throwable> log;
     private final Set<Loop> loops = ConcurrentHashMap.newKeySet();
     private final List<Supervisor> included = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<SupervisedTimer> deferredTimers = new CopyOnWriteArrayList<>();
     private volatile @Nullable Consumer<Fault> fatalHandler;
     private volatile boolean isClosed;
 
@@ -107,7 +108,9 @@ public final class Supervisor {
     /** Returns the current faults. One that is not fatal disappears when its loop has recovered. */
     public List<Fault> faults() {
         var faults = new ArrayList<Fault>();
-        loops().forEach(loop -> loop.fault().ifPresent(faults::add));
+        loops.forEach(loop -> loop.fault().ifPresent(faults::add));
+        deferredTimers.forEach(timer -> timer.fault().ifPresent(faults::add));
+        included.forEach(other -> faults.addAll(other.faults()));
         return faults;
     }
 
@@ -139,6 +142,21 @@ public final class Supervisor {
 
     void remove(Loop loop) {
         loops.remove(loop);
+    }
+
+    void defer(SupervisedTimer timer) {
+        deferredTimers.addIfAbsent(timer);
+    }
+
+    /** Retries the timers whose thread could not start. It does not allocate while there are none. */
+    void startDeferredTimers() {
+        if (!deferredTimers.isEmpty()) {
+            deferredTimers.forEach(SupervisedTimer::tryToStart);
+            deferredTimers.removeIf(SupervisedTimer::hasStarted);
+        }
+        for (int i = 0; i < included.size(); i++) {
+            included.get(i).startDeferredTimers();
+        }
     }
 
     /** Starts a thread. Its refusal becomes an exception, because callers release their resources after those. */
