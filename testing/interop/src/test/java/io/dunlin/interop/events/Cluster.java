@@ -15,7 +15,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Two members of one entrance, each of which is the only backend of a service, and calls the other's. */
-final class Cluster implements AutoCloseable {
+final class Cluster {
     static final String KEY = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
     static final String FIRST_SERVICE = "web";
     static final String SECOND_SERVICE = "db";
@@ -43,6 +43,7 @@ final class Cluster implements AutoCloseable {
     private Duration skipped = Duration.ZERO;
 
     Cluster(Lab lab, Entrance entrance) {
+        Lab.assumeNamespaces("gcc", "nft", "prlimit");
         this.lab = lab;
         this.entrance = entrance;
     }
@@ -105,7 +106,7 @@ final class Cluster implements AutoCloseable {
         var shim = new Shim(lab, host);
         shim.setSkipped(skipped);
         host.write(Member.KEY_FILE, KEY);
-        return new Member(entrance, host, shim);
+        return new Member(lab, entrance, host, shim);
     }
 
     private void launch(Member member, String service, String target) throws IOException {
@@ -147,12 +148,6 @@ final class Cluster implements AutoCloseable {
         member.start(daemon);
         Path resolver = Path.of("/etc/netns").resolve(namespace.getFileName()).resolve("resolv.conf");
         Await.await(Observer.LIMIT, member.process()::output, () -> Files.exists(resolver));
-        member.startWorkload(workload.java(Workload.class, target)
-                .on(Jdk.BUILD));
-    }
-
-    @Override
-    public void close() {
-        members.forEach(Member::destroy);
+        member.startWorkload(workload.java(Workload.class, target).on(Jdk.BUILD));
     }
 }

@@ -3,7 +3,7 @@ package io.dunlin.interop.events;
 import io.dunlin.interop.lab.Lab;
 
 /**
- * The contract of every {@link Entrance}, for every {@link Event}:
+ * What an {@link Entrance} promises for an {@link Event}:
  *
  * <ol>
  *   <li>While calls keep failing because of Dunlin, a problem says why.
@@ -13,18 +13,14 @@ import io.dunlin.interop.lab.Lab;
  *
  * <p>Throughout, no member exits or fails its liveness probe.
  */
-final class Contract {
-    private Contract() {}
-
-    static void check(Lab lab, Entrance entrance, Event event) throws Exception {
-        Lab.assumeNamespaces("gcc", "nft", "prlimit");
-        System.out.println(event + " for " + entrance);
-        try (var cluster = new Cluster(lab, entrance)) {
-            cluster.start();
-            var observer = new Observer(cluster);
-            observer.awaitHealth();
-            event.happen(cluster, observer);
-            observer.awaitRecovery();
-        }
+record Contract(Event event, Entrance entrance) {
+    void check(Lab lab) throws Exception {
+        System.out.println(this);
+        var cluster = new Cluster(lab, entrance);
+        cluster.start();
+        var observer = new Observer(cluster);
+        observer.awaitHealth();
+        event.happen(cluster, observer);
+        observer.awaitRecovery();
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.interop.events;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.dunlin.interop.lab.CpuQuota;
@@ -28,7 +29,8 @@ enum Event {
         @Override
         void happen(Cluster cluster, Observer observer) throws Exception {
             cluster.first().shim().refuseThreads(true);
-            restartPeer(cluster, observer, "cannot start thread|native thread");
+            restartPeer(cluster, observer, "native thread");
+            assertThat(cluster.first().problems()).as("the status").isPresent();
             cluster.first().shim().refuseThreads(false);
         }
     },
@@ -59,7 +61,7 @@ enum Event {
         @Override
         void happen(Cluster cluster, Observer observer) throws Exception {
             cluster.partition(true);
-            observer.awaitProblem(SILENCE + "|API server");
+            observer.watch(SHORTAGE.multipliedBy(2)); // Skipped time looks like a pause, which gossip excuses.
             observer.fastForward(Duration.ofHours(13));
             observer.awaitProblem(SILENCE);
             cluster.partition(false);
@@ -82,7 +84,7 @@ enum Event {
             cluster.replaceFirst();
             // The hosts of nodes and daemons may be repaired, so a missing one stays a problem for an hour.
             if (cluster.entrance() == Entrance.NODE || cluster.entrance() == Entrance.DAEMON) {
-                observer.awaitCallsOrProblem("(?!)");
+                observer.awaitCalls();
                 cluster.skip(Duration.ofHours(1));
             }
         }
@@ -94,7 +96,7 @@ enum Event {
             if (cluster.entrance().followsKeyFile()) {
                 observer.fastForward(Duration.ofHours(2)); // The old key, and those of the data path, last a while.
             }
-            observer.awaitProblem("\\bkey\\b");
+            observer.awaitProblem("another key|no key|keys differ|different key");
             changeKey(cluster, Cluster.KEY);
         }
     },
@@ -127,7 +129,8 @@ enum Event {
     };
 
     /** What a member says about a peer that does not answer. */
-    private static final String SILENCE = "not responding|none of its seeds|is unreachable|get no response|not answered|did not complete";
+    private static final String SILENCE =
+            "not responding|none of its seeds|is unreachable|get no response|not answered|did not complete";
 
     /** Long enough for each periodic task to run into a shortage. */
     private static final Duration SHORTAGE = Duration.ofSeconds(6);

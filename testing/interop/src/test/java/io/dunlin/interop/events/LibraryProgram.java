@@ -1,6 +1,5 @@
 package io.dunlin.interop.events;
 
-import java.util.stream.Collectors;
 import io.dunlin.node.AllocationTimeoutException;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
@@ -18,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a {@link Workload} on an {@code Overlay} or an {@code OverlayNode}, with the files of its working directory. */

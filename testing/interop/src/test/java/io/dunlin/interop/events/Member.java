@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Jvm;
+import io.dunlin.interop.lab.Lab;
 import io.dunlin.node.Problem;
 import io.dunlin.testkit.OrdinaryUser;
 import io.dunlin.testkit.Program;
@@ -39,19 +40,14 @@ final class Member {
     /** Whether the program reads commands, which it does not while it is paused or keeps up a shortage. */
     private boolean isListening;
 
-    Member(Entrance entrance, Host host, Shim shim) throws IOException {
+    private boolean isPaused;
+
+    Member(Lab lab, Entrance entrance, Host host, Shim shim) throws IOException {
         this.entrance = entrance;
         this.host = host;
         this.shim = shim;
         String options = "size=24m,mode=700,uid=" + (entrance == Entrance.DAEMON ? 0 : OrdinaryUser.ID);
-        run(
-                "mount",
-                "-t",
-                "tmpfs",
-                "-o",
-                options,
-                "tmpfs",
-                Files.createDirectory(disk()).toString());
+        lab.mountTmpfs(disk(), options);
     }
 
     Host host() {
@@ -92,6 +88,7 @@ final class Member {
 
     void pause(boolean isPaused) {
         run("sh", "-c", "kill -" + (isPaused ? "STOP " : "CONT ") + process().pid());
+        this.isPaused = isPaused;
         isListening = !isPaused;
     }
 
@@ -152,7 +149,10 @@ final class Member {
     }
 
     /** Returns the problems as a user of the entrance gets them, or empty if there is no answer. */
-    Optional<List<Problem>> problems() throws InterruptedException {
+    Optional<List<Problem>> problems() {
+        if (isPaused) {
+            return Optional.empty();
+        }
         return switch (entrance) {
             case NODE, OVERLAY -> isListening ? Status.parse(ask(process(), "status")) : Optional.empty();
             case POD -> Status.ask(disk().resolve("status.sock"), "J");
@@ -166,14 +166,13 @@ final class Member {
         return program.awaitValue(command + " -> ");
     }
 
-    /** Kills the processes, and removes the disk. */
+    /** Kills the processes. */
     void destroy() {
         for (Child child : new Child[] {process, separateWorkload}) {
             if (child != null) {
                 child.kill();
             }
         }
-        run("umount", "--lazy", disk().toString());
     }
 
     private static void run(String... command) {

@@ -32,8 +32,9 @@ final class Observer {
      *
      * @param failures why the calls of those members that can tell have failed
      * @param silent the members that have not reported their problems
+     * @param green the members whose calls fail, although they report no problem
      */
-    private record Sight(List<String> failures, List<Problem> problems, List<String> silent) {
+    private record Sight(List<String> failures, List<Problem> problems, List<String> silent, List<String> green) {
         boolean callsWork() {
             return failures.isEmpty();
         }
@@ -44,9 +45,10 @@ final class Observer {
 
         boolean explains(String cause) {
             var pattern = Pattern.compile(cause);
-            return problems.stream()
-                    .anyMatch(problem -> pattern.matcher(problem.subject() + ": " + problem.detail())
-                            .find());
+            return green.isEmpty()
+                    && problems.stream()
+                            .anyMatch(problem -> pattern.matcher(problem.subject() + ": " + problem.detail())
+                                    .find());
         }
     }
 
@@ -54,7 +56,7 @@ final class Observer {
         this.cluster = cluster;
     }
 
-    void awaitAnswer(Member member) throws InterruptedException {
+    void awaitAnswer(Member member) {
         while (member.problems().isEmpty()) {
             assertThat(member.process().isAlive() && elapsedSince(start).compareTo(LIMIT) < 0)
                     .as("%s starts", member.host().name())
@@ -64,13 +66,13 @@ final class Observer {
     }
 
     /** Lets an event last. */
-    void watch(Duration time) throws InterruptedException {
+    void watch(Duration time) {
         long since = System.nanoTime();
         await("the time to pass", _ -> elapsedSince(since).compareTo(time) >= 0);
     }
 
     /** Lets an event last on the members' clocks, which advance in growing steps, so that each timeout has its turn. */
-    void fastForward(Duration time) throws InterruptedException {
+    void fastForward(Duration time) {
         for (Duration passed = Duration.ZERO; passed.compareTo(time) < 0; ) {
             Duration step = passed.dividedBy(4).plusSeconds(1);
             cluster.skip(step);
@@ -79,19 +81,25 @@ final class Observer {
         }
     }
 
-    /** Waits until calls fail, and a problem matches the regular expression. */
-    void awaitProblem(String cause) throws InterruptedException {
+    /** Waits until new calls work. */
+    void awaitCalls() {
+        forgetCalls();
+        await("calls to work", Sight::callsWork);
+    }
+
+    /** Waits until calls fail, each caller has a problem, and one of these matches the regular expression. */
+    void awaitProblem(String cause) {
         await("failing calls, and a problem like " + cause, sight -> !sight.callsWork() && sight.explains(cause));
     }
 
     /** Waits until new calls work, or a problem matches the regular expression. */
-    void awaitCallsOrProblem(String cause) throws InterruptedException {
+    void awaitCallsOrProblem(String cause) {
         forgetCalls();
         await("calls to work, or a problem like " + cause, sight -> sight.callsWork() || sight.explains(cause));
     }
 
     /** Waits until new calls work, and then until no problem is left. */
-    void awaitRecovery() throws InterruptedException {
+    void awaitRecovery() {
         forgetCalls();
         if (!await("calls to work", Sight::callsWork).isHealthy()) {
             cluster.skip(AFTERMATH);
@@ -100,7 +108,7 @@ final class Observer {
     }
 
     /** Waits until new calls work, and there is no problem at the same time. */
-    void awaitHealth() throws InterruptedException {
+    void awaitHealth() {
         forgetCalls();
         await("calls to work without problems", sight -> sight.callsWork() && sight.isHealthy());
     }
@@ -109,7 +117,7 @@ final class Observer {
         cluster.members().stream().filter(Member::isListening).forEach(Member::forgetCalls);
     }
 
-    private Sight await(String expectation, Predicate<Sight> isMet) throws InterruptedException {
+    private Sight await(String expectation, Predicate<Sight> isMet) {
         print("waiting for " + expectation);
         long since = System.nanoTime();
         Sight sight = look();
@@ -122,9 +130,9 @@ final class Observer {
         return sight;
     }
 
-    private Sight look() throws InterruptedException {
+    private Sight look() {
         LockSupport.parkNanos(INTERVAL.toNanos());
-        var sight = new Sight(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        var sight = new Sight(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         var text = new StringBuilder();
         for (Member member : cluster.members()) {
             String name = member.host().name();
@@ -134,6 +142,9 @@ final class Observer {
             Optional<List<Problem>> problems = member.problems();
             problems.ifPresentOrElse(
                     sight.problems()::addAll, () -> sight.silent().add(name));
+            if (failure.isPresent() && problems.equals(Optional.of(List.of()))) {
+                sight.green().add(name);
+            }
             text.append("\n    " + name + ": " + failure.orElse("no failing calls") + "; "
                     + problems.map(List::toString).orElse("no status"));
         }

@@ -26,7 +26,7 @@ final class Status {
     private Status() {}
 
     /** Sends a request to a Unix socket. Returns empty if no status comes back in time. */
-    static Optional<List<Problem>> ask(Path socket, String request) throws InterruptedException {
+    static Optional<List<Problem>> ask(Path socket, String request) {
         var reply = new FutureTask<>(() -> {
             try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
                 channel.write(UTF_8.encode(request));
@@ -38,6 +38,8 @@ final class Status {
             return parse(reply.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         } catch (ExecutionException | TimeoutException _) {
             return Optional.empty();
+        } catch (InterruptedException e) {
+            throw new AssertionError("interrupted while asking " + socket, e);
         } finally {
             reply.cancel(true);
         }

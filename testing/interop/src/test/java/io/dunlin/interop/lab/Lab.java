@@ -46,6 +46,7 @@ public final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAll
 
     private final List<Child> children = new CopyOnWriteArrayList<>();
     private final Map<Path, Path> copies = new HashMap<>();
+    private final List<Path> mounts = new ArrayList<>();
     private final Thread closeAtExit = new Thread(this::close, "lab-cleanup");
     private @Nullable Path directory;
     private @Nullable NamespaceLab namespaces;
@@ -154,6 +155,14 @@ public final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAll
         });
     }
 
+    /** Creates a directory that is a file system in memory, with mount options such as {@code size=1m}. Needs root. */
+    public synchronized void mountTmpfs(Path path, String options) throws IOException {
+        String target = Files.createDirectory(path).toString();
+        Program.run(Child.TIMEOUT, List.of("mount", "-t", "tmpfs", "-o", options, "tmpfs", target))
+                .orFail();
+        mounts.add(path);
+    }
+
     private static void makeReadable(Path path) throws IOException {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
@@ -221,6 +230,12 @@ public final class Lab implements BeforeAllCallback, AfterEachCallback, AfterAll
         if (namespaces != null) {
             namespaces.close();
             namespaces = null;
+        }
+        while (!mounts.isEmpty()) {
+            Program.run(
+                            Child.TIMEOUT,
+                            List.of("umount", "--lazy", mounts.removeLast().toString()))
+                    .orFail();
         }
         if (directory != null) {
             Program.run(Child.TIMEOUT, List.of("rm", "-rf", directory.toString()))

@@ -13,7 +13,6 @@ import io.dunlin.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -199,44 +198,6 @@ class PodNamespaceTest {
                 .contains("pod web is strict, and its JVM does not listen");
         assertThat(ask(caller, "send " + WEB + ":9")).contains("UDP is not encrypted");
         assertThat(status(web)).contains("refused outsiders: 3", "1 not allowed, the latest from pod client");
-    }
-
-    @Test
-    void aPodPairsAgainAfterItsProgramHasUsedAllDescriptors() throws IOException {
-        Lab.assumeNamespaces("prlimit");
-        prepare("strict");
-        Child server = member(web, "strict").start();
-        var _ = ask(server, "listen socket 0.0.0.0:8080");
-        assertThat(ask(server, "limit-descriptors")).isEqualTo("0");
-        assertThat(ask(server, "take-descriptors")).contains("Too many open files");
-
-        Child caller = member(client, "permissive").start();
-        while (!server.output().contains("thread dunlin-sessions")) {
-            var _ = ask(server, "take-descriptors"); // The JVM may have closed one of its own.
-            var _ = ask(caller, "call socket " + SERVICE + " /");
-        }
-        var _ = ask(server, "return-descriptors");
-
-        awaitEncryptedCall(caller);
-        Await.await(() -> !status(web).contains("thread dunlin-sessions"));
-    }
-
-    @Test
-    void noThreadOfAPodEndsWhileItsHeapIsFull() throws IOException {
-        prepare("strict");
-        Child caller = member(client, "permissive")
-                .options("-Xmx128m", "-XX:+UseSerialGC")
-                .start();
-        var _ = ask(member(web, "strict").start(), "listen socket 0.0.0.0:8080");
-        awaitEncryptedCall(caller);
-
-        assertThat(ask(caller, "fill-heap")).isEqualTo("[]");
-        awaitEncryptedCall(caller);
-        // A loop that hangs after its failures would remain a problem for a minute.
-        Await.await(
-                Duration.ofSeconds(40),
-                () -> status(client),
-                () -> !status(client).contains("problem: thread"));
     }
 
     @Test

@@ -29,8 +29,6 @@ public final class PodProgram {
     private static final int TIMEOUT_MILLIS = 20_000;
     private static final String REQUEST = "GET %s HTTP/1.1\r\n\r\n";
 
-    private static final PodFaults FAULTS = new PodFaults();
-
     private PodProgram() {}
 
     /** A connection of any API. */
@@ -81,10 +79,6 @@ public final class PodProgram {
                         .map(NetworkInterface::getName)
                         .sorted()
                         .toList();
-            case "limit-descriptors" -> PodFaults.limitDescriptors();
-            case "take-descriptors" -> FAULTS.takeDescriptors();
-            case "return-descriptors" -> FAULTS.returnDescriptors();
-            case "fill-heap" -> FAULTS.fillHeap();
             case "fail-loops" -> PodFaults.failLoops();
             case "listen" -> listen(words[1], address(words[2]));
             case "call" -> call(connect(words[1], address(words[2])), words[3]);
