@@ -23,7 +23,6 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -76,10 +75,10 @@ record GossipAssembly(
         // Before Java 23, the generators of RandomGeneratorFactory are services that some class loaders cannot see.
         RandomGenerator random = new SplittableRandom(entropy.nextLong());
         TableLimits limits = config.tables();
-        BooleanSupplier hasBacklog = listener instanceof NonBlocking node ? node::hasBacklog : () -> false;
+        NonBlocking node = listener instanceof NonBlocking own ? own : NonBlocking.NO_NODE;
         Tables tables = limits == null
                 ? null
-                : new Tables(config.name(), clock, random, limits.within(maxHeap), thread.callbacks(), hasBacklog);
+                : new Tables(config.name(), clock, random, limits.within(maxHeap), thread.callbacks(), node);
         TurningKeys keys = config.keyRing() == null ? null : new TurningKeys(config.keyRing());
         Router router = null;
         if (routing != null && transport instanceof SocketTransport sockets) {

@@ -4,6 +4,7 @@ import io.dunlin.gossip.callbacks.Callback;
 import io.dunlin.gossip.callbacks.Callbacks;
 import io.dunlin.gossip.forwarding.RoutingDrop;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.routing.NonBlocking;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Refused;
@@ -54,6 +55,13 @@ final class ListenerDispatcher implements Observer {
                 newMembers.stream()
                         .map(member -> member.name() + " at " + HostPort.text(member.address()))
                         .collect(Collectors.joining(", ")));
+    }
+
+    @Override
+    public void memberRefused(int maxMembers) {
+        if (listener instanceof NonBlocking node) {
+            node.memberRefused(maxMembers);
+        }
     }
 
     @Override

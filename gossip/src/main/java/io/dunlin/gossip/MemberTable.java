@@ -180,6 +180,10 @@ final class MemberTable {
         return size >= maxMembers;
     }
 
+    int maxMembers() {
+        return maxMembers;
+    }
+
     /**
      * Returns the next member in probe order that matches {@code filter}, or null if there is none. The order is
      * shuffled after each round, so members are probed about equally often but at unpredictable times.

@@ -36,6 +36,9 @@ interface Observer {
      */
     default void merged(List<Member> newMembers) {}
 
+    /** Called each time that a new member is ignored, because the member table has reached its limit. */
+    default void memberRefused(int maxMembers) {}
+
     /** Called once when a member of another cluster is found at the address of a seed or of a former member. */
     default void skipped(String report) {}
 

@@ -223,6 +223,11 @@ final class Protocol {
             clock.run(() -> layer.departed(member));
             clock.run(() -> observer.departed(member));
         }
+
+        @Override
+        public void memberRefused(int maxMembers) {
+            clock.run(() -> observer.memberRefused(maxMembers));
+        }
     }
 
     /**

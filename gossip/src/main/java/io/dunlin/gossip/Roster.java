@@ -407,6 +407,7 @@ final class Roster {
             drops.count(DropReason.NAME, "", from);
         } else if (known == null && table.isFull()) {
             drops.count(DropReason.TABLE_FULL, alive.node(), from);
+            observer.memberRefused(table.maxMembers());
         } else if (!isReachable(alive.address())) {
             drops.count(DropReason.ADDRESS, alive.node() + " at " + alive.address(), from);
         } else if (!isValidRange(alive.versions())) {

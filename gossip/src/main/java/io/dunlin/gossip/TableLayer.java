@@ -1,6 +1,7 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.envelope.NodeIds;
+import io.dunlin.gossip.routing.NonBlocking;
 import io.dunlin.gossip.table.RowRange;
 import io.dunlin.gossip.table.TableCodec;
 import io.dunlin.gossip.table.TableMessage;
@@ -17,7 +18,6 @@ import io.dunlin.gossip.wire.ProtocolException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,8 @@ final class TableLayer implements Layer {
     private final Clock clock;
     private final RandomGenerator random;
     private final TableStore store;
-    private final BooleanSupplier hasBacklog;
+    private final TableLimits limits;
+    private final NonBlocking node;
     private @Nullable Running running;
 
     private volatile TableStats stats = new TableStats(0, 0, 0, 0, 0, 0);
@@ -54,7 +55,7 @@ final class TableLayer implements Layer {
     /** The components that communicate with peers, created by {@link #start}. */
     private record Running(TablePeers peers, RowGossip gossip, RowFetch fetch, TableSync sync, RowServer server) {}
 
-    TableLayer(String localName, Clock clock, RandomGenerator random, TableLimits limits, BooleanSupplier hasBacklog) {
+    TableLayer(String localName, Clock clock, RandomGenerator random, TableLimits limits, NonBlocking node) {
         int bytes = TableCodec.utf8Length(localName);
         if (bytes < 1 || bytes > TableCodec.MAX_NAME) {
             throw new IllegalArgumentException("invalid member name of " + bytes + " bytes (expected 1 to "
@@ -63,7 +64,8 @@ final class TableLayer implements Layer {
         this.localName = localName;
         this.clock = clock;
         this.random = random;
-        this.hasBacklog = hasBacklog;
+        this.limits = limits;
+        this.node = node;
         this.store = new TableStore(localName, Math.max(1, clock.currentTimeMillis()), limits);
         this.ownGeneration = store.local().generation();
     }
@@ -91,6 +93,9 @@ final class TableLayer implements Layer {
     PutResult put(String table, String key, Bytes value) {
         long version = store.local().version();
         PutResult result = store.put(table, key, value, clock.nanoTime());
+        if (result instanceof PutResult.Refused) {
+            reportFull();
+        }
         spreadSince(version);
         return result;
     }
@@ -142,7 +147,7 @@ final class TableLayer implements Layer {
                 gossip.announce(owner);
             }
         });
-        var sync = new TableSync(peers, store, fetch, hasBacklog, new TableSync.Listener() {
+        var sync = new TableSync(peers, store, fetch, node::hasBacklog, new TableSync.Listener() {
             @Override
             public void apply(RowRange range) {
                 TableLayer.this.apply(range, false);
@@ -226,15 +231,22 @@ final class TableLayer implements Layer {
     }
 
     private TableStore.ApplyResult apply(RowRange range, boolean reset) {
-        var applied = isPlausible(range.generation())
-                ? store.apply(range, reset, clock.nanoTime())
-                : TableStore.ApplyResult.REFUSED;
+        if (!isPlausible(range.generation())) {
+            refused++;
+            return TableStore.ApplyResult.REFUSED;
+        }
+        var applied = store.apply(range, reset, clock.nanoTime());
         if (applied == TableStore.ApplyResult.REFUSED) {
             refused++;
+            reportFull();
         } else if (!store.isPresent(range.owner()) && running().peers.isMember(range.owner())) {
             store.joined(range.owner());
         }
         return applied;
+    }
+
+    private void reportFull() {
+        node.rowsRefused(limits.rowsPerOwner(), limits.rows(), limits.bytes());
     }
 
     /** A generation is a wall-clock time. One that is too far ahead could never be overridden by its owner. */

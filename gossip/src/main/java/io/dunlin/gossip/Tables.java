@@ -3,10 +3,10 @@ package io.dunlin.gossip;
 import static java.util.Objects.requireNonNull;
 
 import io.dunlin.gossip.callbacks.Callbacks;
+import io.dunlin.gossip.routing.NonBlocking;
 import io.dunlin.gossip.table.TableCodec;
 import io.dunlin.gossip.transport.Clock;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -24,7 +24,7 @@ public final class Tables {
 
     /** Creates tables that call their watchers on the protocol thread, as a simulation requires. */
     Tables(String localName, Clock clock, RandomGenerator random, TableLimits limits) {
-        this(localName, clock, random, limits, new Callbacks(localName, clock, null), () -> false);
+        this(localName, clock, random, limits, new Callbacks(localName, clock, null), NonBlocking.NO_NODE);
     }
 
     Tables(
@@ -33,9 +33,9 @@ public final class Tables {
             RandomGenerator random,
             TableLimits limits,
             Callbacks callbacks,
-            BooleanSupplier hasBacklog) {
+            NonBlocking node) {
         this.callbacks = callbacks;
-        this.layer = new TableLayer(localName, clock, random, limits, hasBacklog);
+        this.layer = new TableLayer(localName, clock, random, limits, node);
     }
 
     /** Returns the protocol layer that replicates these tables on top of the membership protocol. */

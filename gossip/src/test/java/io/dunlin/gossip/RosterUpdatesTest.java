@@ -214,5 +214,6 @@ class RosterUpdatesTest {
 
         assertThat(small.gossip()).containsExactly(alive("b", 6));
         assertThat(small.drops(DropReason.TABLE_FULL)).isOne();
+        assertThat(small.events).containsOnlyOnce("refused beyond 2");
     }
 }

@@ -196,6 +196,11 @@ final class ScriptedMember {
         }
 
         @Override
+        public void memberRefused(int maxMembers) {
+            events.add("refused beyond " + maxMembers);
+        }
+
+        @Override
         public void probeMissed(String member) {
             events.add("missed " + member);
         }

@@ -210,6 +210,20 @@ class TablesTest {
         assertThat(cluster.node("n3").tables.stats().rows()).isZero();
     }
 
+    /** A node reports its full tables as a problem only while the refusals are less than a minute apart. */
+    @Test
+    void rowsThatDoNotFitAreRefusedAgainWithinAMinute() {
+        start(2);
+        IntStream.range(0, 10).forEach(i -> put("n0", "k" + i, "v"));
+        cluster.limits = new TableLimits(5, 5, 1 << 20, 5, SECOND, Duration.ofHours(1));
+        Tables small = cluster.start("small").tables;
+        for (int i = 0; i < 10; i++) {
+            long before = small.stats().refused();
+            cluster.run(SECOND.multipliedBy(50));
+            assertThat(small.stats().refused()).isGreaterThan(before);
+        }
+    }
+
     @Test
     void removalsThatWereForgottenDoNotComeBack() {
         cluster.limits = new TableLimits(1000, 4000, 1 << 20, 5, SECOND, Duration.ofHours(1));

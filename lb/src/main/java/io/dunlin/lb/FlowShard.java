@@ -50,6 +50,8 @@ final class FlowShard {
     /** The lock's holder while it runs application code. Read without the lock, since a thread looks only for itself. */
     private @Nullable Thread callbackThread;
 
+    private volatile @Nullable Runnable onOverflow;
+
     private final PendingResets pendingResets = new PendingResets();
     private final FlowKey scratchKey;
     private final Handshakes handshakes;
@@ -114,6 +116,17 @@ final class FlowShard {
 
     void setCallbackThread(@Nullable Thread thread) {
         callbackThread = thread;
+    }
+
+    void onOverflow(Runnable listener) {
+        onOverflow = listener;
+    }
+
+    void reportOverflow() {
+        Runnable listener = onOverflow;
+        if (listener != null) {
+            listener.run();
+        }
     }
 
     void unlock() {

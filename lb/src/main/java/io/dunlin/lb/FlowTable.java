@@ -105,6 +105,20 @@ public final class FlowTable {
         sockets = Objects.requireNonNull(clients, "clients");
     }
 
+    /**
+     * Sets the listener for each open TCP connection that is evicted, and each flow for which there is no memory. It is not
+     * told of closed, opening and UDP flows, whose eviction is routine. It replaces the previous listener, and is called
+     * while a part of the table is locked, so it must not block, throw or use the table.
+     *
+     * @since 0.7.0
+     */
+    public void onOverflow(Runnable listener) {
+        Objects.requireNonNull(listener, "listener");
+        for (FlowShard shard : shards) {
+            shard.onOverflow(listener);
+        }
+    }
+
     /** Returns whether a flow has been idle for too long. The caller must have locked its shard. */
     boolean hasExpired(VirtualService service, FlowShard shard, int at, long nowNanos) {
         if (!service.isExpired(shard.records(), at, nowNanos)) {
@@ -264,6 +278,8 @@ public final class FlowTable {
         int record = shard.insert(key, service, vipPort, member, backendPort, ticks);
         if (record != FlowShard.NONE) {
             member.flows().incrementAndGet();
+        } else {
+            shard.reportOverflow();
         }
         return record;
     }
@@ -313,11 +329,15 @@ public final class FlowTable {
         }
         Memory records = shard.records();
         int at = FlowShard.offset(record);
-        if (FlowRecord.protocol(records, at) == IpProtocol.TCP
-                && FlowState.isEstablished(FlowRecord.state(records, at))) {
+        if (isOpenConnection(records, at)) {
             shard.pendingResets().add(records, at);
         }
         shard.remove(record);
+    }
+
+    private static boolean isOpenConnection(Memory records, int at) {
+        return FlowRecord.protocol(records, at) == IpProtocol.TCP
+                && FlowState.isEstablished(FlowRecord.state(records, at));
     }
 
     /** Updates the flow's last-seen time, and moves the flow to the given connection tracking state. */
@@ -331,6 +351,9 @@ public final class FlowTable {
         if (shard.isOpening(record) && FlowState.isEstablished(state)) {
             int victim = shard.victimBeforeEstablish(ticks);
             if (victim != FlowShard.NONE) {
+                if (isOpenConnection(shard.records(), FlowShard.offset(victim))) {
+                    shard.reportOverflow();
+                }
                 remove(shard, victim, services);
             }
             shard.markEstablished(record);

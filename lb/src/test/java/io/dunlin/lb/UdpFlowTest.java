@@ -30,6 +30,19 @@ class UdpFlowTest {
     }
 
     @Test
+    void evictingAnsweredFlowsIsNoOverflow() {
+        var small = new BalancerFixture(FlowTable.LEAST_FLOWS);
+        var hasOverflowed = new AtomicBoolean();
+        small.flows.onOverflow(() -> hasOverflowed.set(true));
+        for (int port = 1; port < 5000; port++) {
+            small.out(udp(new AddressPort(CLIENT.address(), port), DNS, 1));
+            small.in(udp(small.destination(), small.source(), 1));
+        }
+        assertThat(small.flows.evictedSettled()).isPositive();
+        assertThat(hasOverflowed).isFalse();
+    }
+
+    @Test
     void aHairpinReplyAfterOtherTrafficEstablishesItsFlow() {
         AddressPort client = backendEnd(1, 40_000);
         bench.out(udp(client, DNS, 1));

@@ -1,7 +1,9 @@
 package io.dunlin.tcp;
 
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the total heap memory used by all connections of a node, like {@code tcp_mem} on Linux. Every {@link TcpStack}
@@ -51,6 +53,8 @@ public final class BufferBudget {
     private final AtomicLong refused = new AtomicLong();
     private final AtomicLong pruned = new AtomicLong();
     private final AtomicLong evicted = new AtomicLong();
+
+    private volatile @Nullable Runnable onRefusal;
 
     /**
      * Creates an empty memory budget.
@@ -126,6 +130,16 @@ public final class BufferBudget {
     }
 
     /**
+     * Sets the listener for each {@linkplain #refusedConnections refusal}, and replaces the previous one. It runs on the
+     * refused thread, which may hold a stack's lock, so it must neither block nor throw.
+     *
+     * @since 0.7.0
+     */
+    public void onRefusal(Runnable listener) {
+        onRefusal = Objects.requireNonNull(listener, "listener");
+    }
+
+    /**
      * Returns the number of times that received but unacknowledged data was discarded to free memory. The peer
      * retransmits such data.
      */
@@ -162,7 +176,7 @@ public final class BufferBudget {
      */
     public boolean tryReserveFlow(int bytes) {
         if (basic.get() >= limit / 2) {
-            refused.incrementAndGet();
+            countRefused();
             return false;
         }
         return tryReserve(bytes);
@@ -182,9 +196,17 @@ public final class BufferBudget {
     public boolean admitsConnection() {
         boolean isFull = isFull();
         if (isFull) {
-            refused.incrementAndGet();
+            countRefused();
         }
         return !isFull;
+    }
+
+    private void countRefused() {
+        refused.incrementAndGet();
+        Runnable listener = onRefusal;
+        if (listener != null) {
+            listener.run();
+        }
     }
 
     /**

@@ -28,6 +28,9 @@ public interface LinkListener {
     /** Called once, whichever end closed the link. The reason is a phrase for a log line. */
     void closed(Link link, String reason);
 
+    /** Called on a handshake's thread when a peer has proven its key, but this member has reached its limit of links. */
+    default void linkRefused(int maxLinks) {}
+
     /** Returns the log for the failures that the event loop survives, each with the thread's name, or empty to just log them. */
     default Optional<BiConsumer<String, Throwable>> failureLog() {
         return Optional.empty();

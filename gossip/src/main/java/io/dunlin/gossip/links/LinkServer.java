@@ -186,10 +186,18 @@ public final class LinkServer {
 
     private void serveLink(SocketStream stream) throws IOException {
         Preamble.answer(stream);
-        Handshake.Session session = handshake.accept(stream, () -> links.size() < limits.links());
+        Handshake.Session session = handshake.accept(stream, this::admitsProvenPeer);
         if (unproven.remove(stream.channel())) {
             links.add(stream, session, null, _ -> {});
         }
+    }
+
+    private boolean admitsProvenPeer() {
+        boolean hasRoom = links.size() < limits.links();
+        if (!hasRoom) {
+            links.listener.linkRefused(limits.links());
+        }
+        return hasRoom;
     }
 
     private void serveManager(SocketStream client, Client source) throws IOException {

@@ -63,6 +63,11 @@ final class LinkEvents implements LinkListener {
     }
 
     @Override
+    public void linkRefused(int maxLinks) {
+        host.linkRefused(maxLinks);
+    }
+
+    @Override
     public Optional<BiConsumer<String, Throwable>> failureLog() {
         return host.failureLog();
     }

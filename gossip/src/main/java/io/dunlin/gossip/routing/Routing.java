@@ -96,6 +96,9 @@ public interface Routing {
         /** Marks the end of a batch of packets. */
         default void packetsDone(Link link) {}
 
+        /** Called on any thread when a peer has proven its key, but this member has reached its limit of links. */
+        default void linkRefused(int maxLinks) {}
+
         /** Returns the log for the failures that an event loop survives, each with the thread's name, or empty to just log them. */
         default Optional<BiConsumer<String, Throwable>> failureLog() {
             return Optional.empty();

@@ -53,6 +53,7 @@ class LinkLimitsTest {
         a.dial(home.plainPort).get();
 
         assertThat(home.count(LinkCounter.REFUSED_TOO_MANY)).isEqualTo(17);
+        assertThat(home.refusedLinks).hasValue(0);
         assertThat(established.isOpen()).isTrue();
     }
 
@@ -90,6 +91,12 @@ class LinkLimitsTest {
         next(home.opened);
 
         assertThat(failureOf(a.dial(home.plainPort)).reason()).isEqualTo(Reason.BUSY);
+        assertThat(home.refusedLinks).hasValue(1);
+        var identity = new Links.Identity("stranger", "", KeyRing.of(key(2)));
+        var _ = failureOf(resources
+                .add(new LinkedMember(identity, null, LinkedMember.LIMITS))
+                .dial(home.plainPort));
+        assertThat(home.refusedLinks).as("after a stranger's attempt").hasValue(1);
         first.close();
         next(home.closed);
         a.dial(home.plainPort).get();

@@ -38,6 +38,7 @@ final class LinkedMember implements LinkListener, AutoCloseable {
     final BlockingQueue<byte[]> packets = new LinkedBlockingQueue<>();
     final BlockingQueue<String> closed = new LinkedBlockingQueue<>();
     final AtomicLong batches = new AtomicLong();
+    final AtomicLong refusedLinks = new AtomicLong();
     final Links links;
     final HostPort plainPort;
     final HostPort tlsPort;
@@ -64,6 +65,11 @@ final class LinkedMember implements LinkListener, AutoCloseable {
         tlsPort =
                 new HostPort(LOOPBACK, links.server().tlsAddress().orElseThrow().getPort());
         Thread.ofPlatform().daemon().start(this::acceptAll);
+    }
+
+    @Override
+    public void linkRefused(int maxLinks) {
+        refusedLinks.incrementAndGet();
     }
 
     private void acceptAll() {
