@@ -51,6 +51,9 @@ class OverlayDiagnosticsTest {
             assertThat(send("POST /readyz")).startsWith("HTTP/1.1 405");
             assertThat(send("GET /status")).startsWith("HTTP/1.1 404");
             overlay.node().health().include(() -> List.of(new Problem(Problem.NODE, "node db", "down")));
+            overlay.node().health().include(() -> List.of(new Problem(Problem.LIMIT, "links", "at most 32")));
+            assertThat(overlay.health().problems()).extracting(Problem::kind).contains(Problem.LIMIT);
+            assertThat(overlay.health().isLive() && overlay.health().isReady()).isTrue();
             assertThat(List.of(send("GET /livez"), send("GET /readyz"))).allMatch(each -> each.contains("200 OK"));
             overlay.node().health().include(() -> List.of(new Problem(Problem.FATAL, "this node", "removed")));
             assertThat(List.of(send("GET /livez"), send("GET /readyz")))

@@ -6,6 +6,7 @@ import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.rotation.KeyProtection;
 import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.assembly.NodeAssembly;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.background.NodeClosing;
 import io.dunlin.node.diagnosis.KeyProblems;
 import io.dunlin.node.diagnosis.explain.Explainer;
@@ -348,6 +349,17 @@ public final class OverlayNode implements AutoCloseable {
     @SuppressWarnings("exports")
     public Supervisor supervisor() {
         return node.env.supervisor();
+    }
+
+    /**
+     * Returns the limits that the node's health report includes. This method serves Dunlin's own modules, and may change
+     * in any version.
+     *
+     * @since 0.7.0
+     */
+    @SuppressWarnings("exports")
+    public Limits limits() {
+        return node.env.limits();
     }
 
     /** Returns the node's health report. A closed node has one {@linkplain Problem#FATAL fatal} problem. */

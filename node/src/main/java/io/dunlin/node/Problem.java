@@ -31,6 +31,14 @@ public record Problem(String kind, String subject, String detail) {
     /** Traffic is less protected than the configuration suggests, or is dropped because a key is missing. */
     public static final String SECURITY = "security";
 
+    /**
+     * One of Dunlin's limits has refused work for 30 s, and has not been quiet for a minute since. The subject names the
+     * limit. Neither liveness nor readiness is affected.
+     *
+     * @since 0.7.0
+     */
+    public static final String LIMIT = "limit";
+
     /** An internal error persists or recurs. */
     public static final String ERROR = "error";
 

@@ -14,9 +14,11 @@ import io.dunlin.node.PortPolicy;
 import io.dunlin.node.Problem;
 import io.dunlin.node.RefusedException;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.background.Supervision;
 import io.dunlin.node.diagnosis.AddressProblems;
+import io.dunlin.node.diagnosis.CoreLimits;
 import io.dunlin.node.diagnosis.DeviceProblems;
 import io.dunlin.node.diagnosis.FlowReports;
 import io.dunlin.node.diagnosis.NodeExplainAdapter;
@@ -194,6 +196,7 @@ public final class NodeAssembly {
         this.policyStore = loadPolicies(config, options, managers != null, supervisor);
         SecureRandom entropy = env.entropy();
         ErrorLog errors = env.errors();
+        Limits limits = env.limits();
         try {
             // The tables that the workers read. Their lock-free methods are handed out through local variables.
             var rejections = new RejectionLog(name);
@@ -209,13 +212,15 @@ public final class NodeAssembly {
                             membership.managers().flatMap(Managers::gracePeriod).orElse(options.gracePeriod()));
             AtomicReference<ServiceDirectory> directory = services.directory();
             String owner = NodeOwner.of(config, options);
-            var names = new NodeDns(config, owner, directory::getAcquire, entropy, nanoClock, errors);
+            var names = new NodeDns(config, owner, directory::getAcquire, entropy, nanoClock, errors, limits);
             this.names = names;
             this.hasOtherNetworks = names::hasOtherNetworks;
             shutdown.add(Component.NAMES, names::close);
             var flowTable = new FlowTable(config.maxFlows(), entropy);
+            CoreLimits.watch(flowTable, config.maxFlows(), limits);
+            CoreLimits.watch(bufferBudget, limits);
             this.clients = new ExternalClients(entropy.nextLong());
-            this.guards = new Guards(identities, entropy.nextLong());
+            this.guards = new Guards(identities, entropy.nextLong(), limits);
             var recent = new RecentFlows();
             var shared = new ServiceFlows(
                     flowTable, services.table(), services.served(), clients, services.isolation(), guards, recent);
@@ -237,7 +242,7 @@ public final class NodeAssembly {
             var captures = new Captures(dataPaths.all(), nanoClock, env.wallClock());
             this.devices = new Devices(platform, dataPaths.all(), config.offloads(), captures, owner);
             var gateway = new NodeGateway(
-                    gatewayRules(config, options), this::isFreePortInUse, platform::ping, nanoClock, entropy);
+                    gatewayRules(config, options), this::isFreePortInUse, platform::ping, nanoClock, entropy, limits);
             this.gateway = gateway;
             this.hostLoops = new HostLoops(env, dataPaths);
             shutdown.add(Component.HOST_SOCKETS, hostLoops::close);
@@ -297,7 +302,7 @@ public final class NodeAssembly {
                     healthReport);
             queries.handle(PeerQueries.Topic.EXPLAIN, explainer.responder());
             var problems = new NodeProblems(
-                    env, membership, networks, peerStatuses, pathStatuses, encryption, bufferBudget, dataPaths.port());
+                    env, membership, networks, peerStatuses, pathStatuses, encryption, dataPaths.port());
             this.problemSources = List.of(
                     membership::joinProblems,
                     problems,
@@ -338,7 +343,16 @@ public final class NodeAssembly {
         LongSupplier wallClock = System::currentTimeMillis;
         var errors = new ErrorLog(config.name(), nanoClock);
         return new NodeEnvironment(
-                config, dataPath, reachedAt, mtu, platform, nanoClock, wallClock, ENTROPY.get(), errors);
+                config,
+                dataPath,
+                reachedAt,
+                mtu,
+                platform,
+                nanoClock,
+                wallClock,
+                ENTROPY.get(),
+                errors,
+                new Limits(nanoClock));
     }
 
     /**
@@ -403,7 +417,7 @@ public final class NodeAssembly {
                     services,
                     routes);
             var ports = new PublishedPorts(
-                    env.name(), lock, state, endpoints, reservations, catalog, dataPaths, hostLoops, replyPaths);
+                    env, lock, state, endpoints, reservations, catalog, dataPaths, hostLoops, replyPaths);
             return new AttachedNetwork(
                     state,
                     endpoints,

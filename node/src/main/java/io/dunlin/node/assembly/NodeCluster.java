@@ -125,7 +125,8 @@ final class NodeCluster {
                 new NodeRecordSigner(membership.newAuthenticator()),
                 withAllocationCheck(batch -> learn(batch, lostPeers)).andThen(lostPeers::learn),
                 this::onMessage,
-                env.supervisor());
+                env.supervisor(),
+                env.limits());
         shutdown.add(Component.GOSSIP, member::close);
         membership.setMember(member);
         if (managers != null) {

@@ -16,7 +16,6 @@ import io.dunlin.node.packet.NodeEncryption;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.keys.ClusterKeys;
-import io.dunlin.tcp.BufferBudget;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,7 +34,6 @@ public record NodeProblems(
         PeerStatuses peers,
         PathStatuses paths,
         NodeEncryption encryption,
-        BufferBudget buffers,
         int dataPathPort)
         implements Supplier<List<Problem>> {
     /** The time after which an unfinished key rotation is reported as a problem. A rotation normally takes seconds. */
@@ -68,13 +66,7 @@ public record NodeProblems(
                     new Problem(Problem.WAITING, "this node", "waiting for " + String.join(", and for ", awaited)));
         }
         membership.keys().map(ClusterKeys::status).flatMap(this::ofKeys).ifPresent(problems::add);
-        if (buffers.isFull()) {
-            problems.add(new Problem(
-                    Problem.ERROR,
-                    "TCP memory",
-                    "all " + (buffers.limit() >> 20)
-                            + " MB are in use, so new connections are refused: give the JVM a larger heap (-Xmx)"));
-        }
+        problems.addAll(env.limits().problems());
         env.errors().current().forEach((what, why) -> problems.add(new Problem(Problem.ERROR, what, why)));
         return problems;
     }

@@ -137,7 +137,7 @@ public final class NodeTraversal implements PathAgent.Node {
                 stopWatchingManagers = managers.watchAllocations(this::onAssignments);
             }
         }
-        var host = new RoutingHost(env.reachedAt(), dataPaths, agent, this, env.errors());
+        var host = new RoutingHost(env.reachedAt(), dataPaths, agent, this, env.errors(), env.limits());
         dataPaths.paths().setControlListener(host);
         return new RoutingOptions(
                 host,

@@ -4,6 +4,7 @@ import io.dunlin.gossip.links.Link;
 import io.dunlin.gossip.routing.Reachability;
 import io.dunlin.gossip.routing.Routing;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.packet.routes.ControlListener;
 import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.node.packet.routes.PacketLink;
@@ -28,6 +29,7 @@ final class RoutingHost implements Routing.Host, ControlListener {
     private final @Nullable PathAgent agent;
     private final NodeTraversal traversal;
     private final ErrorLog errors;
+    private final Limits limits;
 
     /** The links that carry packets. Each has its peer's node ID, which is too expensive to compute per packet. */
     private final Map<Link, OpenLink> links = new ConcurrentHashMap<>();
@@ -55,8 +57,10 @@ final class RoutingHost implements Routing.Host, ControlListener {
             DataPaths dataPaths,
             @Nullable PathAgent agent,
             NodeTraversal traversal,
-            ErrorLog errors) {
+            ErrorLog errors,
+            Limits limits) {
         this.errors = errors;
+        this.limits = limits;
         this.advertised = advertised;
         this.dataPaths = dataPaths;
         this.agent = agent;
@@ -117,6 +121,14 @@ final class RoutingHost implements Routing.Host, ControlListener {
             agent.linkUp(link);
             traversal.onLinksChanged();
         }
+    }
+
+    @Override
+    public void linkRefused(int maxLinks) {
+        String detail =
+                "this node accepts at most " + maxLinks + ", so it refuses members that need one: add nodes that"
+                        + " can be dialed, or give the JVM a larger heap (-Xmx)";
+        limits.of("links", detail).refused();
     }
 
     @Override

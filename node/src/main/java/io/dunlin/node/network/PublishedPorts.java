@@ -5,10 +5,12 @@ import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OpenPort;
 import io.dunlin.node.PublishedPort;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.node.edge.mesh.HostPort;
 import io.dunlin.node.edge.mesh.IngressEndpoint;
+import io.dunlin.node.edge.mesh.PortLimits;
 import io.dunlin.node.edge.mesh.ServedPort;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.EndpointRequest;
@@ -17,6 +19,7 @@ import io.dunlin.node.network.endpoints.Reservations;
 import io.dunlin.node.network.services.ServiceCatalog;
 import io.dunlin.node.packet.workers.DataPaths;
 import io.dunlin.node.packet.workers.HostLoops;
+import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -37,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PublishedPorts {
     private final String node;
+    private final Limits limits;
     private final NodeLock lock;
     private final NetworkState network;
     private final LocalEndpoints endpoints;
@@ -54,7 +58,7 @@ public final class PublishedPorts {
     private int referenceCount;
 
     public PublishedPorts(
-            String node,
+            NodeEnvironment env,
             NodeLock lock,
             NetworkState network,
             LocalEndpoints endpoints,
@@ -63,7 +67,8 @@ public final class PublishedPorts {
             DataPaths dataPaths,
             HostLoops hostLoops,
             ReplyPathQueries replyPaths) {
-        this.node = node;
+        this.node = env.name();
+        this.limits = env.limits();
         this.lock = lock;
         this.network = network;
         this.endpoints = endpoints;
@@ -119,7 +124,8 @@ public final class PublishedPorts {
                 () -> Optional.ofNullable(services.table().getAcquire().service(vni, service)),
                 replyPaths.in(vni),
                 services.nanoClock());
-        var endpoint = new IngressEndpoint(from.socketHost(), network.spec().subnets(), paths::needsSourceNat);
+        var endpoint = new IngressEndpoint(
+                from.socketHost(), network.spec().subnets(), paths::needsSourceNat, new PortLimits(limits));
         return new ServedPort(
                 service,
                 node,

@@ -2,6 +2,7 @@ package io.dunlin.node.runtime;
 
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -26,7 +27,8 @@ public record NodeEnvironment(
         LongSupplier nanoClock,
         LongSupplier wallClock,
         SecureRandom entropy,
-        ErrorLog errors) {
+        ErrorLog errors,
+        Limits limits) {
     public String name() {
         return config.name();
     }

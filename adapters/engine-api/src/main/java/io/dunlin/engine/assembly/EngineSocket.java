@@ -4,6 +4,7 @@ import io.dunlin.engine.events.SwarmFollower;
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.engine.proxy.HostEngine;
 import io.dunlin.engine.server.ApiServer;
+import io.dunlin.node.OverlayNode;
 import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.LocalServer;
 import io.dunlin.node.local.SocketFile;
@@ -84,7 +85,8 @@ public final class EngineSocket implements Closeable {
         if (server == null) {
             var engine = new HostEngine(host::engineSocket, path);
             var routes = new Routes(host, engine, follower, clock);
-            server = new ApiServer(routes.router(), engine, host.log());
+            server = new ApiServer(
+                    routes.router(), engine, host.log(), () -> host.overlay().map(OverlayNode::limits));
         }
         return server;
     }

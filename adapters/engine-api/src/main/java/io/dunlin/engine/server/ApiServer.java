@@ -10,11 +10,14 @@ import io.dunlin.engine.proxy.HostEngine;
 import io.dunlin.engine.proxy.OlderEngine;
 import io.dunlin.engine.proxy.TaskContainerNames;
 import io.dunlin.engine.wire.MalformedMessageException;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.local.LocalServer;
 import io.netty.handler.codec.http.HttpRequest;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Serves HTTP/1.1 connections, each on its own virtual thread. For every request it
@@ -36,12 +39,15 @@ public final class ApiServer implements LocalServer.Service, AutoCloseable {
     private final Handler handler;
     private final HostEngine engine;
     private final Failures failures;
+    private final Supplier<Optional<Limits>> limits;
     private final MemoryBudget memory = new MemoryBudget();
     private final LongRequests longRequests = new LongRequests();
 
-    public ApiServer(Handler handler, HostEngine engine, Consumer<String> log) {
+    /** Creates a server. It outlives the node, so it asks for the limits of the current one, if any. */
+    public ApiServer(Handler handler, HostEngine engine, Consumer<String> log, Supplier<Optional<Limits>> limits) {
         this.handler = handler;
         this.engine = engine;
+        this.limits = limits;
         this.failures = new Failures(log);
     }
 
@@ -125,7 +131,7 @@ public final class ApiServer implements LocalServer.Service, AutoCloseable {
         try (LongRequests.Slot slot = longRequests.enter()) {
             if (slot == null) {
                 stream.abandon();
-                client.send(LongRequests.refusal());
+                refuseLongRequest(client);
             } else {
                 stream.send(slot);
             }
@@ -138,12 +144,19 @@ public final class ApiServer implements LocalServer.Service, AutoCloseable {
     private void relay(Client client, HttpRequest head, Request request) throws IOException {
         try (LongRequests.Slot slot = longRequests.enter()) {
             if (slot == null) {
-                client.send(LongRequests.refusal());
+                refuseLongRequest(client);
             } else {
                 byte[] body = client.hasBufferedBody() ? request.body() : null;
                 new Relay(client, head, request.target(), body, slot).run(engine);
             }
         }
+    }
+
+    private void refuseLongRequest(Client client) throws IOException {
+        String detail = "at most " + LongRequests.LIMIT + " streams and requests to the host's engine may be open, so"
+                + " further ones get status 429: stop the client that leaves them open";
+        limits.get().ifPresent(node -> node.of("Engine API streams", detail).refused());
+        client.send(LongRequests.refusal());
     }
 
     /** Leaves out the query, which may hold a secret. */

@@ -12,6 +12,7 @@ import io.dunlin.swarm.SwarmException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -208,6 +209,13 @@ class ApiServerTest {
         }
         api.get("/endless").expect(429);
         endedStreams.acquire(); // the refused stream could release its resources
+        for (int i = 0; i < 3; i++) {
+            assertThat(api.limits.problems()).isEmpty();
+            api.clock.addAndGet(Duration.ofSeconds(10).toNanos());
+            api.get("/endless").expect(429);
+            endedStreams.acquire();
+        }
+        assertThat(api.limits.problems()).singleElement().asString().contains("Engine API streams", "1024");
 
         for (int i = 0; i < ApiServer.MAX_CONNECTIONS - LongRequests.LIMIT + 20; i++) {
             hold(api.connect()).send(i % 2 == 0 ? "" : "GET /vers");

@@ -3,6 +3,7 @@ package io.dunlin.engine.server;
 import io.dunlin.engine.fixture.ApiClient;
 import io.dunlin.engine.http.Router;
 import io.dunlin.engine.proxy.HostEngine;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.LocalServer;
 import io.dunlin.node.local.SocketFile;
@@ -13,11 +14,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A server with only the routes that a test adds, and a client for it. */
 final class TestServer extends ApiClient implements AutoCloseable {
     private final Router router = new Router();
     private final List<String> log = new CopyOnWriteArrayList<>();
+    final AtomicLong clock = new AtomicLong();
+    final Limits limits = new Limits(clock::get);
     private final HostEngine engine;
     private final ApiServer server;
     private final LocalServer listener;
@@ -25,7 +29,7 @@ final class TestServer extends ApiClient implements AutoCloseable {
     TestServer(Path directory) throws IOException {
         super(directory.resolve("api.sock"));
         engine = new HostEngine(() -> Optional.of(engineSocket()), socket());
-        server = new ApiServer(router, engine, log::add);
+        server = new ApiServer(router, engine, log::add, () -> Optional.of(limits));
         var purpose = new SocketFile.Purpose("test socket", "", "");
         listener = LocalServer.start(
                 Supervision.outsideNode(),

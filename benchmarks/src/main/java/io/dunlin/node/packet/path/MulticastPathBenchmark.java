@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.path;
 
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.packet.transit.Transit;
 import io.dunlin.node.state.multicast.GroupDirectory;
@@ -105,7 +106,8 @@ public class MulticastPathBenchmark {
                 outboundBatch, 0, socket, transit, esp, services, counters, limit, new PathMtus(), null);
         var probes = new ProbeStage(IpAddress.parse("192.0.2.1"), ProbeStage.Prober.answering(1));
         inbound = new InboundPath(inboundBatch, 0, socket, transit, esp, services, counters, limit, probes);
-        inbound.enableMulticast(outbound.enableMulticast(new MulticastStage.Shared(directory.table(), (_, _) -> {})));
+        inbound.enableMulticast(outbound.enableMulticast(
+                new MulticastStage.Shared(directory.table(), (_, _) -> {}, Limits.unreported())));
     }
 
     private void requireDelivery() {

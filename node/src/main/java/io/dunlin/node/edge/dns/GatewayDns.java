@@ -7,6 +7,7 @@ import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.lb.dns.UpstreamQuery;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.upstream.Forwarder;
+import io.dunlin.node.background.Limit;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
@@ -52,6 +53,7 @@ public final class GatewayDns {
     private final WorkloadNetworks workloads;
     private final DnsInterception interception;
     private final Forwarder forwarder;
+    private final Limit inFlight;
     private final Counters counters;
     private final Consumer<DeferredResponse> deferred;
 
@@ -62,6 +64,7 @@ public final class GatewayDns {
      * @param workloads the other networks whose DNS names each workload may resolve
      * @param interception the workloads whose queries to other servers are intercepted
      * @param forwarder forwards queries to the upstream servers
+     * @param inFlight is told of the queries that the forwarder refuses
      * @param random an unpredictable random source
      * @param deferred hands a response to the worker for delivery between two packet batches; may be called on any
      *     thread
@@ -71,6 +74,7 @@ public final class GatewayDns {
             WorkloadNetworks workloads,
             DnsInterception interception,
             Forwarder forwarder,
+            Limit inFlight,
             RandomGenerator random,
             Counters counters,
             Consumer<DeferredResponse> deferred) {
@@ -78,6 +82,7 @@ public final class GatewayDns {
         this.workloads = workloads;
         this.interception = interception;
         this.forwarder = forwarder;
+        this.inFlight = inFlight;
         this.streams = new NameStreams(random);
         this.counters = counters;
         this.deferred = deferred;
@@ -187,6 +192,7 @@ public final class GatewayDns {
         }
         counters.add(Counter.NAMES_ASKED_UPSTREAM, 1);
         if (!forwarder.forward(endpoint, query, isStream, onResponse)) {
+            inFlight.refusedAt(client);
             // Too many queries are pending. The error response is delivered after this packet batch, like any upstream
             // result.
             onResponse.accept(null);

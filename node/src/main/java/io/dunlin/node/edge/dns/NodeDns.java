@@ -12,6 +12,8 @@ import io.dunlin.node.NamesConfig;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.Limit;
+import io.dunlin.node.background.Limits;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -38,6 +40,7 @@ public final class NodeDns implements AutoCloseable {
     private final Supplier<ServiceDirectory> directory;
     private final RandomGenerator random;
     private final Forwarder forwarder;
+    private final Limit inFlight;
     private final Supplier<List<String>> search;
 
     private final @Nullable NamespaceFiles files;
@@ -64,7 +67,8 @@ public final class NodeDns implements AutoCloseable {
             Supplier<ServiceDirectory> directory,
             RandomGenerator random,
             LongSupplier nanoClock,
-            ErrorLog errors) {
+            ErrorLog errors,
+            Limits limits) {
         this.directory = directory;
         this.random = random;
         NamesConfig config = node.names();
@@ -79,8 +83,14 @@ public final class NodeDns implements AutoCloseable {
             search = List::of;
             LOG.debug("node {}: forwarding external DNS queries to {}", node.name(), configured.servers());
         }
+        UpstreamConfig initial = upstream.get();
+        this.inFlight = limits.of(
+                "forwarded DNS queries",
+                "at most " + initial.maxInFlight() + " are in flight, and " + initial.maxPerAsker()
+                        + " for one endpoint, so further ones get SERVFAIL: check that the upstream servers respond"
+                        + " quickly, or send fewer queries");
         this.forwarder = new Forwarder(
-                upstream.get(),
+                initial,
                 new Upstreams(upstream, this::isOwnGateway, new SocketExchange(random, nanoClock), random, nanoClock),
                 search);
         Path root = config.namespaceFiles();
@@ -107,7 +117,7 @@ public final class NodeDns implements AutoCloseable {
      * @param deferred receives asynchronous responses; see {@link GatewayDns}
      */
     public GatewayDns forWorker(Counters counters, Consumer<GatewayDns.DeferredResponse> deferred) {
-        return new GatewayDns(directory, workloads, interception, forwarder, random, counters, deferred);
+        return new GatewayDns(directory, workloads, interception, forwarder, inFlight, random, counters, deferred);
     }
 
     /** Registers a network and the gateway addresses at which the node serves DNS. */

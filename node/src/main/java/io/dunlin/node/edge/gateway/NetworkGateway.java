@@ -30,6 +30,7 @@ public final class NetworkGateway {
     private final EgressPolicy policy;
     private final HostSockets sockets;
     private final BufferBudget budget;
+    private final GatewayLimits limits;
     private final Pings pings;
     private final MemoryDevice queue;
     private final Fragmenter fragmenter;
@@ -48,6 +49,7 @@ public final class NetworkGateway {
             EgressPolicy policy,
             HostSockets sockets,
             BufferBudget budget,
+            GatewayLimits limits,
             Pings pings,
             Reassembly fragments,
             LongSupplier nanoClock,
@@ -55,6 +57,7 @@ public final class NetworkGateway {
         this.policy = policy;
         this.sockets = sockets;
         this.budget = budget;
+        this.limits = limits;
         this.pings = pings;
         this.queue = new MemoryDevice("gateway of " + network, mtu);
         this.fragmenter = new Fragmenter(mtu, random.nextInt());
@@ -76,7 +79,7 @@ public final class NetworkGateway {
 
     /** Allows an endpoint to use the gateway. The caller must hold the node's lock. */
     public void admit(List<IpAddress> addresses) {
-        var gatewayClient = new GatewayClient();
+        var gatewayClient = new GatewayClient(limits, addresses.getFirst());
         AddressMap.Edit<GatewayClient> edit = clients.edit();
         addresses.forEach(address -> edit.put(SCOPE, address.high(), address.low(), gatewayClient));
         clients = edit.commit();

@@ -1,6 +1,7 @@
 package io.dunlin.node.edge.gateway;
 
 import io.dunlin.node.GatewayRules;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.fragments.Reassembly;
@@ -22,6 +23,7 @@ public final class NodeGateway {
     private final Reassembly fragments = new Reassembly();
     private final LongSupplier nanoClock;
     private final RandomGenerator random;
+    private final Limits limits;
 
     /**
      * Creates the shared state, without opening any socket.
@@ -33,12 +35,18 @@ public final class NodeGateway {
      * @param random an unpredictable random source
      */
     public NodeGateway(
-            GatewayRules rules, IntPredicate isClusterPort, Echo echo, LongSupplier nanoClock, RandomGenerator random) {
+            GatewayRules rules,
+            IntPredicate isClusterPort,
+            Echo echo,
+            LongSupplier nanoClock,
+            RandomGenerator random,
+            Limits limits) {
         this.policy = new EgressPolicy(rules, nanoClock);
         policy.closePorts(isClusterPort);
         this.pings = new Pings(echo);
         this.nanoClock = nanoClock;
         this.random = random;
+        this.limits = limits;
     }
 
     /** Registers an overlay network of the node, and blocks egress to its subnets through all gateways. */
@@ -63,6 +71,7 @@ public final class NodeGateway {
      * @param budget the memory limit for all connections of the node
      */
     public NetworkGateway open(String network, int mtu, HostSockets sockets, BufferBudget budget) {
-        return new NetworkGateway(network, mtu, policy, sockets, budget, pings, fragments, nanoClock, random);
+        return new NetworkGateway(
+                network, mtu, policy, sockets, budget, new GatewayLimits(limits), pings, fragments, nanoClock, random);
     }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Pings {
     /** The maximum number of outstanding requests. Further requests are dropped. */
-    private static final int MAX_OUTSTANDING = 64;
+    static final int MAX_OUTSTANDING = 64;
 
     private static final int KEEP_ALIVE_SECONDS = 10;
     private static final int EACCES = 13; // errno(3)
@@ -51,6 +51,7 @@ final class Pings {
     void forward(
             GatewayClient client, IpAddress workload, IpAddress host, byte[] request, Consumer<IpPacket> toWorkload) {
         if (!client.pings().tryAcquire()) {
+            client.onPingRefused();
             return;
         }
         try {
@@ -65,6 +66,7 @@ final class Pings {
                 }
             });
         } catch (RejectedExecutionException e) {
+            client.onPingRefused();
             client.pings().release();
         }
     }

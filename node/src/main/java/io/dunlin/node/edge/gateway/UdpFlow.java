@@ -1,6 +1,7 @@
 package io.dunlin.node.edge.gateway;
 
 import io.dunlin.node.edge.host.EventLoop;
+import io.dunlin.node.edge.host.Evictions;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpPacket;
@@ -28,6 +29,9 @@ final class UdpFlow implements EventLoop.Handler {
     private static final long UNREPLIED_TIMEOUT = Duration.ofSeconds(30).toNanos();
     private static final long REPLIED_TIMEOUT = Duration.ofMinutes(2).toNanos();
 
+    /** How long after a request its reply is still expected. A sender that gets none may not need one. */
+    private static final long REPLY_TIME = Duration.ofSeconds(1).toNanos();
+
     /** The maximum number of datagrams to forward before yielding to other sockets. */
     private static final int MAX_BURST = 64;
 
@@ -46,6 +50,7 @@ final class UdpFlow implements EventLoop.Handler {
     private final Flow flow;
     private final Consumer<IpPacket> toWorkload;
     private final DatagramChannel channel;
+    private final long opened;
     private boolean hasReply;
     private long lastUsed;
 
@@ -62,6 +67,7 @@ final class UdpFlow implements EventLoop.Handler {
         this.flow = flow;
         this.toWorkload = toWorkload;
         this.channel = channel;
+        this.opened = sockets.now();
     }
 
     /** Sends a datagram from the flow's host socket, which is opened on first use. */
@@ -87,9 +93,7 @@ final class UdpFlow implements EventLoop.Handler {
     private static UdpFlow open(
             HostSockets sockets, BufferBudget budget, GatewayClient client, Flow flow, Consumer<IpPacket> toWorkload)
             throws IOException {
-        if (client.flows().size() >= GatewayClient.MAX_FLOWS) {
-            client.flows().values().iterator().next().end();
-        }
+        client.makeRoomForFlow();
         DatagramChannel channel = DatagramChannel.open(
                 flow.target().isIpv4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
         try {
@@ -177,6 +181,11 @@ final class UdpFlow implements EventLoop.Handler {
 
     private void sendPortUnreachable() {
         toWorkload.accept(Unreachable.PORT.error(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
+    }
+
+    boolean isInUse() {
+        long idle = sockets.now() - lastUsed;
+        return (!hasReply && idle < REPLY_TIME) || Evictions.isInUse(lastUsed - opened, idle);
     }
 
     @Override

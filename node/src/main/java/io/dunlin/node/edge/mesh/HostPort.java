@@ -23,6 +23,7 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
     final PublishedPort port;
     private boolean isClosed;
     private int nextIndex;
+    private String place = "";
 
     /** The bound port number, or 0 if the kernel has not assigned one yet. */
     private volatile int number;
@@ -185,6 +186,12 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
 
     final void number(int chosen) {
         number = chosen;
+        place = "port " + chosen;
+    }
+
+    /** Returns the port's name in a problem. */
+    final String place() {
+        return place;
     }
 
     abstract void listen() throws IOException;

@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.mesh;
 
+import io.dunlin.node.background.Limits;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.wire.Cidr;
@@ -16,15 +17,17 @@ import java.util.function.BiPredicate;
  * @param overlay the endpoint's user-space socket stack
  * @param subnets the network's subnets, whose addresses are reserved for its endpoints
  * @param needsSourceNat tests whether a target is known to be unable to answer a client's address
+ * @param limits the limits of the port that uses the endpoint
  */
-public record IngressEndpoint(SocketHost overlay, List<Cidr> subnets, BiPredicate<IpAddress, Target> needsSourceNat) {
+public record IngressEndpoint(
+        SocketHost overlay, List<Cidr> subnets, BiPredicate<IpAddress, Target> needsSourceNat, PortLimits limits) {
     public IngressEndpoint {
         subnets = List.copyOf(subnets);
     }
 
-    /** Creates an endpoint whose targets can answer every client. */
+    /** Creates an endpoint without a node, whose targets can answer every client. */
     IngressEndpoint(SocketHost overlay, List<Cidr> subnets) {
-        this(overlay, subnets, (_, _) -> false);
+        this(overlay, subnets, (_, _) -> false, new PortLimits(Limits.unreported()));
     }
 
     /**

@@ -49,12 +49,6 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
     private static final int BACKLOG = 1024;
 
     /**
-     * The maximum number of concurrent connections per port, each of which uses a file descriptor. Further clients wait
-     * in the listen backlog. Clients may be rejected below this limit if the node's memory budget is exhausted.
-     */
-    private static final int MAX_CONNECTIONS = 50_000;
-
-    /**
      * How long the port stops accepting after it has reached the connection limit, or run out of memory or file
      * descriptors.
      */
@@ -109,13 +103,14 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
             return;
         }
         try {
-            for (int accepted = 0; clients.size() < MAX_CONNECTIONS; accepted++) {
+            for (int accepted = 0; clients.size() < ingress.limits().maxConnections; accepted++) {
                 ClientSocket client = accepted < CONNECTIONS_PER_TURN ? open.accept() : null;
                 if (client == null) {
                     return;
                 }
                 forward(client);
             }
+            ingress.limits().connections.refusedAt(place());
         } catch (IOException e) {
             // The usual cause is running out of file descriptors.
             loop.errors().record("cannot accept a connection on published port " + number(), e);
@@ -212,7 +207,7 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
             if (asClient.isPresent()) {
                 relay(request, asClient.get()).followHandshake(ingress, source, request.target());
             } else {
-                request.client().reset();
+                resetForLackOfPorts(request);
             }
             return;
         }
@@ -220,8 +215,13 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
         if (backend.isPresent()) {
             relay(request, backend.get());
         } else {
-            request.client().reset();
+            resetForLackOfPorts(request);
         }
+    }
+
+    private void resetForLackOfPorts(Request request) {
+        ingress.limits().sourcePorts.refusedAt(place());
+        request.client().reset();
     }
 
     private void connectLater(Request request, Duration pause) throws IOException {

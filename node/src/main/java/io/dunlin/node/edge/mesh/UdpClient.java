@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.mesh;
 
+import io.dunlin.node.edge.host.Evictions;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.Flows;
 import io.dunlin.tcp.UdpFlow;
@@ -20,6 +21,7 @@ final class UdpClient {
     private final InetSocketAddress client;
     private final Target target;
     private final UdpListener listener;
+    private final long opened;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private @Nullable UdpFlow flow;
     private boolean hasReply;
@@ -30,6 +32,7 @@ final class UdpClient {
         this.client = client;
         this.target = target;
         this.listener = listener;
+        this.opened = port.sockets.now();
     }
 
     /**
@@ -70,6 +73,10 @@ final class UdpClient {
 
     long idleNanos(long nowNanos) {
         return nowNanos - lastUsed;
+    }
+
+    boolean isInUse(long nowNanos) {
+        return Evictions.isInUse(lastUsed - opened, idleNanos(nowNanos));
     }
 
     void send(ByteBuffer data) {

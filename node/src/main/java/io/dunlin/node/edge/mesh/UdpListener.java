@@ -30,12 +30,6 @@ final class UdpListener implements EventLoop.Handler {
      */
     private static final long SCTP_TIMEOUT = Duration.ofMinutes(5).toNanos();
 
-    /**
-     * The maximum number of established flows per listening address. The same limit applies separately to unreplied
-     * flows. When a limit is reached, the least recently used flow is evicted.
-     */
-    private static final int MAX_CLIENTS = 10_000;
-
     /** The maximum number of datagrams to forward before yielding to other sockets. */
     private static final int MAX_BURST = 64;
 
@@ -109,22 +103,28 @@ final class UdpListener implements EventLoop.Handler {
         }
         UdpClient created = UdpClient.create(port, from, this);
         if (created != null) {
-            evictIfFull(unreplied);
+            var _ = evictIfFull(unreplied); // Anyone can cause this, with forged source addresses.
             unreplied.put(from, created);
         }
         return created;
     }
 
-    private static void evictIfFull(Map<InetSocketAddress, UdpClient> clients) {
-        if (clients.size() >= MAX_CLIENTS) {
-            clients.values().iterator().next().close();
+    /** Evicts the least recently used flow if there is no room for another, and returns whether it was in use. */
+    private boolean evictIfFull(Map<InetSocketAddress, UdpClient> clients) {
+        if (clients.size() < port.ingress.limits().maxClients) {
+            return false;
         }
+        UdpClient oldest = clients.values().iterator().next();
+        oldest.close();
+        return oldest.isInUse(port.sockets.now());
     }
 
     /** Marks a flow as established after its first reply. */
     void markEstablished(InetSocketAddress from, UdpClient client) {
         if (unreplied.remove(from, client)) {
-            evictIfFull(replied);
+            if (evictIfFull(replied)) {
+                port.ingress.limits().clients.refusedAt(port.place());
+            }
             replied.put(from, client);
         }
     }

@@ -69,7 +69,7 @@ public final class NodeMulticast {
         List<DataPath> workers = dataPaths.all();
         var started =
                 new GroupSnooper(env.name(), directory, workers.getFirst()::deliver, env.nanoClock(), env.errors());
-        var shared = new MulticastStage.Shared(directory.table(), started::submit);
+        var shared = new MulticastStage.Shared(directory.table(), started::submit, env.limits());
         try {
             for (DataPath worker : workers) {
                 worker.enableMulticast(shared);

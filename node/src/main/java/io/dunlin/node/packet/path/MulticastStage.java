@@ -1,5 +1,7 @@
 package io.dunlin.node.packet.path;
 
+import io.dunlin.node.background.Limit;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.state.multicast.GroupMember;
 import io.dunlin.node.state.multicast.GroupTable;
 import io.dunlin.node.state.multicast.MembershipReport;
@@ -51,6 +53,8 @@ public final class MulticastStage {
     private final Isolation isolation;
     private final GroupCopies copies;
     private final Counters counters;
+    private final Limit copyRate;
+    private final Limit reportRate;
     private final RateLimit[] remoteLimits = new RateLimit[REMOTE_LIMITS];
 
     /**
@@ -58,7 +62,8 @@ public final class MulticastStage {
      *
      * @param reports receives the membership reports of local endpoints, and must not block
      */
-    public record Shared(GroupTable groups, BiConsumer<GroupMember, List<MembershipReport.Change>> reports) {}
+    public record Shared(
+            GroupTable groups, BiConsumer<GroupMember, List<MembershipReport.Change>> reports, Limits limits) {}
 
     /**
      * Creates the stage of one worker, which serves both of its paths.
@@ -70,6 +75,16 @@ public final class MulticastStage {
         this.reports = shared.reports();
         this.isolation = services.isolation();
         this.counters = counters;
+        Limits limits = shared.limits();
+        this.copyRate = limits.of(
+                "multicast copies",
+                "at most " + GroupMember.COPIES_PER_SECOND
+                        + " per second are made of one endpoint's packets, so further"
+                        + " packets are dropped: send fewer and larger ones, or to fewer receivers");
+        this.reportRate = limits.of(
+                "multicast reports",
+                "an endpoint may report " + GroupMember.RECORDS_PER_SECOND + " groups per second, so further joins and"
+                        + " leaves wait for the next query: join and leave groups less often");
         this.copies = new GroupCopies(services, egress, mtus, counters);
         for (int i = 0; i < REMOTE_LIMITS; i++) {
             remoteLimits[i] = GroupMember.newCopyLimit();
@@ -196,6 +211,7 @@ public final class MulticastStage {
             return DropReason.GROUP_MANAGEMENT;
         }
         if (records > GroupMember.RECORD_BURST || !sender.records().tryAcquire(Math.max(1, records), now)) {
+            reportRate.refusedAt(sender.toString());
             return DropReason.MULTICAST_RATE_LIMIT;
         }
         counters.add(Counter.GROUP_REPORTS, 1);
@@ -254,6 +270,7 @@ public final class MulticastStage {
         }
         int segments = batch.isSuperPacket(i) ? PacketBatch.segmentsOf(batch.length(i), batch.segmentSize(i)) : 1;
         if (!limit.tryAcquire(count * segments, now)) {
+            copyRate.refusedAt(sender == null ? "an endpoint of another node" : sender.toString());
             return DropReason.MULTICAST_RATE_LIMIT;
         }
         copies.add(i, network, receivers, sender);

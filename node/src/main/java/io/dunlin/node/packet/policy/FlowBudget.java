@@ -3,11 +3,21 @@ package io.dunlin.node.packet.policy;
 /** Bounds the memory by which the flow tables of all guarded endpoints of a node may grow. Thread-safe. */
 final class FlowBudget {
     private final long limit;
+    private final Runnable onOverflow;
     private long used; // guarded by this
 
-    /** Creates a budget of the given number of bytes. */
-    FlowBudget(long limit) {
+    /**
+     * Creates a budget of the given number of bytes.
+     *
+     * @param onOverflow is told when a table that may not grow evicts a flow that is in use
+     */
+    FlowBudget(long limit, Runnable onOverflow) {
         this.limit = limit;
+        this.onOverflow = onOverflow;
+    }
+
+    void reportOverflow() {
+        onOverflow.run();
     }
 
     /**

@@ -38,6 +38,9 @@ final class FlowState {
     /** How long the endpoint's datagrams count as replies to a peer, rather than as a flow of its own. */
     private static final int ACCEPTED_TIMEOUT = 60;
 
+    /** How long a datagram flow counts as being in use after a packet. */
+    private static final int IN_USE = 10;
+
     private FlowState() {}
 
     /** Returns the state of a datagram flow or ping that the endpoint opened, after a packet in either direction. */
@@ -91,6 +94,14 @@ final class FlowState {
     /** Returns whether the endpoint opened the flow, and its deadline has not passed. */
     static boolean isOpened(long state, int now) {
         return (state & OPENED) != 0 && remaining(state, now) >= 0;
+    }
+
+    /**
+     * Returns whether a flow that the endpoint opened is an established connection, or has had a datagram lately. Nothing
+     * marks the end of a datagram flow, so most of those in a full table are no longer needed.
+     */
+    static boolean isInUse(long state, int now) {
+        return remaining(state, now) > DATAGRAM_TIMEOUT - IN_USE;
     }
 
     /** Returns whether the peer opened the flow, and its deadline has not passed. */

@@ -2,6 +2,8 @@ package io.dunlin.node.packet.policy;
 
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
+import io.dunlin.node.background.Limit;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.state.identity.Identity;
 import io.dunlin.node.state.identity.IdentityTable;
 import io.dunlin.vxlan.AddressMap;
@@ -40,8 +42,7 @@ public final class Guards {
 
     private final Supplier<IdentityTable> identities;
     private final long seed;
-    private final FlowBudget budget =
-            new FlowBudget(Math.min(MAX_FLOW_BYTES, Runtime.getRuntime().maxMemory() / HEAP_SHARE));
+    private final FlowBudget budget;
     private final Map<Service, Counts> counts = new ConcurrentHashMap<>();
 
     // Guarded by the node's lock.
@@ -59,9 +60,22 @@ public final class Guards {
      * @param identities returns the current identities. Workers call it, so it must neither block nor allocate
      * @param seed a secret hash seed
      */
-    public Guards(Supplier<IdentityTable> identities, long seed) {
+    public Guards(Supplier<IdentityTable> identities, long seed, Limits limits) {
         this.identities = identities;
         this.seed = seed;
+        long bytes = Math.min(MAX_FLOW_BYTES, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+        Limit limit = limits.of(
+                "flows under access rules",
+                "an endpoint with rules has at most " + TrackedFlows.MAX_SLOTS + " flows, and all share "
+                        + (bytes >> 20)
+                        + " MB, so flows are evicted and their replies denied: open fewer connections, add replicas on"
+                        + " other nodes, or give the JVM a heap of at least 512 MB (-Xmx)");
+        this.budget = new FlowBudget(bytes, limit::refused);
+    }
+
+    /** Creates an instance for a data path that has no node. */
+    public Guards(Supplier<IdentityTable> identities, long seed) {
+        this(identities, seed, Limits.unreported());
     }
 
     /** Returns an instance for a data path that knows no identities. */

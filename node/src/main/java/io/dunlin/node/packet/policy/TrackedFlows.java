@@ -100,6 +100,9 @@ final class TrackedFlows {
                 if (evicts && isForPeer) {
                     return false;
                 }
+                if (evicts && FlowState.isInUse(old, now)) {
+                    budget.reportOverflow();
+                }
                 words[slot + PORTS] = ports;
                 words[slot + PEER_LOW] = low;
                 words[slot + PEER_HIGH] = high;

@@ -21,7 +21,7 @@ public final class GroupMember {
     public static final int COPY_BURST = COPIES_PER_SECOND / 10;
 
     /** The number of group records per second that are accepted from an endpoint. This bounds the gossip it can cause. */
-    private static final int RECORDS_PER_SECOND = 128;
+    public static final int RECORDS_PER_SECOND = 128;
 
     /** Enough to join and leave the maximum number of groups, given that hosts send each report twice. */
     public static final int RECORD_BURST = 4 * MAX_GROUPS;

@@ -13,10 +13,10 @@ import io.dunlin.gossip.Table;
 import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.TableWatcher;
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.gossip.routing.NonBlocking;
 import io.dunlin.gossip.routing.Routing;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.GroupRecord;
 import io.dunlin.node.state.records.NetworkRecord;
@@ -117,20 +117,6 @@ public final class ClusterMember implements AutoCloseable {
         Gossip start(GossipConfig config, GossipListener listener) throws IOException;
     }
 
-    /** Keeps the watchers on the gossip thread, which {@link #awaitCurrentMessage} and {@link #synchronize()} rely on. */
-    private record MessageListener(Consumer<Bytes> messages, AtomicInteger undelivered)
-            implements GossipListener, NonBlocking {
-        @Override
-        public void message(Bytes data) {
-            messages.accept(data);
-        }
-
-        @Override
-        public boolean hasBacklog() {
-            return undelivered.get() > 0;
-        }
-    }
-
     private ClusterMember(
             Gossip gossip,
             AtomicInteger undelivered,
@@ -166,10 +152,11 @@ public final class ClusterMember implements AutoCloseable {
             NodeRecordSigner signer,
             Consumer<List<Update>> learn,
             Consumer<Bytes> messages,
-            Supervisor supervisor)
+            Supervisor supervisor,
+            Limits limits)
             throws IOException {
         var withTables = config.tables() == null ? config.tables(TableLimits.DEFAULT) : config;
-        var listener = new MessageListener(messages, new AtomicInteger());
+        var listener = new MemberListener(messages, new AtomicInteger(), limits);
         var member = new ClusterMember(
                 starter.start(withTables, listener), listener.undelivered(), self, signer, learn, supervisor);
         member.announce(self);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.fragments.Reassembly;
@@ -44,6 +45,7 @@ class GatewayDeviceFuzzTest {
     private static final int MTU = 1450;
     private static final int LEAST = 3;
     private static final int NO_REPAIRS = 3;
+    private static final GatewayLimits LIMITS = new GatewayLimits(Limits.unreported());
     private static final Pings NO_PINGS = new Pings((_, _) -> null);
 
     @FuzzTest
@@ -78,6 +80,7 @@ class GatewayDeviceFuzzTest {
                 policy,
                 sockets,
                 BufferBudget.ofHeap(),
+                LIMITS,
                 NO_PINGS,
                 new Reassembly(),
                 () -> 0,
@@ -108,7 +111,7 @@ class GatewayDeviceFuzzTest {
         var sockets = new HostSockets(() -> 0, errors);
         try (var batch = new PacketBatch(1, 65_535)) {
             var gateway = new NetworkGateway(
-                    "backend", MTU, reach, sockets, budget, NO_PINGS, new Reassembly(), () -> 0, new Random(1));
+                    "backend", MTU, reach, sockets, budget, LIMITS, NO_PINGS, new Reassembly(), () -> 0, new Random(1));
             gateway.admit(List.of(WORKLOAD, WORKLOAD_IPV6));
             var in = ByteBuffer.wrap(data);
             while (in.remaining() > LEAST) {

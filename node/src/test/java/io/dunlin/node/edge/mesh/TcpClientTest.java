@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.edge.host.ClientSocket;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
@@ -79,10 +80,14 @@ class TcpClientTest {
 
     /** Sends a request whose first backend connection goes to the closed port, and whose retry goes to the given one. */
     private void request(int retryPort) throws IOException {
-        var endpoint = new IngressEndpoint(ingress, List.of(), (_, _) -> {
-            checks.incrementAndGet();
-            return needsSourceNat;
-        });
+        var endpoint = new IngressEndpoint(
+                ingress,
+                List.of(),
+                (_, _) -> {
+                    checks.incrementAndGet();
+                    return needsSourceNat;
+                },
+                new PortLimits(Limits.unreported()));
         var listening = new AtomicReference<ListeningSocket>();
         var handler = new EventLoop.Handler() {
             @Override

@@ -19,7 +19,7 @@ final class MulticastFixture {
         this.vni = new Vni(vni);
         directory.open(this.vni);
         var shared = new MulticastStage.Shared(
-                directory.table(), (member, changes) -> directory.report(member, changes, node.now));
+                directory.table(), (member, changes) -> directory.report(member, changes, node.now), node.limits);
         node.inbound.enableMulticast(node.outbound.enableMulticast(shared));
     }
 

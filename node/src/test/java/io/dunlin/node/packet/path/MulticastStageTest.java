@@ -8,6 +8,7 @@ import static io.dunlin.testkit.Frames.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.dunlin.node.Problem;
 import io.dunlin.node.state.multicast.GroupMember;
 import io.dunlin.testkit.Checksum;
 import io.dunlin.testkit.Frames;
@@ -210,6 +211,24 @@ class MulticastStageTest {
         west.send("web", VNI, packet("10.0.0.2", GROUP, UDP));
         west.send("web", VNI, packet("10.0.0.2", GROUP, UDP));
         assertThat(west.arrived("app")).hasSize(1);
+    }
+
+    @Test
+    void ratesThatStayExceededAreProblems() {
+        for (int i = 0; i < 4; i++) {
+            assertThat(west.limits.problems()).isEmpty();
+            west.now += 10_000_000_000L;
+            assertThat(web.copies().tryAcquire(GroupMember.COPY_BURST, west.now))
+                    .isTrue();
+            assertThat(web.records().tryAcquire(GroupMember.RECORD_BURST, west.now))
+                    .isTrue();
+            west.send("web", VNI, packet("10.0.0.2", GROUP, UDP));
+            west.send("web", VNI, packet("0.0.0.0", "239.0.0.7", JOIN));
+        }
+        assertThat(west.limits.problems())
+                .allMatch(problem -> problem.detail().contains("endpoint \"web\""))
+                .extracting(Problem::subject)
+                .containsExactly("multicast copies", "multicast reports");
     }
 
     @Test

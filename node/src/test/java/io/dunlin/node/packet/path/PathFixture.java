@@ -10,6 +10,7 @@ import io.dunlin.lb.dns.upstream.Forwarder;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.lb.dns.upstream.Upstreams;
 import io.dunlin.node.RecentFlow;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.edge.dns.DnsInterception;
 import io.dunlin.node.edge.dns.GatewayDns;
 import io.dunlin.node.edge.dns.WorkloadNetworks;
@@ -76,6 +77,7 @@ final class PathFixture implements AutoCloseable {
     ForwardingTable table = ForwardingTable.empty();
     ServiceDirectory directory = ServiceDirectory.of(ServiceTable.empty("bench"));
     long now;
+    final Limits limits = new Limits(() -> now);
 
     PathFixture(UdpBatchSocket underlay) {
         this(underlay, 65_535);
@@ -97,6 +99,7 @@ final class PathFixture implements AutoCloseable {
                 new WorkloadNetworks(),
                 new DnsInterception(),
                 nobodyUpstream(),
+                limits.of("DNS", ""),
                 new Random(1),
                 counters,
                 late::add);

@@ -24,7 +24,7 @@ class TrackedFlowsTest {
     @Property(tries = 50)
     void keepsEveryFlowUntilItsDeadlineLikeAMap(@ForAll long seed) {
         var random = new Random(seed);
-        var flows = new TrackedFlows(seed, new FlowBudget(AMPLE));
+        var flows = new TrackedFlows(seed, new FlowBudget(AMPLE, () -> {}));
         var model = new HashMap<Key, Long>();
         int now = random.nextInt();
         for (int step = 0; step < 5000; step++) {
@@ -56,7 +56,7 @@ class TrackedFlowsTest {
 
     @Test
     void holdsTheDocumentedNumberOfFlowsAndThenEvicts() {
-        var flows = new TrackedFlows(1, new FlowBudget(AMPLE));
+        var flows = new TrackedFlows(1, new FlowBudget(AMPLE, () -> {}));
         assertThat(fill(flows, 1, 150_000, OPENED)).isZero();
         assertThat(fill(flows, 2, 150_000, OPENED)).isPositive();
         assertThat(flows.slots()).isEqualTo(TrackedFlows.MAX_SLOTS);
@@ -64,7 +64,7 @@ class TrackedFlowsTest {
 
     @Test
     void flowsOfPeersNeverDisplaceThoseOfTheEndpoint() {
-        var flows = new TrackedFlows(1, new FlowBudget(0));
+        var flows = new TrackedFlows(1, new FlowBudget(0, () -> {}));
         fill(flows, 1, 50_000, OPENED);
         long own = present(flows, 1, 50_000);
         assertThat(own).isEqualTo(TrackedFlows.GUARANTEED_SLOTS);
@@ -74,7 +74,7 @@ class TrackedFlowsTest {
 
     @Test
     void establishedConnectionsAreEvictedLast() {
-        var flows = new TrackedFlows(1, new FlowBudget(0));
+        var flows = new TrackedFlows(1, new FlowBudget(0, () -> {}));
         fill(flows, 1, 1000, ESTABLISHED);
         assertThat(fill(flows, 2, 50_000, FlowState.afterSegment(ESTABLISHED, TcpHeader.FLAG_RST, true, 0)))
                 .isZero();
@@ -85,7 +85,7 @@ class TrackedFlowsTest {
 
     @Test
     void closedConnectionsMakeRoomWithoutGrowth() {
-        var flows = new TrackedFlows(1, new FlowBudget(AMPLE));
+        var flows = new TrackedFlows(1, new FlowBudget(AMPLE, () -> {}));
         for (int now = 0; now < 10_000; now++) {
             long halfClosed = FlowState.afterSegment(FlowState.connecting(now), TcpHeader.FLAG_FIN, true, now);
             flows.put(0, 1, now, FlowState.afterSegment(halfClosed, TcpHeader.FLAG_FIN, false, now), now);
@@ -95,7 +95,7 @@ class TrackedFlowsTest {
 
     @Test
     void tablesShareABudgetOfWhichPeersGetHalf() {
-        var budget = new FlowBudget(512 << 10);
+        var budget = new FlowBudget(512 << 10, () -> {});
         var flooded = new TrackedFlows(1, budget);
         fill(flooded, 1, 50_000, FlowState.accepted(0));
         assertThat(flooded.slots()).isEqualTo(8192);
@@ -113,7 +113,7 @@ class TrackedFlowsTest {
 
     @Test
     void aLookupNeverMissesAFlowWhileAnotherThreadGrowsTheTable() {
-        var flows = new TrackedFlows(1, new FlowBudget(AMPLE));
+        var flows = new TrackedFlows(1, new FlowBudget(AMPLE, () -> {}));
         fill(flows, 1, 20, ESTABLISHED);
         var writer =
                 CompletableFuture.runAsync(() -> fill(flows, 2, 300_000, OPENED), task -> new Thread(task).start());

@@ -10,6 +10,7 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeConfig.SocketKind;
 import io.dunlin.node.PortPolicy;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.edge.dns.NodeDns;
 import io.dunlin.node.packet.path.ProbeStage;
 import io.dunlin.node.packet.path.ServiceFlows;
@@ -81,7 +82,13 @@ class DataPathsTest {
         var errors = new ErrorLog(config.name(), System::nanoTime);
         var services = ServiceTable.empty(config.name());
         var names = new NodeDns(
-                config, "owner", () -> ServiceDirectory.of(services), new Random(1), System::nanoTime, errors);
+                config,
+                "owner",
+                () -> ServiceDirectory.of(services),
+                new Random(1),
+                System::nanoTime,
+                errors,
+                Limits.unreported());
         closers.add(names::close);
         var env = new NodeEnvironment(
                 config,
@@ -92,7 +99,8 @@ class DataPathsTest {
                 System::nanoTime,
                 System::currentTimeMillis,
                 new SecureRandom(),
-                errors);
+                errors,
+                Limits.unreported());
         DataPaths paths = DataPaths.start(
                 env,
                 PortSearch.dataPath(config.name(), PortPolicy.FIXED, PORT, PORT),

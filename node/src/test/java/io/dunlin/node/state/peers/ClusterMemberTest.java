@@ -6,6 +6,7 @@ import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
+import io.dunlin.node.background.Limits;
 import io.dunlin.node.background.Supervision;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.NodeRecord;
@@ -16,10 +17,23 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class ClusterMemberTest {
     private static final IpAddress ADDRESS = IpAddress.parse("10.0.0.2");
+
+    @Test
+    void aFullMemberTableIsAProblem() {
+        var clock = new AtomicLong();
+        var limits = new Limits(() -> TimeUnit.SECONDS.toNanos(clock.get()));
+        var listener = new MemberListener(_ -> {}, new AtomicInteger(), limits);
+        for (; clock.get() <= 30; clock.incrementAndGet()) {
+            listener.memberRefused(32_768);
+        }
+        assertThat(limits.problems()).singleElement().asString().contains("gossip members", "32768");
+    }
 
     /** A member is also notified of its own rows, starting with the node row. */
     @Test
@@ -41,7 +55,8 @@ class ClusterMemberTest {
                     heard.countDown();
                 },
                 message -> {},
-                Supervision.outsideNode())) {
+                Supervision.outsideNode(),
+                Limits.unreported())) {
             assertThat(wrong.await(30, TimeUnit.SECONDS)).isTrue();
             member.announce("web", new EndpointRecord(new Vni(4096), 0, List.of(ADDRESS)));
             assertThat(heard.await(30, TimeUnit.SECONDS)).isTrue();

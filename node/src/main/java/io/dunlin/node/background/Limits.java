@@ -1,0 +1,54 @@
+package io.dunlin.node.background;
+
+import io.dunlin.node.Problem;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * The limits of a node that become problems. The code that enforces a limit declares it here, and tells the {@link Limit}
+ * of each refusal. Problems trigger alerts, so it leaves out congestion, denied calls, and whatever a stranger can send.
+ * Thread-safe.
+ */
+public final class Limits {
+    private final LongSupplier nanoClock;
+    private final Map<String, Limit> bySubject = new ConcurrentHashMap<>();
+
+    public Limits(LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
+    }
+
+    /** Returns limits that no health report includes, for a part that runs without a node. */
+    public static Limits unreported() {
+        return new Limits(() -> 0);
+    }
+
+    /**
+     * Returns the limit with a name, which the first call declares.
+     *
+     * @param subject the name of the limit. Limits are never removed, so it must not name an endpoint or a port
+     * @param detail the value, what happens beyond it, and the remedy
+     */
+    public Limit of(String subject, String detail) {
+        return of(Problem.LIMIT, subject, detail);
+    }
+
+    /** Returns a limit that an earlier release already reports under another kind, on which alerts may depend. */
+    public Limit of(String kind, String subject, String detail) {
+        var declared = new Limit(kind, subject, detail, nanoClock);
+        Limit known = bySubject.putIfAbsent(subject, declared);
+        return known == null ? declared : known;
+    }
+
+    public List<Problem> problems() {
+        var problems = new ArrayList<Problem>();
+        for (Limit limit : bySubject.values()) {
+            limit.problem().ifPresent(problems::add);
+        }
+        problems.sort(Comparator.comparing(Problem::subject));
+        return problems;
+    }
+}
