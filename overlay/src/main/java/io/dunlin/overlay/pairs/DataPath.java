@@ -16,6 +16,9 @@ interface DataPath {
 
     void addPeer(IpAddress peer) throws IOException;
 
+    /** Records that a peer was refused, because there are already too many. */
+    void peerRefused(IpAddress peer);
+
     /** Removes the route to a peer, and resets its connections. */
     void removePeer(IpAddress peer);
 

@@ -77,7 +77,11 @@ final class Destinations {
     /** Returns the destination for an address, or empty if there are too many. */
     Optional<Destination> of(IpAddress address, String workload) {
         if (destinations.size() >= SessionTable.MAX_PEERS) {
-            return Optional.ofNullable(destinations.get(address));
+            Destination known = destinations.get(address);
+            if (known == null) {
+                dataPath.peerRefused(address);
+            }
+            return Optional.ofNullable(known);
         }
         return Optional.of(destinations.computeIfAbsent(
                 address, _ -> new Destination(workload, nanoClock.getAsLong(), isUrgent -> start(address, isUrgent))));

@@ -143,6 +143,13 @@ public final class PairNode implements DataPath, Closeable {
     }
 
     @Override
+    public void peerRefused(IpAddress peer) {
+        String detail = "a JVM pairs with at most " + SessionTable.MAX_PEERS + ", so calls with further ones are not"
+                + " encrypted, or fail if either pod is strict: spread the calls over more replicas";
+        node.limits().of("peers of a pod", detail).refusedAt(peer);
+    }
+
+    @Override
     public void removePeer(IpAddress peer) {
         RemoteEndpoint remote = remotes.remove(peer);
         if (remote != null && !isClosed) {

@@ -56,8 +56,13 @@ final class SessionTable {
         this.nanoClock = nanoClock;
     }
 
+    /** Returns whether there is room for a peer that has proven its key, and reports it otherwise. */
     boolean hasRoomFor(IpAddress peer) {
-        return peers.containsKey(peer) || peers.size() < MAX_PEERS;
+        boolean hasRoom = peers.containsKey(peer) || peers.size() < MAX_PEERS;
+        if (!hasRoom) {
+            dataPath.peerRefused(peer);
+        }
+        return hasRoom;
     }
 
     /** Returns the workload that may open connections from an address. Does not block. */

@@ -38,6 +38,9 @@ final class RecordingDataPath implements DataPath {
     }
 
     @Override
+    public void peerRefused(IpAddress peer) {}
+
+    @Override
     public void addPeer(IpAddress peer) {
         peers.add(peer);
     }
