@@ -4,9 +4,7 @@ import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
-import io.dunlin.testkit.Await;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -147,7 +145,6 @@ final class Cluster {
                         .replace("WORKLOAD", namespace.toString()));
         member.start(daemon);
         Path resolver = Path.of("/etc/netns").resolve(namespace.getFileName()).resolve("resolv.conf");
-        Await.await(Observer.LIMIT, member.process()::output, () -> Files.exists(resolver));
-        member.startWorkload(workload.java(Workload.class, target).on(Jdk.BUILD));
+        member.addWorkload(workload.java(Workload.class, target).on(Jdk.BUILD), resolver);
     }
 }

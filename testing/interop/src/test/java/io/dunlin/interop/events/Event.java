@@ -96,7 +96,7 @@ enum Event {
             if (cluster.entrance().followsKeyFile()) {
                 observer.fastForward(Duration.ofHours(2)); // The old key, and those of the data path, last a while.
             }
-            observer.awaitProblem("another key|no key|keys differ|different key");
+            observer.awaitProblem("has another key|no installed key can decrypt");
             changeKey(cluster, Cluster.KEY);
         }
     },

@@ -16,6 +16,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One host of a {@link Cluster}: the JVM that has Dunlin, its disk and its {@link Workload}. */
@@ -33,6 +34,8 @@ final class Member {
     private final Shim shim;
     private @Nullable Jvm jvm;
     private @Nullable Child process;
+
+    private Supplier<Optional<Child>> workload = () -> Optional.ofNullable(process);
 
     /** The workload, if it is not in the same JVM. */
     private @Nullable Child separateWorkload;
@@ -76,8 +79,14 @@ final class Member {
         isListening = true;
     }
 
-    void startWorkload(Jvm command) {
-        separateWorkload = command.start();
+    /** Adds a workload in a JVM of its own, which starts once the daemon has attached it and written its resolver's file. */
+    void addWorkload(Jvm command, Path resolver) {
+        workload = () -> {
+            if (separateWorkload == null && Files.exists(resolver)) {
+                separateWorkload = command.start();
+            }
+            return Optional.ofNullable(separateWorkload);
+        };
     }
 
     /** Kills the JVM, and starts another with the same disk. */
@@ -135,17 +144,16 @@ final class Member {
 
     /** Makes {@link #callFailure} disregard the calls so far. */
     void forgetCalls() {
-        var _ = ask(workload(), "forget-calls");
+        workload.get().ifPresent(program -> ask(program, "forget-calls"));
     }
 
     /** Returns why the latest calls have not all succeeded, or empty if they have. */
     Optional<String> callFailure() {
-        String[] reply = ask(workload(), "calls").split(" ", 2);
+        String[] reply = workload.get()
+                .map(program -> ask(program, "calls"))
+                .orElse("0 the workload is not attached")
+                .split(" ", 2);
         return Integer.parseInt(reply[0]) >= STREAK ? Optional.empty() : Optional.of(reply[1]);
-    }
-
-    private Child workload() {
-        return separateWorkload == null ? process() : separateWorkload;
     }
 
     /** Returns the problems as a user of the entrance gets them, or empty if there is no answer. */
