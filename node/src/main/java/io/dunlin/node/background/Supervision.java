@@ -2,6 +2,7 @@ package io.dunlin.node.background;
 
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.Problem;
+import io.dunlin.vxlan.threads.Supervised;
 import io.dunlin.vxlan.threads.Supervisor;
 import java.util.List;
 
@@ -15,11 +16,23 @@ public final class Supervision {
     public static Supervisor outsideNode() {
         var logged = new LogOnce();
         return new Supervisor(System::nanoTime, (thread, failure) -> {
-            if (logged.isNew(thread + ": " + failure)) {
+            boolean isNew;
+            synchronized (logged) {
+                isNew = logged.isNew(thread + ": " + failure);
+            }
+            if (isNew) {
                 LOG.warn("thread {} has failed: {}", thread, failure.toString());
                 LOG.debug("thread {} has failed", thread, failure);
             }
         });
+    }
+
+    /**
+     * Returns the supervisor of a {@link Supervised} object. An application's own implementation gets one that only
+     * logs.
+     */
+    public static Supervisor of(Object owner) {
+        return owner instanceof Supervised supervised ? supervised.supervisor() : outsideNode();
     }
 
     public static List<Problem> problems(Supervisor supervisor) {

@@ -9,6 +9,9 @@ import java.util.concurrent.TimeUnit;
  * the timeout and interrupts from then on ({@code AbstractQueuedSynchronizer.acquireOnOOME}), so the loop would hang.
  */
 public final class Flag {
+    /** A timeout that never expires. */
+    public static final long FOREVER = Long.MAX_VALUE;
+
     private volatile boolean isSet;
 
     public synchronized void set() {

@@ -1,8 +1,10 @@
 package io.dunlin.vxlan.threads;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -63,11 +65,12 @@ public final class Loop {
     /** The failure that has yet to be logged. Confined to the loop's thread. */
     private @Nullable Throwable unlogged;
 
-    Loop(Supervisor supervisor, Thread.Builder builder, OnFailure policy, Step step) {
+    Loop(Supervisor supervisor, ThreadFactory threads, String name, OnFailure policy, Step step) {
         this.supervisor = supervisor;
         this.isFatalOnFailure = policy == OnFailure.FATAL;
         this.step = step;
-        this.thread = builder.unstarted(this::run);
+        this.thread = threads.newThread(this::run);
+        thread.setName(name);
         this.waker = thread::interrupt;
     }
 
@@ -161,6 +164,10 @@ public final class Loop {
             continues = continues && (injected != null || step.run());
         } catch (InterruptedException _) {
             // The next round checks whether the interrupt came from stop().
+        } catch (InterruptedIOException e) {
+            if (!Thread.currentThread().isInterrupted()) {
+                throw e; // A socket's timeout has this type too.
+            }
         }
         throwIfInjected();
         failures.onSuccess();

@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Supervisor {
     private final LongSupplier nanoClock;
     private final BiConsumer<String, Throwable> log;
+    private final ThreadFactory threads;
     private final Set<Loop> loops = ConcurrentHashMap.newKeySet();
     private final List<Supervisor> included = new CopyOnWriteArrayList<>();
     private volatile @Nullable Consumer<Fault> fatalHandler;
@@ -40,6 +42,12 @@ public final class Supervisor {
      * @param log receives each failure with the name of its thread. It may throw while the heap is full
      */
     public Supervisor(LongSupplier nanoClock, BiConsumer<String, Throwable> log) {
+        this(nanoClock, log, BlockingThreads.builder().factory());
+    }
+
+    /** Creates a supervisor whose threads, except the platform loops and timers, come from a simulation's factory. */
+    public Supervisor(LongSupplier nanoClock, BiConsumer<String, Throwable> log, ThreadFactory threads) {
+        this.threads = threads;
         this.nanoClock = nanoClock;
         this.log = log;
         var _ = now(); // Linking this call can need memory, which the failure path may not have.
@@ -52,12 +60,12 @@ public final class Supervisor {
 
     /** Returns an unstarted loop on a thread of {@link BlockingThreads}. */
     public Loop loop(String name, Loop.OnFailure policy, Loop.Step step) {
-        return new Loop(this, BlockingThreads.builder().name(name), policy, step);
+        return new Loop(this, threads, name, policy, step);
     }
 
     /** Returns an unstarted loop on a platform daemon thread, for work that must never wait for a carrier. */
     public Loop platformLoop(String name, Loop.OnFailure policy, Loop.Step step) {
-        return new Loop(this, Thread.ofPlatform().daemon().name(name), policy, step);
+        return new Loop(this, Thread.ofPlatform().daemon().factory(), name, policy, step);
     }
 
     /** Returns an executor with one platform thread, which starts with the first task and is replaced if it fails. */
@@ -71,10 +79,9 @@ public final class Supervisor {
      * @throws RejectedExecutionException if the thread cannot start
      */
     public Thread spawn(String name, Runnable task) {
-        Thread thread = BlockingThreads.builder()
-                .name(name)
-                .uncaughtExceptionHandler((_, failure) -> tryToLog(name, failure))
-                .unstarted(task);
+        Thread thread = threads.newThread(task);
+        thread.setName(name);
+        thread.setUncaughtExceptionHandler((_, failure) -> tryToLog(name, failure));
         start(thread);
         return thread;
     }
@@ -112,12 +119,14 @@ public final class Supervisor {
     }
 
     /**
-     * Sets the reaction to a fatal failure of this supervisor's own loops, including an earlier one. The handler runs on
-     * the failed thread, and again if it runs out of memory, so it must be idempotent.
+     * Sets the reaction to a fatal failure of any loop, including an earlier one, here and in the supervisors that have
+     * been included so far. The handler runs on the failed thread, and again if it runs out of memory, so it must be
+     * idempotent.
      */
     public void onFatal(Consumer<Fault> handler) {
         fatalHandler = handler;
         loops.forEach(loop -> loop.fault().filter(Fault::isFatal).ifPresent(handler));
+        included.forEach(other -> other.onFatal(handler));
     }
 
     /** Makes each loop end at its next failure, which is then not fatal. The loops' owners stop them. */
@@ -125,7 +134,8 @@ public final class Supervisor {
         isClosed = true;
     }
 
-    boolean isClosed() {
+    /** Returns whether the node has closed. A loop that has no owner to stop it ends then. */
+    public boolean isClosed() {
         return isClosed;
     }
 

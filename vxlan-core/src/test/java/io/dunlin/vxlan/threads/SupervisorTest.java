@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,6 +71,52 @@ class SupervisorTest {
         supervisor.loops().stream()
                 .filter(loop -> loop.name().equals("scripted"))
                 .forEach(Loop::stop);
+    }
+
+    @Test
+    void theFatalHandlerAlsoServesAnIncludedSupervisor() throws InterruptedException {
+        var outer = new Supervisor(clock::get, (_, _) -> {});
+        outer.include(supervisor);
+        outer.onFatal(fatal::add);
+        var _ = start(Loop.OnFailure.FATAL);
+
+        script.add(throwing(new AssertionError()));
+
+        assertThat(fatal.take().thread()).isEqualTo("scripted");
+    }
+
+    @Test
+    void anInterruptedCallIsNoFailureButATimeoutIs() throws InterruptedException {
+        var _ = start(Loop.OnFailure.RESTART);
+
+        run(() -> {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        });
+        run(() -> {
+            throw new SocketTimeoutException();
+        });
+
+        assertThat(logged).singleElement().isInstanceOf(SocketTimeoutException.class);
+    }
+
+    @Test
+    void aRoundThatHasFailedIsRepeatedWithoutWaiting() throws Exception {
+        var calls = new StringBuilder();
+        var rounds = new Rounds(
+                () -> {
+                    if (calls.append('r').length() == 3) {
+                        throw new IOException();
+                    }
+                },
+                () -> calls.append('w'));
+
+        var _ = rounds.run();
+        assertThatThrownBy(rounds::run).isInstanceOf(IOException.class);
+        var _ = rounds.run();
+        var _ = rounds.run();
+
+        assertThat(calls).hasToString("rwrrwr");
     }
 
     @Test
