@@ -4,17 +4,20 @@ import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineException;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.EndpointSpec;
-import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -31,6 +34,7 @@ final class ContainerRestorer {
 
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
+    private final Supervisor supervisor;
     private final DockerState state;
     private final DockerNetworks networks;
     private final Containers containers;
@@ -39,7 +43,13 @@ final class ContainerRestorer {
     private volatile boolean isClosed;
 
     ContainerRestorer(
-            DockerState state, DockerNetworks networks, Containers containers, Engine engine, Consumer<String> log) {
+            Supervisor supervisor,
+            DockerState state,
+            DockerNetworks networks,
+            Containers containers,
+            Engine engine,
+            Consumer<String> log) {
+        this.supervisor = supervisor;
         this.state = state;
         this.networks = networks;
         this.containers = containers;
@@ -49,16 +59,16 @@ final class ContainerRestorer {
 
     /** Starts reattaching the saved containers in the background. */
     void start() {
-        BlockingThreads.builder().name("docker-restore").start(() -> {
-            List<Attachment> before = state.attachments().stream()
-                    .filter(Attachment::isJoined)
-                    .sorted(Comparator.comparing(
-                                    (Attachment each) -> each.ports().isEmpty())
-                            .thenComparing(this::networkName))
-                    .toList();
+        List<Attachment> before = state.attachments().stream()
+                .filter(Attachment::isJoined)
+                .sorted(Comparator.comparing((Attachment each) -> each.ports().isEmpty())
+                        .thenComparing(this::networkName))
+                .toList();
+        Queue<List<Attachment>> remaining = byContainer(before);
+        supervisor.complete("docker-restore", () -> {
             // Reserve all addresses first, so that none of them is allocated to another endpoint in the meantime.
-            before.forEach(this::reserveAddresses);
-            restoreAll(before);
+            remaining.forEach(container -> container.forEach(this::reserveAddresses));
+            restoreAll(remaining);
         });
     }
 
@@ -74,17 +84,26 @@ final class ContainerRestorer {
                 LOG.warn(log, "cannot clean up after container " + each.name() + ": " + e.getMessage());
             }
         }
-        restoreAll(lost);
+        restoreAll(byContainer(lost));
         containers.retryIncomplete();
     }
 
-    private void restoreAll(List<Attachment> attachments) {
-        attachments.stream()
+    private static Queue<List<Attachment>> byContainer(List<Attachment> attachments) {
+        return new ArrayDeque<>(attachments.stream()
                 .collect(Collectors.groupingBy(Attachment::sandbox))
-                .values()
-                .forEach(container -> BlockingThreads.builder()
-                        .name("docker-restore")
-                        .start(RestartingLoop.of(() -> restore(container))));
+                .values());
+    }
+
+    /** Starts a thread for each container. If that fails, the queue holds the containers that have none. */
+    private void restoreAll(Queue<List<Attachment>> remaining) {
+        while (!remaining.isEmpty()) {
+            var waiting = new ArrayList<>(remaining.element());
+            var lastErrors = new HashMap<String, String>();
+            supervisor
+                    .loop("docker-restore", Loop.OnFailure.RESTART, () -> !isClosed && restore(waiting, lastErrors))
+                    .start();
+            remaining.remove();
+        }
     }
 
     private String networkName(Attachment joined) {
@@ -101,33 +120,30 @@ final class ContainerRestorer {
     }
 
     /**
-     * Reattaches one container, retrying until that succeeds or the container has stopped.
+     * Tries to reattach one container. Returns false once that has succeeded, or the container has stopped.
      *
-     * @param attachments one attachment per network. The first one provides the default route. As in Docker, that is
-     *     the network with the published ports, or else the first network in name order
+     * @param waiting one attachment per network that is left. The first one provides the default route. As in Docker,
+     *     that is the network with the published ports, or else the first network in name order
      */
-    private void restore(List<Attachment> attachments) {
-        var waiting = new ArrayList<>(attachments);
-        var lastErrors = new HashMap<String, String>();
-        while (!isClosed && !waiting.isEmpty()) {
-            for (Attachment each : List.copyOf(waiting)) {
-                try {
-                    Optional<EndpointSpec> spec = state.attachments().contains(each) ? locate(each) : Optional.empty();
-                    if (spec.isPresent()) {
-                        containers.reattach(each, spec.get());
-                    }
-                    waiting.remove(each);
-                } catch (IOException | RuntimeException e) {
-                    String reason = String.valueOf(e.getMessage());
-                    if (!reason.equals(lastErrors.put(each.reservation(), reason))) {
-                        LOG.warn(log, "cannot reattach container " + each.name() + " yet: " + reason);
-                    }
+    private boolean restore(List<Attachment> waiting, Map<String, String> lastErrors) {
+        for (Attachment each : List.copyOf(waiting)) {
+            try {
+                Optional<EndpointSpec> spec = state.attachments().contains(each) ? locate(each) : Optional.empty();
+                if (spec.isPresent()) {
+                    containers.reattach(each, spec.get());
+                }
+                waiting.remove(each);
+            } catch (IOException | RuntimeException e) {
+                String reason = String.valueOf(e.getMessage());
+                if (!reason.equals(lastErrors.put(each.reservation(), reason))) {
+                    LOG.warn(log, "cannot reattach container " + each.name() + " yet: " + reason);
                 }
             }
-            if (!waiting.isEmpty()) {
-                LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
-            }
         }
+        if (!waiting.isEmpty()) {
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+        }
+        return !waiting.isEmpty();
     }
 
     /**

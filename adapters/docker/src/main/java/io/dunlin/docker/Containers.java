@@ -9,7 +9,7 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,6 +35,7 @@ final class Containers {
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
+    private final Supervisor supervisor;
     private final DockerState state;
     private final DockerNetworks networks;
     private final Engine engine;
@@ -50,7 +51,14 @@ final class Containers {
 
     private record IncompleteSetup(String message, Runnable again) {}
 
-    Containers(DockerState state, DockerNetworks networks, Engine engine, ContainerDns dns, Consumer<String> log) {
+    Containers(
+            Supervisor supervisor,
+            DockerState state,
+            DockerNetworks networks,
+            Engine engine,
+            ContainerDns dns,
+            Consumer<String> log) {
+        this.supervisor = supervisor;
         this.dns = dns;
         this.state = state;
         this.networks = networks;
@@ -80,7 +88,7 @@ final class Containers {
         state.put(joined);
         state.save();
         dns.join(joined.reservation(), member(joined, overlay));
-        BlockingThreads.builder().name("docker-container-setup").start(() -> finishSetup(container, joined));
+        supervisor.complete("docker-container-setup", () -> finishSetup(container, joined));
         return device;
     }
 
@@ -320,7 +328,7 @@ final class Containers {
         dns.started(joined.reservation(), pid, joined.services());
         LOG.info(log, "container " + joined.name() + " is reattached: " + joined.addresses());
         if (joined.device().isEmpty()) { // the node stopped before the container's setup was complete
-            BlockingThreads.builder().name("docker-container-setup").start(() -> finishSetup(joined.name(), joined));
+            supervisor.complete("docker-container-setup", () -> finishSetup(joined.name(), joined));
             return;
         }
         retryServices(joined);

@@ -4,17 +4,21 @@ import io.dunlin.docker.engine.Engine;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Flag;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.Cidr;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -34,6 +38,7 @@ final class DockerNetworks {
     private static final int MAX_NAME_POLLS = 500;
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
+    private final Supervisor supervisor;
     private final DockerState state;
     private final Engine engine;
     private final Participation participation;
@@ -48,9 +53,15 @@ final class DockerNetworks {
     /** The ID of the network of each address reservation that is in progress. Guarded by this. */
     private final List<String> reserving = new ArrayList<>();
 
-    private volatile boolean isClosed;
+    private final Flag closed = new Flag();
 
-    DockerNetworks(DockerState state, Engine engine, Participation participation, Consumer<String> log) {
+    DockerNetworks(
+            Supervisor supervisor,
+            DockerState state,
+            Engine engine,
+            Participation participation,
+            Consumer<String> log) {
+        this.supervisor = supervisor;
         this.state = state;
         this.engine = engine;
         this.participation = participation;
@@ -79,24 +90,24 @@ final class DockerNetworks {
         joinInBackground(network);
     }
 
-    private void joinInBackground(DockerNetwork network) {
-        BlockingThreads.builder().name("docker-network").start(RestartingLoop.of(() -> keepJoined(network)));
-    }
-
     /**
      * Joins an overlay network before any container uses it, so that problems are reported early. A routing mesh
      * network is rejoined periodically until it is removed, because this host must open the published ports even if it
      * runs no container. A stand-in is joined only for its containers.
      */
-    private void keepJoined(DockerNetwork network) {
+    private void joinInBackground(DockerNetwork network) {
         if (network.isStandIn()) {
             return;
         }
-        String error = join(network, "");
-        while (network.isMesh() && !isClosed && state.network(network.id()).isPresent()) {
-            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
-            error = join(network, error);
-        }
+        var error = new AtomicReference<>("");
+        supervisor
+                .loop("docker-network", Loop.OnFailure.RESTART, () -> {
+                    error.set(join(network, Objects.requireNonNull(error.get())));
+                    return network.isMesh()
+                            && state.network(network.id()).isPresent()
+                            && !closed.await(RETRY_INTERVAL.toNanos());
+                })
+                .start();
     }
 
     /**
@@ -108,7 +119,7 @@ final class DockerNetworks {
     private String join(DockerNetwork network, String lastError) {
         try {
             awaitName(network.id());
-            if (!isClosed && state.network(network.id()).isPresent()) {
+            if (!closed.isSet() && state.network(network.id()).isPresent()) {
                 var _ = overlay(network.id());
                 reportIfIdle(network.id());
             }
@@ -209,7 +220,7 @@ final class DockerNetworks {
 
     /** Stops reconciling routing mesh ports. Ports that are still open are closed with the node. */
     void close() {
-        isClosed = true;
+        closed.set();
     }
 
     /**
@@ -253,7 +264,12 @@ final class DockerNetworks {
         }
         // Start opening the routing mesh ports if the network is new, or was recreated with different settings.
         if (network.isMesh() && !joined.equals(mesh.put(id, joined))) {
-            MeshPorts.start(joined, () -> !isClosed && joined.equals(mesh.get(id)), log);
+            try {
+                MeshPorts.start(supervisor, joined, () -> !closed.isSet() && joined.equals(mesh.get(id)), log);
+            } catch (RejectedExecutionException e) {
+                mesh.remove(id, joined); // The next join tries again.
+                throw e;
+            }
         }
         return joined;
     }

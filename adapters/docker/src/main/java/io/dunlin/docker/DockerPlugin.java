@@ -9,6 +9,8 @@ import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineClient;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.background.Supervision;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,24 +63,25 @@ public final class DockerPlugin implements AutoCloseable {
     private DockerPlugin(
             Participation participation, Path run, Path file, RandomGenerator random, Consumer<String> lines)
             throws IOException {
+        Supervisor supervisor = Supervision.of(participation);
         this.log = lines;
         this.state = new DockerState(file);
         var engine = new Engine(new EngineClient(run.resolve("docker.sock")));
-        this.networks = new DockerNetworks(state, engine, participation, lines);
+        this.networks = new DockerNetworks(supervisor, state, engine, participation, lines);
         var forwarding = new DockerForwarding(engine, Path.of("/etc/resolv.conf"));
-        this.dns = new ContainerDns(System::nanoTime, forwarding::bypassesNode, lines);
-        this.containers = new Containers(state, networks, engine, dns, lines);
-        this.restorer = new ContainerRestorer(state, networks, containers, engine, lines);
+        this.dns = new ContainerDns(supervisor, System::nanoTime, forwarding::bypassesNode, lines);
+        this.containers = new Containers(supervisor, state, networks, engine, dns, lines);
+        this.restorer = new ContainerRestorer(supervisor, state, networks, containers, engine, lines);
         this.attachments = new Attachments(state, networks, containers, random);
         this.cleaner = new OrphanCleaner(state, networks, attachments, restorer, engine, lines);
         this.network = new NetworkDriver(networks, attachments);
         this.ipam = new IpamDriver(networks, attachments, random);
         Path socket = run.resolve("docker/plugins/dunlin.sock");
-        this.server = new PluginServer(socket, this::handle, random);
+        this.server = new PluginServer(supervisor, socket, this::handle, random);
         LOG.info(lines, "Docker driver dunlin is listening at " + socket);
         networks.restore();
         restorer.start();
-        cleaner.start();
+        cleaner.start(supervisor);
     }
 
     private Optional<ObjectNode> handle(String call, JsonNode request) throws IOException {

@@ -7,15 +7,16 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
-import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Flag;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -37,7 +38,7 @@ final class MeshPorts {
     private final OverlayNetwork network;
     private final BooleanSupplier isDesired;
     private final Consumer<String> log;
-    private final Semaphore changes = new Semaphore(1);
+    private final Flag changes = new Flag();
     private final Map<String, OpenPort> open = new HashMap<>(); // confined to the reconciler thread
     // last error per service; confined to the reconciler thread
     private final Map<String, String> lastErrors = new HashMap<>();
@@ -49,14 +50,22 @@ final class MeshPorts {
     }
 
     /** Starts a thread that keeps a network's published ports open while {@code isDesired} returns true. */
-    static void start(OverlayNetwork network, BooleanSupplier isDesired, Consumer<String> log) {
+    static void start(Supervisor supervisor, OverlayNetwork network, BooleanSupplier isDesired, Consumer<String> log) {
         var ports = new MeshPorts(network, isDesired, log);
         AutoCloseable watch = network.services().watch((name, _) -> {
             if (NAME.matcher(name).matches()) {
-                ports.changes.release();
+                ports.changes.set();
             }
         });
-        BlockingThreads.builder().name("docker-mesh").start(() -> ports.run(watch));
+        try {
+            supervisor
+                    .loop("docker-mesh", Loop.OnFailure.RESTART, ports::step)
+                    .onExit(() -> ports.stopWatching(watch))
+                    .start();
+        } catch (RejectedExecutionException e) {
+            ports.stopWatching(watch);
+            throw e;
+        }
     }
 
     /**
@@ -79,30 +88,25 @@ final class MeshPorts {
                 .port(ServicePort.parse(port.target() + "/" + protocol));
     }
 
-    private void run(AutoCloseable watch) {
-        try (watch) {
-            RestartingLoop.of(this::reconcileWhileDesired).run();
+    private void stopWatching(AutoCloseable watch) {
+        try {
+            watch.close();
         } catch (Exception e) {
             LOG.warn(
                     log,
-                    "the published ports of network " + network.spec().name() + " will not be updated: "
-                            + e.getMessage());
+                    "cannot stop watching the services of network "
+                            + network.spec().name() + ": " + e.getMessage());
         }
     }
 
-    private void reconcileWhileDesired() {
-        try {
-            while (isDesired.getAsBoolean()) {
-                reconcile();
-                boolean hasChanges = changes.tryAcquire(RETRY_SECONDS, TimeUnit.SECONDS);
-                if (hasChanges) {
-                    changes.drainPermits();
-                }
-            }
+    private boolean step() throws InterruptedException {
+        if (!isDesired.getAsBoolean()) {
             Set.copyOf(open.keySet()).forEach(this::close);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            return false;
         }
+        reconcile();
+        changes.awaitAndClear(TimeUnit.SECONDS.toNanos(RETRY_SECONDS));
+        return true;
     }
 
     private void reconcile() {

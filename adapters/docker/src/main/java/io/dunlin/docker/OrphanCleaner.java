@@ -4,16 +4,15 @@ import io.dunlin.docker.engine.DaemonUnreachableException;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.StandIns;
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Flag;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -32,7 +31,7 @@ final class OrphanCleaner {
     private final ContainerRestorer restorer;
     private final Engine engine;
     private final Consumer<String> log;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Flag closed = new Flag();
     private Set<String> previouslyMissing = Set.of(); // confined to the cleanup thread
     private volatile Optional<String> lastError = Optional.empty();
 
@@ -51,18 +50,18 @@ final class OrphanCleaner {
         this.log = log;
     }
 
-    void start() {
-        BlockingThreads.builder().name("docker-orphan-cleanup").start(RestartingLoop.of(this::run));
+    void start(Supervisor supervisor) {
+        supervisor
+                .loop("docker-orphan-cleanup", Loop.OnFailure.RESTART, this::step)
+                .start();
     }
 
-    private void run() {
-        try {
-            while (!closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-                reconcile();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private boolean step() throws InterruptedException {
+        if (closed.await(INTERVAL.toNanos())) {
+            return false;
         }
+        reconcile();
+        return true;
     }
 
     /** Runs one reconciliation pass. Releases nothing while the Docker daemon is unreachable. */
@@ -151,6 +150,6 @@ final class OrphanCleaner {
     }
 
     void close() {
-        closed.countDown();
+        closed.set();
     }
 }

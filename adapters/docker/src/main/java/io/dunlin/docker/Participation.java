@@ -5,7 +5,6 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import java.io.IOException;
-import java.util.Optional;
 
 /**
  * Joins and leaves the overlay networks that correspond to the Docker networks on a node's host. Implementations must
@@ -51,25 +50,6 @@ public interface Participation {
      * other component manages the node's networks.
      */
     static Participation of(OverlayNode node) {
-        return new Participation() {
-            @Override
-            public OverlayNetwork join(NetworkSpec network) {
-                return join(network, NetworkOptions.DEFAULT);
-            }
-
-            @Override
-            public synchronized OverlayNetwork join(NetworkSpec network, NetworkOptions options) {
-                return find(network.name()).orElseGet(() -> node.network(network, options));
-            }
-
-            @Override
-            public void leave(String network) {}
-
-            private Optional<OverlayNetwork> find(String name) {
-                return node.networks().stream()
-                        .filter(there -> there.spec().name().equals(name))
-                        .findFirst();
-            }
-        };
+        return new NodeParticipation(node);
     }
 }

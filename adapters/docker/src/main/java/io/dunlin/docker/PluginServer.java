@@ -4,11 +4,11 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.HttpRequest;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.node.local.LocalServer;
 import io.dunlin.node.local.SocketFile;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -46,9 +46,10 @@ final class PluginServer implements AutoCloseable {
         Optional<ObjectNode> respond(String name, JsonNode request) throws IOException;
     }
 
-    PluginServer(Path socket, RequestHandler handler, RandomGenerator random) throws IOException {
+    PluginServer(Supervisor supervisor, Path socket, RequestHandler handler, RandomGenerator random)
+            throws IOException {
         this.server = LocalServer.start(
-                Supervision.outsideNode(),
+                supervisor,
                 "docker",
                 socket,
                 PURPOSE,

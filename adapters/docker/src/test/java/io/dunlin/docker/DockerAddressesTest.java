@@ -92,11 +92,17 @@ class DockerAddressesTest {
                 .socket(NodeConfig.SocketKind.PORTABLE));
         state = new DockerState(directory.resolve("docker.json"));
         var engine = new Engine(new EngineClient(directory.resolve("docker.sock")));
-        networks = new DockerNetworks(state, engine, new Recording(Participation.of(node)), lines::add);
-        var containers =
-                new Containers(state, networks, engine, new ContainerDns(() -> 0, _ -> true, lines::add), lines::add);
+        networks =
+                new DockerNetworks(node.supervisor(), state, engine, new Recording(Participation.of(node)), lines::add);
+        var containers = new Containers(
+                node.supervisor(),
+                state,
+                networks,
+                engine,
+                new ContainerDns(node.supervisor(), () -> 0, _ -> true, lines::add),
+                lines::add);
         attachments = new Attachments(state, networks, containers, new Random(1));
-        var returning = new ContainerRestorer(state, networks, containers, engine, lines::add);
+        var returning = new ContainerRestorer(node.supervisor(), state, networks, containers, engine, lines::add);
         tidying = new OrphanCleaner(state, networks, attachments, returning, engine, lines::add);
         networks.create(new DockerNetwork(ID, "10.5.0.0/29", "", false, false, false, 0, false, false));
     }

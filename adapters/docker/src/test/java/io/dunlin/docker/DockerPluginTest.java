@@ -1,5 +1,6 @@
 package io.dunlin.docker;
 
+import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,6 +8,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.background.Supervision;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervised;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -87,6 +92,30 @@ class DockerPluginTest {
                 say("POST /" + name + " HTTP/1.1\r\nHost: \r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
         assertThat(answer).startsWith("HTTP/1.1 200 OK\r\n");
         return new JsonMapper().readTree(answer.substring(answer.indexOf("\r\n\r\n")));
+    }
+
+    @Test
+    void itsLoopsBelongToTheNodesSupervisorAndEndWithThePlugin() throws IOException {
+        record Supervising(Supervisor supervisor) implements Participation, Supervised {
+            @Override
+            public OverlayNetwork join(NetworkSpec network) throws IOException {
+                return NOWHERE.join(network);
+            }
+
+            @Override
+            public void leave(String network) {}
+        }
+        var supervisor = Supervision.outsideNode();
+        plugin.close();
+        plugin = DockerPlugin.start(
+                new Supervising(supervisor), directory, directory.resolve("other.json"), new Random(1), _ -> {});
+        assertThat(supervisor.loops()).extracting(Loop::name).contains("docker", "docker-orphan-cleanup");
+
+        supervisor.loops().forEach(loop -> loop.inject(new AssertionError("injected")));
+        assertThat(call("Plugin.Activate", "").has("Implements")).isTrue();
+
+        plugin.close();
+        await(() -> supervisor.loops().isEmpty());
     }
 
     @Test

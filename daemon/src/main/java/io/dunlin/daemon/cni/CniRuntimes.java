@@ -3,6 +3,7 @@ package io.dunlin.daemon.cni;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.swarm.ClusterMode;
 import io.dunlin.daemon.swarm.Integration;
+import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.overlay.input.BadInput;
@@ -22,7 +23,7 @@ public record CniRuntimes(Path directory) implements Integration {
 
     @Override
     public ClusterMode.Session startSession(
-            JoinPolicy joinPolicy, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
+            OverlayNode node, JoinPolicy joinPolicy, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
         Path file = directory.resolve(STATE);
         try {
             var attachments = new CniAttachments(networks, joinPolicy, new CniState(file));

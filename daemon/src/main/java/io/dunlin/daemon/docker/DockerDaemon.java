@@ -5,6 +5,7 @@ import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.swarm.ClusterMode;
 import io.dunlin.daemon.swarm.Integration;
 import io.dunlin.docker.DockerPlugin;
+import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
@@ -43,13 +44,13 @@ public record DockerDaemon(Path directory) implements Integration {
 
     @Override
     public ClusterMode.Session startSession(
-            JoinPolicy joinPolicy, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
+            OverlayNode node, JoinPolicy joinPolicy, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
         if (plan.docker().isEmpty()) {
             return List::of;
         }
         try {
             return new RunningPlugin(
-                    DockerDriver.start(networks, joinPolicy, plan.docker().get(), directory, log));
+                    DockerDriver.start(node, networks, joinPolicy, plan.docker().get(), directory, log));
         } catch (IOException e) {
             throw new BadInput("docker: " + OneLine.reason(e), e);
         }

@@ -9,6 +9,8 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.assembly.MemberStatus;
 import io.dunlin.swarm.assembly.SwarmMembership;
+import io.dunlin.vxlan.threads.Supervised;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The daemon as the host of an Engine API socket. */
-final class DaemonHost implements EngineHost {
+final class DaemonHost implements EngineHost, Supervised {
     /**
      * How long after the socket is bound requests still wait for the daemon to start. A start can take any time, for
      * example if the host has no address yet.
@@ -30,6 +32,7 @@ final class DaemonHost implements EngineHost {
 
     private static final LocalNode STARTING = new LocalNode(LocalNode.State.PENDING, "", "", false, Map.of(), "");
 
+    private final Supervisor supervisor;
     private final SwarmHost host;
     private final SwarmHost.Node node;
     private final Path ownSocket;
@@ -39,7 +42,13 @@ final class DaemonHost implements EngineHost {
     private final long startDeadline = System.nanoTime() + START_TIMEOUT.toNanos();
 
     DaemonHost(
-            SwarmHost host, SwarmHost.Node node, Path ownSocket, Optional<Path> engineDirectory, Consumer<String> log) {
+            Supervisor supervisor,
+            SwarmHost host,
+            SwarmHost.Node node,
+            Path ownSocket,
+            Optional<Path> engineDirectory,
+            Consumer<String> log) {
+        this.supervisor = supervisor;
         this.host = host;
         this.node = node;
         this.ownSocket = ownSocket;
@@ -50,6 +59,11 @@ final class DaemonHost implements EngineHost {
     /** Signals that the daemon has resumed its membership and started its node, if it has either. */
     void started() {
         started.countDown();
+    }
+
+    @Override
+    public Supervisor supervisor() {
+        return supervisor;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.dunlin.node.Problem;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.vxlan.host.PrivateFiles;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -30,6 +31,7 @@ public final class EngineApiSocket implements Closeable {
     private static final PrintableLog LOG = PrintableLog.of(EngineApiSocket.class);
     private static final String SETTING = "--engine-api or \"engineApi\"";
 
+    private final Supervisor supervisor;
     private final SwarmHost host;
     private final SwarmHost.Node node;
     private final Consumer<String> log;
@@ -40,7 +42,8 @@ public final class EngineApiSocket implements Closeable {
     private record Served(DaemonHost host, Closeable server) {}
 
     /** Creates an unbound socket. */
-    public EngineApiSocket(SwarmHost host, SwarmHost.Node node, Consumer<String> log) {
+    public EngineApiSocket(Supervisor supervisor, SwarmHost host, SwarmHost.Node node, Consumer<String> log) {
+        this.supervisor = supervisor;
         this.host = host;
         this.node = node;
         this.log = log;
@@ -80,7 +83,7 @@ public final class EngineApiSocket implements Closeable {
             SocketGroup group = setting.group().isPresent()
                     ? SocketGroup.named(setting.group().get())
                     : null;
-            var daemon = new DaemonHost(host, node, path, engineDirectory, log);
+            var daemon = new DaemonHost(supervisor, host, node, path, engineDirectory, log);
             served = new Served(
                     daemon, setting.path().isPresent() ? EngineSocket.start(daemon, path) : bindInTurn(daemon, path));
             if (group != null) {

@@ -84,7 +84,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
         this.log = log;
         this.swarm = new SwarmHost(name, directory, this, log);
         this.controlSocket = new ControlSocket(supervisor, control, Routes.forHost(swarm));
-        this.engineApi = new EngineApiSocket(swarm, this, log);
+        this.engineApi = new EngineApiSocket(supervisor, swarm, this, log);
     }
 
     public String name() {

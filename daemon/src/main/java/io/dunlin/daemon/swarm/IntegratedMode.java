@@ -34,7 +34,7 @@ record IntegratedMode(ClusterMode mode, Integration integration) implements Clus
     public Session startSession(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> log) {
         Session first = mode.startSession(node, networks, plan, log);
         try {
-            Session second = integration.startSession(first.joinPolicy(), networks, plan, log);
+            Session second = integration.startSession(node, first.joinPolicy(), networks, plan, log);
             second.dockerDriver().ifPresent(first::useDockerDriver);
             return new CombinedSession(first, second);
         } catch (RuntimeException e) {

@@ -1,6 +1,7 @@
 package io.dunlin.daemon.swarm;
 
 import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import java.io.IOException;
@@ -20,5 +21,5 @@ public interface Integration {
      * @param log receives a log line for each change
      */
     ClusterMode.Session startSession(
-            JoinPolicy joinPolicy, NetworkReconciler networks, NodePlan plan, Consumer<String> log);
+            OverlayNode node, JoinPolicy joinPolicy, NetworkReconciler networks, NodePlan plan, Consumer<String> log);
 }

@@ -92,7 +92,8 @@ class CniAttachmentsTest extends NodeUnderControl {
     void namesTheFileThatItCannotRead() throws IOException {
         Path readable = Files.writeString(directory.resolve("cni.json"), "{}");
         Files.setPosixFilePermissions(readable, PosixFilePermissions.fromString("rw-r--r--"));
-        assertThatThrownBy(() -> new CniRuntimes(directory).startSession(JoinPolicy.STATIC, networks, file, lines::add))
+        assertThatThrownBy(() ->
+                        new CniRuntimes(directory).startSession(node, JoinPolicy.STATIC, networks, file, lines::add))
                 .isInstanceOf(BadInput.class)
                 .hasMessageStartingWith("cannot load CNI state from " + readable + ": mode rw-r--r--");
     }

@@ -60,7 +60,8 @@ final class MemoryMember implements Closeable {
                 part,
                 gossip.config(address, address).profile(Profile.local()));
         node = new SwarmManagers(part, host).startNode(config, NodeOptions.DEFAULT, platform);
-        services = new NetworkAgent(part, NetworkReconciler.shared(node, upkeep, _ -> {}), false, _ -> {});
+        services = new NetworkAgent(
+                node.supervisor(), part, NetworkReconciler.shared(node, upkeep, _ -> {}), false, _ -> {});
         keeper = new TaskAgent(
                 part, host, List.of(new Runner()), new Resources(4000, 1L << 32), "", true, services, _ -> {});
         leader = new Orchestrator(part, host, node, _ -> {});

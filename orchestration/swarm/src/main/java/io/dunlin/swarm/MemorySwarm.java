@@ -12,6 +12,7 @@ import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.swarm.assembly.EmbeddedNode;
 import io.dunlin.swarm.assembly.SwarmAgent;
@@ -125,11 +126,12 @@ public final class MemorySwarm implements AutoCloseable {
         if (members.isEmpty()) {
             Ingress.create(part.requireManager(), host);
         }
-        SwarmGossip gossip = SwarmGossip.of(part, host);
+        Host own = host.supervisor(Supervision.outsideNode()); // A node must not report the threads of the others.
+        SwarmGossip gossip = SwarmGossip.of(part, own);
         GossipConfig settings =
                 gossip.config(address.toString(), address.toString()).profile(Profile.local());
         var config = SwarmSettings.complete(NodeConfig.named(name).dataPath(address.toString()), part, settings);
-        var link = new SwarmManagers(part, host);
+        var link = new SwarmManagers(part, own);
         OverlayNode node = link.startNode(config, NodeOptions.DEFAULT, platform);
         var log = DefaultListener.of(name);
         link.enforceRulesOn(node, log);

@@ -123,7 +123,8 @@ class InvalidServicesTest {
                         new MemoryPlatform((_, _) -> true));
         swarm = new ManagedSwarm(part, host, node, Map::of);
         swarm.createNetwork(SwarmNetworkSpec.named("backend"));
-        services = new NetworkAgent(part, NetworkReconciler.shared(node, upkeep, log::add), false, log::add);
+        services = new NetworkAgent(
+                node.supervisor(), part, NetworkReconciler.shared(node, upkeep, log::add), false, log::add);
         agent = new TaskAgent(part, host, List.of(new Endpoints()), Resources.NONE, "", true, services, log::add);
         orchestrator = new Orchestrator(part, host, node, log::add);
     }

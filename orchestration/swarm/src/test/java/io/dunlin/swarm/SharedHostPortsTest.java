@@ -17,6 +17,7 @@ import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.OfferedService;
 import io.dunlin.swarm.overlay.SwarmServices;
 import io.dunlin.swarm.service.stored.PortCodec;
@@ -85,7 +86,8 @@ class SharedHostPortsTest {
     @Test
     void thePortPassesToTheNextServiceOnceTheLastTaskHasStopped() {
         offerCapacity(swarm.leader);
-        try (var _ = new SwarmServices(swarm.leader, all -> offered = all, (_, _) -> false, _ -> {})) {
+        try (var _ = new SwarmServices(
+                Supervision.outsideNode(), swarm.leader, all -> offered = all, (_, _) -> false, _ -> {})) {
             swarm.commit(swarm.leader, create("two", ON_HOST, 1));
             TaskEntry first = schedule().getFirst();
             swarm.commit(swarm.leader, create("one", ON_HOST, 1));

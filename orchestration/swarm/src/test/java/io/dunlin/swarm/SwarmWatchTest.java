@@ -129,14 +129,14 @@ class SwarmWatchTest {
             Swarm swarm = memory.manager("h1").swarm();
             var events = new Events();
             SwarmWatch broken = swarm.watch(_ -> {
-                throw new ArithmeticException();
+                throw new StackOverflowError();
             });
             var _ = swarm.watch(events);
             swarm.createSecret("one", new byte[] {1});
             assertThat(broken.ended())
                     .failsWithin(TIMEOUT)
                     .withThrowableThat()
-                    .withRootCauseInstanceOf(ArithmeticException.class);
+                    .withRootCauseInstanceOf(StackOverflowError.class);
             swarm.createSecret("two", new byte[] {1});
             events.expect("SECRET CREATE two");
         }

@@ -28,10 +28,22 @@ class ThreadsArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("/io/dunlin/vxlan/threads/"))
-            .importPackages(
-                    Stream.of("vxlan", "ipsec", "ipam", "lb", "tcp", "nio", "node", "overlay", "kubernetes", "daemon")
-                            .map("io.dunlin."::concat)
-                            .toList());
+            .withImportOption(location -> !location.contains("/io/dunlin/cluster/microraft/"))
+            .importPackages(Stream.concat(
+                            Stream.of(
+                                    "vxlan",
+                                    "ipsec",
+                                    "ipam",
+                                    "lb",
+                                    "tcp",
+                                    "nio",
+                                    "node",
+                                    "overlay",
+                                    "kubernetes",
+                                    "daemon"),
+                            Stream.of("cluster", "swarm", "runners", "docker", "engine", "netty", "metrics"))
+                    .map("io.dunlin."::concat)
+                    .toList());
 
     /** The members that create a thread, or an executor that does. */
     private static final Pattern STARTS_THREADS = Pattern.compile(String.join(
@@ -39,13 +51,12 @@ class ThreadsArchitectureTest {
             "java\\.lang\\.Thread\\.(<init>|ofPlatform|ofVirtual|startVirtualThread)",
             "java\\.util\\.Timer\\.<init>",
             "java\\.util\\.concurrent\\.(Executors\\.new.*|(.*ThreadPoolExecutor|ForkJoinPool)\\.<init>)",
-            ".*\\.BlockingThreads\\.(builder|pool|executor)",
-            ".*\\.RestartingLoop\\.of"));
+            ".*\\.BlockingThreads\\.(builder|pool|executor)"));
 
     private static final Pattern STARTS_THREADS_IN_SOURCE = Pattern.compile(
             "Thread(\\.|::)(ofPlatform|ofVirtual|startVirtualThread)|Thread::new|extends Thread\\b|Executors\\.new"
                     + "|new (Thread|Timer|\\w*ThreadPoolExecutor|ForkJoinPool)\\("
-                    + "|BlockingThreads\\.(builder|pool|executor)|RestartingLoop");
+                    + "|BlockingThreads\\.(builder|pool|executor)");
 
     private static final String AWAITED = "the caller waits for the thread, and gets its failure";
     private static final String PER_REQUEST = "a thread serves one request, and its failure affects only that";
@@ -79,6 +90,26 @@ class ThreadsArchitectureTest {
                     "overlay.ready.CheckLoop",
                     "the thread runs the application's check, and a supervised loop awaits it"),
             entry("overlay.seeds.SeedSearch", AWAITED),
+            entry("cluster.manager.AgentQueries", AWAITED),
+            entry("cluster.manager.DialBack", AWAITED),
+            entry("cluster.manager.LivenessCheck", AWAITED),
+            entry("cluster.manager.ManagerDiscovery", AWAITED),
+            entry("cluster.rpc.Connector", AWAITED),
+            entry("cluster.rpc.RpcServer", AWAITED),
+            entry("swarm.MemorySwarm", AWAITED),
+            entry("swarm.assembly.QueuedLog", "the thread runs the application's listener, and ends when it is idle"),
+            entry("runners.containers.ContainerLaunch", AWAITED),
+            entry("runners.containers.ContainerTasks", AWAITED),
+            entry("runners.containers.EngineApiMounts", PER_REQUEST),
+            entry("runners.programs.HealthProbe", PER_REQUEST),
+            entry("runners.programs.ProgramLauncher", PER_REQUEST),
+            entry("docker.dns.ContainerDns", AWAITED),
+            entry("docker.engine.Connection", PER_REQUEST),
+            entry("engine.events.EventStream", PER_REQUEST),
+            entry("engine.logs.LogStream", PER_REQUEST),
+            entry("engine.server.Client", PER_REQUEST),
+            entry("netty.ConnectAttempt", PER_REQUEST),
+            entry("netty.OverlaySocketChannel", PER_REQUEST),
             entry("daemon.api.Response", PER_REQUEST),
             entry("daemon.api.client.ControlClient", "a client has no node"),
             entry("daemon.handlers.CaptureHandler", PER_REQUEST),

@@ -4,6 +4,7 @@ import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,8 +70,9 @@ public final class ContainerDns {
      *
      * @param needsProxy tests whether the named container needs a proxy to resolve the overlay's names; may block
      */
-    public ContainerDns(LongSupplier nanoClock, Predicate<String> needsProxy, Consumer<String> log) {
-        this.shared = new DnsProxy.Shared(new Semaphore(PERMITS), nanoClock);
+    public ContainerDns(
+            Supervisor supervisor, LongSupplier nanoClock, Predicate<String> needsProxy, Consumer<String> log) {
+        this.shared = new DnsProxy.Shared(supervisor, new Semaphore(PERMITS), nanoClock);
         this.needsProxy = needsProxy;
         this.log = log;
     }
@@ -92,7 +94,7 @@ public final class ContainerDns {
                     new Sandbox(Path.of(member.sandbox()), namespace -> new DnsProxy(namespace, names, shared, errors));
             sandboxes.put(member.sandbox(), sandbox);
         }
-        sandbox.watch();
+        sandbox.watch(shared.supervisor());
     }
 
     /**

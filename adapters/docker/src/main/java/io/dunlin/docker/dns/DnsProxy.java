@@ -1,10 +1,11 @@
 package io.dunlin.docker.dns;
 
 import io.dunlin.lb.dns.upstream.StreamMessages;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
 import io.dunlin.vxlan.io.linux.PortRedirect;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.AcceptLoop;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -62,7 +63,7 @@ final class DnsProxy implements Closeable {
      *
      * @param permits limits the total number of pending queries and connections across all containers
      */
-    record Shared(Semaphore permits, LongSupplier nanoClock) {}
+    record Shared(Supervisor supervisor, Semaphore permits, LongSupplier nanoClock) {}
 
     private final Names names;
     private final Shared shared;
@@ -99,23 +100,36 @@ final class DnsProxy implements Closeable {
             datagrams.close();
             throw e;
         }
-        ByteBuffer buffer = ByteBuffer.allocate(Lookup.MAX_DATAGRAM);
-        BlockingThreads.builder().name("docker-dns-udp").start(RestartingLoop.of(() -> repeat(() -> receive(buffer))));
-        BlockingThreads.builder().name("docker-dns-tcp").start(RestartingLoop.of(() -> repeat(this::accept)));
+        boolean isStarted = false;
+        try {
+            ByteBuffer buffer = ByteBuffer.allocate(Lookup.MAX_DATAGRAM);
+            start("docker-dns-udp", () -> {
+                // A container's query can make this fail, which is no fault of the node.
+                if (!attempt(() -> receive(buffer))) {
+                    LockSupport.parkNanos(RETRY_DELAY.toNanos());
+                }
+                return datagrams.isOpen();
+            });
+            start("docker-dns-tcp", new AcceptLoop<SocketChannel>(listener::isOpen, listener::accept, this::admit));
+            isStarted = true;
+        } finally {
+            if (!isStarted) {
+                close(); // Without its threads, the redirect would cut the container off from all names.
+            }
+        }
+    }
+
+    /** Starts a loop that ends when its channel is closed. It is never interrupted, because that would close the channel. */
+    private void start(String name, Loop.Step step) {
+        shared.supervisor()
+                .loop(name, Loop.OnFailure.RESTART, step)
+                .wakeWith(() -> {})
+                .start();
     }
 
     @FunctionalInterface
     private interface Step {
         void run() throws IOException;
-    }
-
-    /** Runs an I/O operation in a loop until the proxy is closed. */
-    private void repeat(Step step) {
-        while (datagrams.isOpen() && listener.isOpen()) {
-            if (!attempt(step)) {
-                LockSupport.parkNanos(RETRY_DELAY.toNanos());
-            }
-        }
     }
 
     private boolean attempt(Step step) {
@@ -144,8 +158,7 @@ final class DnsProxy implements Closeable {
         }
     }
 
-    private void accept() throws IOException {
-        SocketChannel connection = listener.accept();
+    private void admit(SocketChannel connection) throws IOException {
         if (!spawn(PERMITS_PER_CONNECTION, () -> serve(connection))) {
             connection.close();
         }
@@ -191,15 +204,27 @@ final class DnsProxy implements Closeable {
             errors.accept("the containers on this host have too many pending queries");
             return false;
         }
-        BlockingThreads.builder().name("docker-dns-query").start(() -> {
-            try {
-                var _ = attempt(step);
-            } finally {
-                shared.permits().release(cost);
-                permits.release(cost);
+        boolean isSpawned = false;
+        try {
+            var _ = shared.supervisor().spawn("docker-dns-query", () -> {
+                try {
+                    var _ = attempt(step);
+                } finally {
+                    release(cost);
+                }
+            });
+            isSpawned = true;
+        } finally {
+            if (!isSpawned) {
+                release(cost);
             }
-        });
+        }
         return true;
+    }
+
+    private void release(int cost) {
+        shared.permits().release(cost);
+        permits.release(cost);
     }
 
     /** Stops the proxy and removes the redirect, so that the container's queries go directly to Docker's resolver. */

@@ -1,11 +1,14 @@
 package io.dunlin.docker.dns;
 
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -45,15 +48,17 @@ final class Sandbox {
      * Starts the DNS proxy as soon as the network namespace exists. Docker 27 and older create the namespace only after
      * the last driver call. Mounting the namespace raises no inotify event, so its path is polled.
      */
-    void watch() {
+    void watch(Supervisor supervisor) {
         if (!poll()) {
             // Use a platform thread, so that polling is not delayed by the node's other virtual threads while Docker is
             // starting the container.
-            Thread.ofPlatform().name("docker-dns-watch").daemon().start(() -> {
-                for (int i = 0; i < MAX_POLLS && !poll(); i++) {
-                    LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-                }
-            });
+            var polls = new AtomicInteger();
+            supervisor
+                    .platformLoop("docker-dns-watch", Loop.OnFailure.RESTART, () -> {
+                        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+                        return !poll() && polls.incrementAndGet() < MAX_POLLS;
+                    })
+                    .start();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.dunlin.docker.engine;
 
 import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Flag;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.StandardProtocolFamily;
@@ -9,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -20,7 +20,7 @@ final class Connection extends InputStream {
     private final Path socket;
     private final Duration timeout;
     private final SocketChannel channel;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Flag closed = new Flag();
 
     Connection(Path socket, Duration timeout) throws IOException {
         this.socket = socket;
@@ -31,7 +31,7 @@ final class Connection extends InputStream {
 
     private void closeOnTimeout() {
         try {
-            if (!closed.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!closed.await(TimeUnit.NANOSECONDS.convert(timeout))) {
                 channel.close();
             }
         } catch (InterruptedException e) {
@@ -81,7 +81,7 @@ final class Connection extends InputStream {
 
     @Override
     public void close() throws IOException {
-        closed.countDown();
+        closed.set();
         channel.close();
     }
 }

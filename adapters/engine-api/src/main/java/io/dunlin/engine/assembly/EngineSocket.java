@@ -50,7 +50,7 @@ public final class EngineSocket implements Closeable {
         this.clock = clock;
         this.follower = new SwarmFollower(host, clock);
         this.listener = LocalServer.start(
-                Supervision.outsideNode(),
+                Supervision.of(host),
                 "engine-api",
                 path,
                 new SocketFile.Purpose("Engine API socket", setting, "another path (" + setting + ")"),

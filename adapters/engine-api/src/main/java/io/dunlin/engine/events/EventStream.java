@@ -5,6 +5,7 @@ import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.proxy.HostEngine;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Flag;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -15,8 +16,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +48,7 @@ final class EventStream {
     private final ApiVersion version;
     private final EventSelection selection;
     private final Backlog backlog = new Backlog();
-    private final CountDownLatch isOver = new CountDownLatch(1);
+    private final Flag isOver = new Flag();
     private final Instant openedAt;
     private final Queue<Event> past;
 
@@ -73,7 +72,7 @@ final class EventStream {
             for (Duration left = timeLeft(); left.isPositive(); left = timeLeft()) {
                 write(backlog.next(Collections.min(List.of(left, MAX_WAIT))), out);
             }
-            isOver.countDown();
+            isOver.set();
             var _ = reader.join(ENGINE_TIMEOUT);
             sources.swarm().unsubscribe(backlog);
             write(backlog.next(Duration.ZERO), out);
@@ -145,7 +144,7 @@ final class EventStream {
                     copy(answer.get());
                     return;
                 }
-            } while (!isOver.await(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+            } while (!isOver.await(RETRY_INTERVAL.toNanos()));
         } catch (IOException | RuntimeException e) {
             backlog.fail("cannot read the events of the host's engine: " + e.getMessage());
         } catch (InterruptedException _) {

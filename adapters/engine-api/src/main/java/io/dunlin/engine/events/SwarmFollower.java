@@ -2,12 +2,15 @@ package io.dunlin.engine.events;
 
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmEvent;
 import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmNetwork;
 import io.dunlin.swarm.SwarmWatch;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Flag;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,9 +34,10 @@ public final class SwarmFollower implements AutoCloseable {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     private final EngineHost host;
+    private final Supervisor supervisor;
     private final InstantSource clock;
     private final SwarmEvents events = new SwarmEvents();
-    private volatile boolean isClosed;
+    private final Flag closed = new Flag();
     private volatile @Nullable SwarmWatch watch;
 
     // The following fields are guarded by this.
@@ -48,6 +52,7 @@ public final class SwarmFollower implements AutoCloseable {
 
     public SwarmFollower(EngineHost host, InstantSource clock) {
         this.host = host;
+        this.supervisor = Supervision.of(host);
         this.clock = clock;
     }
 
@@ -64,26 +69,28 @@ public final class SwarmFollower implements AutoCloseable {
     /** Switches to the node's current swarm. It waits briefly, so that the first change after an init is not missed. */
     private void refresh() {
         try {
-            var _ = BlockingThreads.builder()
-                    .name("dunlin-engine-events")
-                    .start(this::follow)
-                    .join(START_TIMEOUT);
+            var _ = startFollowing().thread().join(START_TIMEOUT);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private synchronized void follow() {
-        try {
-            while (!isClosed && !tryToFollow()) {
-                wait(RETRY_INTERVAL.toMillis());
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
-        if (isClosed) {
+    private Loop startFollowing() {
+        Loop loop = supervisor.loop(
+                "dunlin-engine-events",
+                Loop.OnFailure.RESTART,
+                () -> !follow() && !closed.await(RETRY_INTERVAL.toNanos()));
+        loop.start();
+        return loop;
+    }
+
+    /** Makes one attempt to watch the current swarm. Returns false if another one is needed. */
+    private synchronized boolean follow() {
+        boolean isDone = closed.isSet() || tryToFollow();
+        if (closed.isSet()) {
             closeWatch();
         }
+        return isDone;
     }
 
     /** Returns false if the watch could not be started. */
@@ -121,14 +128,11 @@ public final class SwarmFollower implements AutoCloseable {
         if (isRestart && failure.isEmpty()) {
             events.failAll("the node has restarted");
         }
-        var _ = started.ended()
-                .whenCompleteAsync(
-                        (_, error) -> {
-                            if (error != null) {
-                                restart(error);
-                            }
-                        },
-                        BlockingThreads.builder()::start);
+        var _ = started.ended().whenComplete((_, error) -> {
+            if (error != null) {
+                restart(error);
+            }
+        });
     }
 
     /** Reports what an init or a join has created before the swarm could be watched. */
@@ -153,12 +157,18 @@ public final class SwarmFollower implements AutoCloseable {
         events.publish(new SwarmEvent(clock.instant(), type, SwarmEvent.Action.CREATE, id, name, Map.of()));
     }
 
-    private synchronized void restart(Throwable error) {
-        fail(error);
-        follow();
+    /**
+     * Replaces a watch that has failed. It uses another thread, because the caller may be in the middle of starting
+     * that watch.
+     */
+    private void restart(Throwable error) {
+        supervisor.complete("dunlin-engine-events", () -> {
+            fail(error);
+            var _ = startFollowing();
+        });
     }
 
-    private void fail(Throwable error) {
+    private synchronized void fail(Throwable error) {
         String message = "cannot watch the swarm's events: " + error;
         if (!message.equals(failure)) {
             LOG.warn(host.log(), message);
@@ -176,7 +186,7 @@ public final class SwarmFollower implements AutoCloseable {
 
     @Override
     public void close() {
-        isClosed = true;
+        closed.set();
         closeWatch();
     }
 }

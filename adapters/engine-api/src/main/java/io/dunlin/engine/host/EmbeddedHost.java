@@ -3,6 +3,8 @@ package io.dunlin.engine.host;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmNode;
+import io.dunlin.vxlan.threads.Supervised;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -10,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The host of an Engine API that an application serves for its own {@link SwarmNode}. */
-public final class EmbeddedHost implements EngineHost {
+public final class EmbeddedHost implements EngineHost, Supervised {
     private final SwarmNode node;
     private final @Nullable Path engineSocket;
     private final Consumer<String> log;
@@ -24,6 +26,11 @@ public final class EmbeddedHost implements EngineHost {
         this.node = node;
         this.engineSocket = engineSocket;
         this.log = log;
+    }
+
+    @Override
+    public Supervisor supervisor() {
+        return node.overlay().supervisor();
     }
 
     @Override

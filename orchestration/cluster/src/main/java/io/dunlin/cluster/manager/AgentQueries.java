@@ -2,9 +2,9 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.raft.Consensus;
-import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
@@ -83,7 +83,7 @@ record AgentQueries(
                 .string(node)
                 .byteArray(query)
                 .toBytes();
-        try (var others = ClusterThreads.executor()) {
+        try (var others = BlockingThreads.executor()) {
             for (InetSocketAddress manager : book.others(self)) {
                 others.execute(() -> {
                     try {
@@ -117,7 +117,7 @@ record AgentQueries(
                 .byteArray(reply)
                 .toBytes();
         var isAccepted = new AtomicBoolean();
-        try (var others = ClusterThreads.executor()) {
+        try (var others = BlockingThreads.executor()) {
             for (InetSocketAddress manager :
                     book.others(consensus.identity().self().node())) {
                 others.execute(() -> {

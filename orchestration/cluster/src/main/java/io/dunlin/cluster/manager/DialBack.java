@@ -3,11 +3,11 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.JoinToken;
-import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -59,7 +59,7 @@ final class DialBack {
         }
         ServerSocket server = listen(listen);
         int port = server.getLocalPort();
-        Thread responder = ClusterThreads.builder().name("dunlin-dial-back").start(() -> respond(server, nonce));
+        Thread responder = BlockingThreads.builder().name("dunlin-dial-back").start(() -> respond(server, nonce));
         ByteReader response;
         try (server) {
             response = call(manager, token, advertise, port, nonce);

@@ -2,6 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.rpc.Tunnels;
 import io.dunlin.ipam.Subnet;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.security.SecureRandom;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -23,6 +25,7 @@ import java.util.function.LongSupplier;
  * @param tunnels the ways to a manager besides its own port
  * @param hostnames the source of the host names that a manager grants to tasks
  * @param routes the destinations that an overlay subnet should not hide
+ * @param supervisor the source of the threads
  */
 public record Host(
         Clock clock,
@@ -31,21 +34,40 @@ public record Host(
         SecureRandom random,
         Tunnels tunnels,
         TaskHostnames hostnames,
-        Routes routes) {
+        Routes routes,
+        Supervisor supervisor) {
     public Host(Clock clock, LongSupplier nanoClock, Sleeper pause, SecureRandom random) {
-        this(clock, nanoClock, pause, random, Tunnels.NONE, TaskHostnames.NONE, Map::of);
+        this(
+                clock,
+                nanoClock,
+                pause,
+                random,
+                Tunnels.NONE,
+                TaskHostnames.NONE,
+                Map::of,
+                new Supervisor(System::nanoTime, Host::reportAsUncaught));
     }
 
     public Host tunnels(Tunnels other) {
-        return new Host(clock, nanoClock, pause, random, other, hostnames, routes);
+        return new Host(clock, nanoClock, pause, random, other, hostnames, routes, supervisor);
     }
 
     public Host hostnames(TaskHostnames other) {
-        return new Host(clock, nanoClock, pause, random, tunnels, other, routes);
+        return new Host(clock, nanoClock, pause, random, tunnels, other, routes, supervisor);
     }
 
     public Host routes(Routes other) {
-        return new Host(clock, nanoClock, pause, random, tunnels, hostnames, other);
+        return new Host(clock, nanoClock, pause, random, tunnels, hostnames, other, supervisor);
+    }
+
+    public Host supervisor(Supervisor other) {
+        return new Host(clock, nanoClock, pause, random, tunnels, hostnames, routes, other);
+    }
+
+    /** This module has no logger. A node replaces the supervisor with one that logs. */
+    private static void reportAsUncaught(String name, Throwable failure) {
+        Thread thread = Thread.currentThread();
+        Objects.requireNonNull(thread.getThreadGroup()).uncaughtException(thread, failure);
     }
 
     @FunctionalInterface

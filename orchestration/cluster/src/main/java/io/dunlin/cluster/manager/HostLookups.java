@@ -1,6 +1,5 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.rpc.ClusterThreads;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -10,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -27,7 +27,7 @@ final class HostLookups {
     private final Map<InetSocketAddress, Lookup> lookups = new HashMap<>(); // guarded by this
 
     HostLookups(Host host) {
-        this(host, HostLookups::lookUp, ClusterThreads.builder().name("dunlin-manager-lookup")::start);
+        this(host, HostLookups::lookUp, task -> host.supervisor().spawn("dunlin-manager-lookup", task));
     }
 
     /** @param resolver returns all addresses of a name, or none if the lookup fails */
@@ -90,7 +90,11 @@ final class HostLookups {
             if (!isRunning && host.isExpired(dueAt)) {
                 isRunning = true;
                 dueAt = host.deadline(INTERVAL);
-                executor.execute(this::run);
+                try {
+                    executor.execute(this::run);
+                } catch (RejectedExecutionException _) {
+                    isRunning = false; // Without a free thread, the last addresses serve until the next lookup is due.
+                }
             }
             return addresses;
         }

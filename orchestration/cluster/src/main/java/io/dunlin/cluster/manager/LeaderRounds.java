@@ -91,7 +91,7 @@ public final class LeaderRounds implements AutoCloseable {
         }
     }
 
-    /** Ends the loop. Call this before interrupting its thread, because an event can mask an interrupt. */
+    /** Ends the wait of a loop that has been stopped, because an event can mask its interrupt. */
     @Override
     public synchronized void close() {
         isClosed = true;

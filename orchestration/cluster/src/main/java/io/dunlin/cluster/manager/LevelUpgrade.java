@@ -1,11 +1,9 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.rpc.ClusterThreads;
-import io.dunlin.cluster.rpc.RestartingLoop;
 import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.vxlan.threads.Loop;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 
 /**
@@ -18,7 +16,7 @@ final class LevelUpgrade implements Closeable {
     private final String self;
     private final ClusterStore store;
     private final RoundTimer timer;
-    private final Thread thread;
+    private final Loop loop;
     private volatile String problem = "";
 
     /** Whether the last round found nothing to do. Confined to this object's thread. */
@@ -29,17 +27,11 @@ final class LevelUpgrade implements Closeable {
         this.store = store;
         this.timer = new RoundTimer(host);
         store.stateListeners().addObserver(timer::wake);
-        this.thread = ClusterThreads.builder().name("dunlin-level-upgrade").start(RestartingLoop.of(this::run));
-    }
-
-    private void run() {
-        try {
-            do {
-                timer.await(POLL_INTERVAL, hasConverged);
-            } while (!step());
-        } catch (InterruptedIOException _) {
-            problem = ""; // The manager was closed.
-        }
+        this.loop = host.supervisor().loop("dunlin-level-upgrade", Loop.OnFailure.RESTART, () -> {
+            timer.await(POLL_INTERVAL, hasConverged);
+            return !step();
+        });
+        loop.start();
     }
 
     /** Returns whether the swarm has reached the newest level. */
@@ -69,7 +61,7 @@ final class LevelUpgrade implements Closeable {
 
     @Override
     public void close() {
+        loop.stop();
         timer.close();
-        thread.interrupt();
     }
 }

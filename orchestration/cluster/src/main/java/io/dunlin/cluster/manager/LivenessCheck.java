@@ -4,9 +4,9 @@ import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.raft.Consensus;
-import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -71,7 +71,7 @@ record LivenessCheck(
      */
     Set<String> probeAll(String self, Set<String> nodes) throws IOException {
         Set<String> alive = ConcurrentHashMap.newKeySet();
-        try (var others = ClusterThreads.executor()) {
+        try (var others = BlockingThreads.executor()) {
             for (InetSocketAddress manager : book.others(self)) {
                 others.execute(() -> alive.addAll(probeRemotely(manager, nodes)));
             }

@@ -61,8 +61,7 @@ public final class Manager implements ClusterStore, Closeable {
     private final Setup setup;
     private final ManagerCredentials identity;
     private final RootCaStore roots;
-    private final DiskFiles files;
-    private final PeerLinks peers;
+    private final Teardown parts;
     private final RpcClient rpc;
 
     /**
@@ -104,18 +103,28 @@ public final class Manager implements ClusterStore, Closeable {
             Host host,
             Duration commitTimeout) {}
 
-    private Manager(Setup setup, DiskFiles files, Credentials credentials, RootCaStore roots, RaftIdentity raftIdentity)
+    private Manager(
+            Setup setup,
+            DiskFiles files,
+            Credentials credentials,
+            RootCaStore roots,
+            RaftIdentity raftIdentity,
+            Teardown parts)
             throws IOException, GeneralSecurityException {
         Host host = setup.host();
         this.setup = setup;
-        this.files = files;
+        this.parts = parts;
+        parts.add(files::close);
         this.roots = roots;
         this.identity = new ManagerCredentials(files, credentials, roots, host.clock(), host.random());
         this.requests = new RequestSequence(raftIdentity.self().node(), host.clock());
         this.rpc = new RpcClient(identity::tls, host.nanoClock());
         this.raftRpc = new RpcClient(identity::tls, host.nanoClock());
-        this.peers = new PeerLinks(setup.book(), raftRpc, host, identity::endorsement);
-        var thread = new ManagerThread(setup.name(), CLOCK_SPEED);
+        parts.add(raftRpc);
+        parts.add(rpc);
+        var peers = new PeerLinks(setup.book(), raftRpc, host, identity::endorsement);
+        parts.add(peers);
+        var thread = new ManagerThread(host.supervisor().timer("dunlin-manager-" + setup.name()), CLOCK_SPEED);
         var pacer = new UpdatePacer(
                 (delay, task) -> thread.schedule(task, CLOCK_SPEED * delay.toNanos(), TimeUnit.NANOSECONDS));
         var watches = new Watches(
@@ -129,6 +138,7 @@ public final class Manager implements ClusterStore, Closeable {
                             watches.changed(state, concerned);
                             stateListeners.changed(state);
                         }));
+        parts.add(consensus::stop);
         thread.afterEachTask(this::detectLeaderChange);
         this.proposer = new Proposer(consensus, setup.book(), rpc, host, setup.commitTimeout());
         this.liveness = new LivenessCheck(consensus, watches, setup.book(), rpc, host);
@@ -147,19 +157,33 @@ public final class Manager implements ClusterStore, Closeable {
                 secrets,
                 setup.book(),
                 host.clock());
-        try {
-            this.server =
-                    RpcServer.open(setup.listen(), identity::tls, () -> new RpcHandler(components), host.tunnels());
-        } catch (IOException e) {
-            consensus.stop();
-            peers.close();
-            files.close();
-            throw e;
-        }
+        this.server = RpcServer.open(
+                host.supervisor(), setup.listen(), identity::tls, () -> new RpcHandler(components), host.tunnels());
+        parts.add(server);
         updateAddress(setup.advertise());
         this.discovery = new ManagerDiscovery(node(), setup.book(), raftRpc, this, host);
+        parts.add(discovery);
+        parts.add(stateListeners::notifyObservers);
         this.rotation = new RootRotation(components, rpc, host);
+        parts.add(rotation);
         this.upgrade = new LevelUpgrade(node(), this, host);
+        parts.add(upgrade);
+    }
+
+    /**
+     * Stops what a failed start has left running, because the next attempt would run a second Raft member on the same
+     * files.
+     */
+    private static Manager open(
+            Setup setup, DiskFiles files, Credentials credentials, RootCaStore roots, RaftIdentity raftIdentity)
+            throws IOException, GeneralSecurityException {
+        try (var undo = new Teardown()) {
+            var parts = new Teardown();
+            undo.add(parts);
+            var manager = new Manager(setup, files, credentials, roots, raftIdentity, parts);
+            undo.cancel();
+            return manager;
+        }
     }
 
     private void detectLeaderChange() {
@@ -258,7 +282,7 @@ public final class Manager implements ClusterStore, Closeable {
             throws IOException {
         var files = new DiskFiles(setup.directory());
         try {
-            return new Manager(setup, files, credentials, RootCaStore.create(files, root), raftIdentity);
+            return open(setup, files, credentials, RootCaStore.create(files, root), raftIdentity);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot start the manager", e);
         }
@@ -276,7 +300,7 @@ public final class Manager implements ClusterStore, Closeable {
         RaftIdentity raftIdentity = Consensus.identity(files)
                 .orElseThrow(() -> new IOException(setup.directory() + " does not contain a manager's files"));
         try {
-            return new Manager(setup, files, ManagerCredentials.read(files), RootCaStore.read(files), raftIdentity);
+            return open(setup, files, ManagerCredentials.read(files), RootCaStore.read(files), raftIdentity);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot start the manager", e);
         }
@@ -352,7 +376,7 @@ public final class Manager implements ClusterStore, Closeable {
     public String problem() {
         return proposer.stopped()
                 .or(consensus::internalError)
-                .or(() -> Stream.of(server.problem(), rotation.problem(), upgrade.problem())
+                .or(() -> Stream.of(rotation.problem(), upgrade.problem())
                         .filter(each -> !each.isEmpty())
                         .findFirst())
                 .orElse("");
@@ -485,15 +509,6 @@ public final class Manager implements ClusterStore, Closeable {
 
     @Override
     public void close() throws IOException {
-        upgrade.close();
-        rotation.close();
-        stateListeners.notifyObservers();
-        discovery.close();
-        server.close();
-        consensus.stop();
-        peers.close();
-        rpc.close();
-        raftRpc.close();
-        files.close();
+        parts.close();
     }
 }

@@ -2,15 +2,15 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
-import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.RejectedException;
-import io.dunlin.cluster.rpc.RestartingLoop;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Rounds;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -37,17 +37,22 @@ final class ManagerDiscovery implements Closeable {
     private final AddressBook book;
     private final RpcClient rpc;
     private final ClusterStore store;
-    private final Host host;
+
     private final Map<String, Integer> failures = new ConcurrentHashMap<>();
-    private final Thread thread;
+    private final Loop loop;
 
     ManagerDiscovery(String self, AddressBook book, RpcClient rpc, ClusterStore store, Host host) {
         this.self = self;
         this.book = book;
         this.rpc = rpc;
         this.store = store;
-        this.host = host;
-        this.thread = ClusterThreads.builder().name("dunlin-manager-discovery").start(RestartingLoop.of(this::run));
+
+        this.loop = host.supervisor()
+                .loop(
+                        "dunlin-manager-discovery",
+                        Loop.OnFailure.RESTART,
+                        new Rounds(this::runRound, () -> host.pause(INTERVAL)));
+        loop.start();
     }
 
     /**
@@ -61,17 +66,10 @@ final class ManagerDiscovery implements Closeable {
                 .collect(Collectors.toSet());
     }
 
-    private void run() {
-        try {
-            while (true) {
-                removeFormerManagers();
-                rpc.closeExpired(); // The last manager makes no calls.
-                exchangeWithAll();
-                host.pause(INTERVAL);
-            }
-        } catch (InterruptedIOException e) {
-            // The manager was closed.
-        }
+    private void runRound() {
+        removeFormerManagers();
+        rpc.closeExpired(); // The last manager makes no calls.
+        exchangeWithAll();
     }
 
     private void removeFormerManagers() {
@@ -93,7 +91,7 @@ final class ManagerDiscovery implements Closeable {
         List<String> others =
                 book.nodes().stream().filter(id -> !id.equals(self)).toList();
         failures.keySet().retainAll(others);
-        try (var all = ClusterThreads.executor()) {
+        try (var all = BlockingThreads.executor()) {
             for (String other : others) {
                 book.find(other).ifPresent(address -> all.execute(() -> exchange(other, address)));
             }
@@ -115,6 +113,6 @@ final class ManagerDiscovery implements Closeable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        loop.stop();
     }
 }

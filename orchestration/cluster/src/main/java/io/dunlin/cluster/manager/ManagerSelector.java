@@ -1,6 +1,5 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.RejectedException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -36,6 +35,8 @@ import java.util.stream.Stream;
  */
 final class ManagerSelector {
     private static final Duration PING_INTERVAL = Duration.ofMinutes(1);
+    private static final Optional<IOException> PING_ABORTED =
+            Optional.of(new IOException("the ping has failed on this node"));
 
     private final Supplier<Addresses> addresses;
     private final String node;
@@ -217,9 +218,14 @@ final class ManagerSelector {
                 return last;
             }
             var started = new Ping(address, new CompletableFuture<>(), host.deadline(PING_INTERVAL));
-            ClusterThreads.builder()
-                    .name("dunlin-manager-ping")
-                    .start(() -> started.failure().complete(sendPing(address)));
+            host.supervisor().spawn("dunlin-manager-ping", () -> {
+                Optional<IOException> failure = PING_ABORTED;
+                try {
+                    failure = sendPing(address);
+                } finally {
+                    started.failure().complete(failure); // A call may be waiting for the result, without a timeout.
+                }
+            });
             return started;
         });
     }
@@ -231,7 +237,7 @@ final class ManagerSelector {
             // The manager is there, and the call itself gets the reason.
         } catch (IOException e) {
             return Optional.of(e);
-        } catch (RuntimeException | OutOfMemoryError | InternalError e) {
+        } catch (RuntimeException e) {
             return Optional.of(new IOException(e));
         }
         responsive.add(address);

@@ -1,14 +1,19 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.vxlan.threads.Supervisor;
 import io.microraft.executor.RaftNodeExecutor;
 import io.microraft.lifecycle.RaftNodeLifecycleAware;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** The single-threaded executor that owns a manager's state. It shuts down when the manager's Raft node terminates. */
+/**
+ * The single-threaded executor that owns a manager's state. It shuts down when the manager's Raft node terminates.
+ *
+ * <p>The node's supervisor replaces the thread only between two tasks, and never repeats one. After a failure within a task,
+ * Raft's own supervisor discards the member and loads it again from its files (docs/adr/0037).
+ */
 final class ManagerThread implements RaftNodeExecutor, RaftNodeLifecycleAware {
     private static final long MEMORY_PAUSE_NANOS = 100_000_000;
 
@@ -17,10 +22,9 @@ final class ManagerThread implements RaftNodeExecutor, RaftNodeLifecycleAware {
     private volatile Runnable afterTask = () -> {};
 
     /** @param speed the number of seconds that the manager's clock advances per real second */
-    ManagerThread(String name, int speed) {
+    ManagerThread(ScheduledExecutorService thread, int speed) {
         this.speed = speed;
-        this.thread = Executors.newSingleThreadScheduledExecutor(task ->
-                Thread.ofPlatform().name("dunlin-manager-" + name).daemon().unstarted(task));
+        this.thread = thread;
     }
 
     /** Sets an action that runs on this thread after every task. */
@@ -56,7 +60,7 @@ final class ManagerThread implements RaftNodeExecutor, RaftNodeLifecycleAware {
             } catch (RejectedExecutionException e) {
                 return; // The manager is shutting down, so the task is not needed.
             } catch (OutOfMemoryError | InternalError e) {
-                if (e instanceof InternalError && !(e.getCause() instanceof OutOfMemoryError)) {
+                if (!Supervisor.isOutOfMemory(e)) {
                     throw e;
                 }
                 if (thread.isShutdown()) {

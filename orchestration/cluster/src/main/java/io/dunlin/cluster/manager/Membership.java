@@ -2,17 +2,18 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.raft.CorruptLogException;
-import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.RejectedException;
-import io.dunlin.cluster.rpc.RestartingLoop;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Rounds;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +48,7 @@ public final class Membership implements ClusterMember, Closeable {
     private final Worker worker;
     private final RoleReconciler roles;
     private final RoundTimer timer;
-    private final Thread reconciler;
+    private final Loop reconciler;
     private final AtomicBoolean hasDeparted = new AtomicBoolean();
     private volatile String advertise;
     private volatile String problem = "";
@@ -81,8 +82,9 @@ public final class Membership implements ClusterMember, Closeable {
                 manager);
         this.timer = new RoundTimer(setup.host());
         listeners.add(_ -> timer.wake());
-        this.reconciler =
-                ClusterThreads.builder().name("dunlin-role-reconciler").unstarted(RestartingLoop.of(this::run));
+        this.reconciler = setup.host()
+                .supervisor()
+                .loop("dunlin-role-reconciler", Loop.OnFailure.RESTART, new Rounds(this::reconcile, this::awaitRound));
     }
 
     /**
@@ -311,18 +313,10 @@ public final class Membership implements ClusterMember, Closeable {
 
     // ------------------------------------------------------------------ role changes
 
-    private void run() {
-        try {
-            while (true) {
-                reconcile();
-                timer.await(
-                        POLL_INTERVAL,
-                        problem.isEmpty()
-                                && worker.view().filter(roles::hasConverged).isPresent());
-            }
-        } catch (IOException e) {
-            // The membership was closed.
-        }
+    private void awaitRound() throws InterruptedIOException {
+        timer.await(
+                POLL_INTERVAL,
+                problem.isEmpty() && worker.view().filter(roles::hasConverged).isPresent());
     }
 
     private void reconcile() {
@@ -334,7 +328,7 @@ public final class Membership implements ClusterMember, Closeable {
             problem = "";
         } catch (IOException e) {
             problem = String.valueOf(e.getMessage());
-        } catch (RuntimeException | OutOfMemoryError e) { // The role change is retried on the next iteration.
+        } catch (RuntimeException e) { // The role change is retried on the next iteration.
             problem = "this node cannot change its role because of an internal error: " + e;
         }
     }
@@ -382,7 +376,7 @@ public final class Membership implements ClusterMember, Closeable {
         if (hasDeparted.getAndSet(true)) {
             return;
         }
-        Thread request = ClusterThreads.builder().name("dunlin-leave-request").start(() -> {
+        Thread request = setup.host().supervisor().spawn("dunlin-leave-request", () -> {
             try {
                 worker.depart();
             } catch (IOException e) {
@@ -434,8 +428,8 @@ public final class Membership implements ClusterMember, Closeable {
 
     @Override
     public void close() throws IOException {
+        reconciler.stop();
         timer.close();
-        reconciler.interrupt();
         worker.close();
         roles.close();
     }

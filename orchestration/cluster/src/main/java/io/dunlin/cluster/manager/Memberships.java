@@ -55,26 +55,18 @@ public final class Memberships {
         var book = new AddressBook();
         var listeners = new Listeners();
         boolean existed = exists(setup.directory());
-        Manager manager = null;
-        try {
+        try (var undo = new Teardown()) {
             if (!existed) {
                 removeFiles(setup); // Delete the files left by an earlier attempt that was killed.
+                undo.add(() -> removeFiles(setup));
             }
-            manager = start.start(Membership.managerSetup(setup, book, advertise));
+            Manager manager = start.start(Membership.managerSetup(setup, book, advertise));
+            undo.add(manager);
             Worker worker = Worker.start(Membership.workerSetup(setup, book, listeners), manager.credentials());
-            return new Membership(setup, book, listeners, worker, manager, advertise).start();
-        } catch (IOException | RuntimeException | OutOfMemoryError | InternalError e) {
-            try {
-                if (manager != null) {
-                    manager.close();
-                }
-                if (!existed) {
-                    removeFiles(setup);
-                }
-            } catch (IOException second) {
-                e.addSuppressed(second);
-            }
-            throw e;
+            undo.add(worker);
+            Membership started = new Membership(setup, book, listeners, worker, manager, advertise).start();
+            undo.cancel();
+            return started;
         }
     }
 
@@ -195,13 +187,15 @@ public final class Memberships {
                 member.credentials(),
                 admitted.addresses(),
                 readmission);
-        try {
+        try (var undo = new Teardown()) {
+            undo.add(worker);
             Manager manager =
                     member.isManager() ? member.startManager(Membership.managerSetup(setup, book, advertise)) : null;
-            return new Membership(setup, book, listeners, worker, manager, advertise).start();
-        } catch (IOException | RuntimeException e) {
-            worker.close();
-            throw e;
+            var membership = new Membership(setup, book, listeners, worker, manager, advertise);
+            undo.add(membership);
+            var _ = membership.start();
+            undo.cancel();
+            return membership;
         }
     }
 

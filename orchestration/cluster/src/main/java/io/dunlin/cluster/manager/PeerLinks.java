@@ -3,9 +3,9 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
-import io.dunlin.cluster.rpc.RestartingLoop;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
+import io.dunlin.vxlan.threads.Loop;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -67,17 +67,16 @@ final class PeerLinks implements Consensus.Sender, Closeable {
     }
 
     /** The queue and the sending thread for one peer. */
-    private final class PeerQueue implements Runnable {
+    private final class PeerQueue {
         private final BlockingQueue<byte[]> queue = new ArrayBlockingQueue<>(MAX_QUEUED_MESSAGES);
         private final String node;
-        private final Thread thread;
+        private final Loop loop;
 
         PeerQueue(String node) {
             this.node = node;
-            this.thread = Thread.ofPlatform()
-                    .daemon()
-                    .name("dunlin-raft-sender-" + node)
-                    .start(RestartingLoop.of(this));
+            this.loop = host.supervisor()
+                    .platformLoop("dunlin-raft-sender-" + node, Loop.OnFailure.RESTART, this::sendBatch);
+            loop.start();
         }
 
         void offer(byte[] message) {
@@ -90,33 +89,24 @@ final class PeerLinks implements Consensus.Sender, Closeable {
             }
         }
 
-        @Override
-        public void run() {
-            try {
-                while (true) {
-                    byte[] first = queue.poll(IDLE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-                    if (first == null) {
-                        if (queues.computeIfPresent(node, (_, self) -> queue.isEmpty() ? null : self) == null) {
-                            rpc.closeExpired();
-                            return;
-                        }
-                        continue;
-                    }
-                    var messages = new ArrayList<byte[]>();
-                    messages.add(first);
-                    queue.drainTo(messages);
-                    // Retry once if the send fails immediately rather than timing out. A peer closes its old
-                    // connections when a root CA rotation completes, and losing heartbeats at that point would trigger
-                    // a leader election.
-                    long quick = host.deadline(RETRY_INTERVAL);
-                    if (!trySend(messages) && (host.isExpired(quick) || !trySend(messages))) {
-                        queue.clear();
-                        host.pause().sleep(RETRY_INTERVAL);
-                    }
-                }
-            } catch (InterruptedException e) {
-                // The transport was closed.
+        /** Returns false if the peer has been idle, and this queue is no longer in use. */
+        private boolean sendBatch() throws InterruptedException {
+            byte[] first = queue.poll(IDLE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            if (first == null) {
+                rpc.closeExpired();
+                return queues.computeIfPresent(node, (_, self) -> queue.isEmpty() ? null : self) != null;
             }
+            var messages = new ArrayList<byte[]>();
+            messages.add(first);
+            queue.drainTo(messages);
+            // Retry once if the send fails immediately rather than timing out. A peer closes its old connections when a
+            // root CA rotation completes, and losing heartbeats at that point would trigger a leader election.
+            long quick = host.deadline(RETRY_INTERVAL);
+            if (!trySend(messages) && (host.isExpired(quick) || !trySend(messages))) {
+                queue.clear();
+                host.pause().sleep(RETRY_INTERVAL);
+            }
+            return true;
         }
 
         private boolean trySend(List<byte[]> messages) {
@@ -137,6 +127,6 @@ final class PeerLinks implements Consensus.Sender, Closeable {
 
     @Override
     public void close() {
-        queues.values().forEach(peer -> peer.thread.interrupt());
+        queues.values().forEach(peer -> peer.loop.stop());
     }
 }

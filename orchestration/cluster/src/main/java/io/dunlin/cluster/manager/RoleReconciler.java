@@ -99,6 +99,7 @@ final class RoleReconciler implements Closeable {
         } catch (CorruptLogException e) {
             recordCorruption(e);
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            // A state that is too large for the heap must not keep the node from running its workloads.
             if (e.getCause() instanceof BindException) {
                 throw e; // The port or address is wrong, and the files are intact.
             }

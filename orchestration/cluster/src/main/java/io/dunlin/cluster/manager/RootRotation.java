@@ -3,14 +3,14 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.identity.RootCa;
-import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.Link;
-import io.dunlin.cluster.rpc.RestartingLoop;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Rounds;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -58,7 +58,7 @@ final class RootRotation implements Closeable {
     private final RpcClient rpc;
     private final Host host;
     private final RoundTimer timer;
-    private final Thread thread;
+    private final Loop loop;
 
     /** The new root CA that this manager has generated but not yet persisted. */
     private volatile Optional<RootCa> created = Optional.empty();
@@ -76,7 +76,9 @@ final class RootRotation implements Closeable {
         this.host = host;
         this.timer = new RoundTimer(host);
         store.stateListeners().addObserver(timer::wake);
-        this.thread = ClusterThreads.builder().name("dunlin-root-rotation").start(RestartingLoop.of(this::run));
+        this.loop = host.supervisor()
+                .loop("dunlin-root-rotation", Loop.OnFailure.RESTART, new Rounds(this::runRound, this::awaitRound));
+        loop.start();
     }
 
     /** Starts a rotation, and returns once the nodes have been told to renew their certificates. */
@@ -132,15 +134,9 @@ final class RootRotation implements Closeable {
         return problem;
     }
 
-    private void run() {
-        try {
-            while (true) {
-                boolean hasSucceeded = step();
-                timer.await(hasSucceeded ? POLL_INTERVAL : RETRY_INTERVAL, hasSucceeded && hasConverged());
-            }
-        } catch (InterruptedIOException e) {
-            problem = ""; // The manager was closed.
-        }
+    private void awaitRound() throws InterruptedIOException {
+        boolean hasSucceeded = problem.isEmpty();
+        timer.await(hasSucceeded ? POLL_INTERVAL : RETRY_INTERVAL, hasSucceeded && hasConverged());
     }
 
     /** Returns whether only a change of the state or of the leader can give this manager more to do. */
@@ -150,11 +146,11 @@ final class RootRotation implements Closeable {
                     && !roots.isAheadOfState()
                     && pendingRoot().isEmpty();
         } catch (IOException | RuntimeException _) {
-            return false; // The next step runs into the same failure and reports it.
+            return false; // The next round runs into the same failure and reports it.
         }
     }
 
-    private boolean step() {
+    private void runRound() {
         try {
             roots.store();
             identity.store();
@@ -166,10 +162,8 @@ final class RootRotation implements Closeable {
                 followRotation();
             }
             problem = "";
-            return true;
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             problem = "this manager cannot update its root CA or its certificate: " + e.getMessage();
-            return false;
         }
     }
 
@@ -279,11 +273,12 @@ final class RootRotation implements Closeable {
 
     @Override
     public void close() {
+        loop.stop();
         timer.close();
-        thread.interrupt();
         try {
             // Wait for the thread, so that it does not write to a data directory that is about to be deleted.
-            var _ = thread.join(CALL_TIMEOUT);
+            var _ = loop.thread().join(CALL_TIMEOUT);
+            problem = "";
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -56,7 +56,7 @@ final class RoundTimer {
         await(interval, hasConverged ? RESYNC_INTERVAL : Duration.ZERO);
     }
 
-    /** Ends the loop. Call this before interrupting its thread, because an event can mask an interrupt. */
+    /** Ends the wait of a loop that has been stopped, because an event can mask its interrupt. */
     void close() {
         wakeup.close();
     }

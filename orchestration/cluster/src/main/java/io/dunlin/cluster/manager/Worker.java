@@ -7,20 +7,21 @@ import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.identity.UntrustedPeerException;
 import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.cluster.raft.DiskFiles;
-import io.dunlin.cluster.rpc.ClusterThreads;
 import io.dunlin.cluster.rpc.Connector;
 import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RejectionCode;
-import io.dunlin.cluster.rpc.RestartingLoop;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Outcome;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,7 +61,7 @@ public final class Worker implements Closeable {
     private final long startedAt;
 
     private final Session session;
-    private final Thread poller;
+    private final Loop poller;
 
     /** Present if the node is temporary. */
     private final Optional<Readmission> readmission;
@@ -110,10 +111,9 @@ public final class Worker implements Closeable {
                 connector,
                 setup.host(),
                 setup.commitTimeout());
-        this.queries =
-                new QueryResponder(ClusterThreads.builder().name("dunlin-manager-query")::start, session::sendReply);
-        this.poller =
-                ClusterThreads.builder().name("dunlin-assignment-poller").unstarted(RestartingLoop.of(this::pollLoop));
+        Supervisor supervisor = setup.host().supervisor();
+        this.queries = new QueryResponder(task -> supervisor.spawn("dunlin-manager-query", task), session::sendReply);
+        this.poller = supervisor.loop("dunlin-assignment-poller", Loop.OnFailure.RESTART, this::step);
     }
 
     /** Starts the worker of a node that has just joined. */
@@ -246,7 +246,7 @@ public final class Worker implements Closeable {
 
     /** Removes this temporary node from the swarm. It stops polling first, because it would otherwise join again. */
     void depart() throws IOException {
-        poller.interrupt();
+        poller.stop();
         var _ = change(new Command.RemoveTemporaryNode(node()));
     }
 
@@ -353,32 +353,31 @@ public final class Worker implements Closeable {
 
     // ------------------------------------------------------------------ polling the managers
 
-    private void pollLoop() {
+    private boolean step() throws InterruptedIOException {
         // If a clone kept polling, a manager that has not exposed it would blame the original after its next restart.
-        while (!Thread.currentThread().isInterrupted()
-                && !contact.isClone()
-                && refusal().isEmpty()) {
-            try {
-                joinAgainIfDue();
-                boolean isCertified = renewIfDue();
-                poll(isCertified && contact.isEstablished());
-                announceLevel();
-                contact.established();
-                if (!isCertified) {
-                    pause(ERROR_BACKOFF);
-                }
-            } catch (RejectedException e) {
-                onRejected(e);
-                pause(ERROR_BACKOFF);
-            } catch (IOException e) {
-                contact.failed(e);
-                pause(session.retryDelay()); // The current assignments stay in effect until new ones arrive.
-                // The assignments are unreadable or too large for the heap, or a listener has thrown an exception.
-            } catch (RuntimeException | OutOfMemoryError e) {
-                contact.failed(e);
-                pause(ERROR_BACKOFF);
-            }
+        if (contact.isClone() || refusal().isPresent()) {
+            return false;
         }
+        try {
+            joinAgainIfDue();
+            boolean isCertified = renewIfDue();
+            poll(isCertified && contact.isEstablished());
+            announceLevel();
+            contact.established();
+            if (isCertified) {
+                return true;
+            }
+        } catch (RejectedException e) {
+            onRejected(e);
+        } catch (IOException e) {
+            contact.failed(e);
+            setup.host().pause(session.retryDelay()); // The current assignments stay in effect until new ones arrive.
+            return true;
+        } catch (RuntimeException e) {
+            contact.failed(e); // The assignments are unreadable, or a listener has thrown an exception.
+        }
+        setup.host().pause(ERROR_BACKOFF);
+        return true;
     }
 
     private void onRejected(RejectedException rejection) {
@@ -415,14 +414,6 @@ public final class Worker implements Closeable {
         } catch (IOException e) {
             renewalFailure = Optional.of(e);
             return false;
-        }
-    }
-
-    private void pause(Duration time) {
-        try {
-            setup.host().pause(time);
-        } catch (IOException e) {
-            // The worker was closed.
         }
     }
 
@@ -493,7 +484,7 @@ public final class Worker implements Closeable {
 
     @Override
     public void close() throws IOException {
-        poller.interrupt();
+        poller.stop();
         session.close();
         files.close();
     }

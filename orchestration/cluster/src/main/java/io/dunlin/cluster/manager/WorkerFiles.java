@@ -1,11 +1,9 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.raft.DiskFiles;
-import io.dunlin.cluster.rpc.ClusterThreads;
-import io.dunlin.cluster.rpc.RestartingLoop;
+import io.dunlin.vxlan.threads.Loop;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -37,8 +35,8 @@ final class WorkerFiles implements Closeable {
     private final Map<String, byte[]> stored = new HashMap<>();
     private final Map<String, byte[]> pending = new LinkedHashMap<>();
     private final Map<String, Supplier<byte[]>> deferred = new HashMap<>();
-    private @Nullable Thread retrier;
-    private @Nullable Thread delayer;
+    private @Nullable Loop retrier;
+    private @Nullable Loop delayer;
     private boolean isClosed;
 
     private volatile String problem = "";
@@ -97,7 +95,7 @@ final class WorkerFiles implements Closeable {
         deferred.remove(name);
         pending.put(name, content);
         if (retrier == null && !isClosed && !flush()) {
-            retrier = ClusterThreads.builder().name("dunlin-node-files").start(RestartingLoop.of(this::retry));
+            retrier = startLoop(RETRY_INTERVAL, () -> !flush());
         }
     }
 
@@ -108,22 +106,27 @@ final class WorkerFiles implements Closeable {
     synchronized void writeLater(String name, Supplier<byte[]> content) {
         deferred.put(name, content);
         if (delayer == null && !isClosed) {
-            delayer = ClusterThreads.builder().name("dunlin-node-files").start(() -> {
-                try {
-                    host.pause(WRITE_DELAY);
-                    writeDeferred();
-                } catch (InterruptedIOException _) {
-                    // The node is closing, which writes the files.
-                }
+            delayer = startLoop(WRITE_DELAY, () -> {
+                writeDeferred();
+                return false;
             });
         }
     }
 
+    private Loop startLoop(Duration delay, Loop.Step step) {
+        Loop loop = host.supervisor().loop("dunlin-node-files", Loop.OnFailure.RESTART, () -> {
+            host.pause(delay);
+            return step.run();
+        });
+        loop.start();
+        return loop;
+    }
+
     private synchronized void writeDeferred() {
-        delayer = null;
         if (!isClosed) {
             Map.copyOf(deferred).forEach((name, content) -> writeEventually(name, content.get()));
         }
+        delayer = null;
     }
 
     /**
@@ -159,16 +162,6 @@ final class WorkerFiles implements Closeable {
         return pending.isEmpty();
     }
 
-    private void retry() {
-        try {
-            do {
-                host.pause(RETRY_INTERVAL);
-            } while (!flush());
-        } catch (InterruptedIOException e) {
-            // The node is closing.
-        }
-    }
-
     /**
      * Returns an error message with the path and cause of a failed write, or an empty string if all files are up to
      * date.
@@ -180,12 +173,12 @@ final class WorkerFiles implements Closeable {
     @Override
     public synchronized void close() throws IOException {
         if (delayer != null) {
-            delayer.interrupt();
+            delayer.stop();
         }
         writeDeferred();
         isClosed = true;
         if (retrier != null) {
-            retrier.interrupt();
+            retrier.stop();
         }
         if (files != null) {
             files.close();

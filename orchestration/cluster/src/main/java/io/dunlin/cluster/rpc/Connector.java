@@ -1,6 +1,7 @@
 package io.dunlin.cluster.rpc;
 
 import io.dunlin.cluster.identity.UntrustedPeerException;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
@@ -60,7 +61,7 @@ public final class Connector {
             return link;
         }
         var winner = new CompletableFuture<Link>();
-        Socket socket = ClusterThreads.interruptibleSocket();
+        Socket socket = Link.interruptibleSocket();
         try {
             Link link = race(to, tls, timeout, socket, winner);
             if (link.isTunneled()) {
@@ -118,7 +119,7 @@ public final class Connector {
     /** Runs an attempt on its own thread. The returned future completes only if the attempt fails. */
     private static CompletableFuture<IOException> start(Attempt attempt, CompletableFuture<Link> winner) {
         var failure = new CompletableFuture<IOException>();
-        ClusterThreads.builder().name("dunlin-rpc-connect").start(() -> {
+        BlockingThreads.builder().name("dunlin-rpc-connect").start(() -> {
             try {
                 Link link = attempt.connect();
                 if (!winner.complete(link)) {

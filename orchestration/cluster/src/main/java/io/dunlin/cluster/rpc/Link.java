@@ -5,6 +5,7 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.identity.UntrustedPeerException;
+import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -12,8 +13,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -58,7 +61,12 @@ public final class Link implements Closeable {
      * @throws IOException if the manager is unreachable; the message includes its address
      */
     public static Link connect(InetSocketAddress to, SSLContext tls, Duration timeout) throws IOException {
-        return connect(ClusterThreads.interruptibleSocket(), to, tls, timeout);
+        return connect(interruptibleSocket(), to, tls, timeout);
+    }
+
+    /** Returns a socket that an interrupt of its thread closes. For a platform thread, only a channel does that. */
+    static Socket interruptibleSocket() throws IOException {
+        return BlockingThreads.avoidsCarriers() ? SocketChannel.open().socket() : new Socket(Proxy.NO_PROXY);
     }
 
     /** Connects with an unconnected socket, which another thread may close to abort the attempt. */

@@ -2,21 +2,21 @@ package io.dunlin.cluster.rpc;
 
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
+import io.dunlin.vxlan.threads.AcceptLoop;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.channels.ServerSocketChannel;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -35,12 +35,6 @@ public final class RpcServer implements Closeable {
 
     private static final Duration FRAME_TIMEOUT = Duration.ofSeconds(10);
 
-    /**
-     * The delay after a failed accept. When file descriptors are exhausted, accept fails immediately and the loop would
-     * otherwise spin.
-     */
-    static final Duration ACCEPT_BACKOFF = Duration.ofMillis(100);
-
     /** The maximum number of connections that have a platform thread. Further ones stay on their virtual threads. */
     static final int MAX_RAFT_THREADS = 16;
 
@@ -50,7 +44,8 @@ public final class RpcServer implements Closeable {
     /** The content type of a TLS handshake record, with which every RPC connection starts. */
     private static final int TLS_HANDSHAKE = 0x16;
 
-    private final ServerSocket server;
+    private final Supervisor supervisor;
+    private final Listener listener;
     private final Supplier<SSLContext> tls;
     private final Supplier<Handler> handlers;
     private final Tunnels tunnels;
@@ -59,9 +54,12 @@ public final class RpcServer implements Closeable {
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final Quotas quotas = new Quotas(FRAME_TIMEOUT);
     private final Semaphore raftThreads = new Semaphore(MAX_RAFT_THREADS);
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-    private volatile String problem = "";
+    private volatile boolean isClosed;
+
+    /** The server's port. Closing it ends a pending {@code accept}. */
+    interface Listener extends AcceptLoop.Source<Socket>, Closeable {
+        InetSocketAddress address();
+    }
 
     /** An authenticated caller, whose connections count against its node's quota. */
     public record Client(String node, boolean isManager) {}
@@ -85,9 +83,15 @@ public final class RpcServer implements Closeable {
         byte[] handle(Optional<X509Certificate> presented, byte[] request) throws IOException;
     }
 
-    private RpcServer(ServerSocket server, Supplier<SSLContext> tls, Supplier<Handler> handlers, Tunnels tunnels) {
+    private RpcServer(
+            Supervisor supervisor,
+            Listener listener,
+            Supplier<SSLContext> tls,
+            Supplier<Handler> handlers,
+            Tunnels tunnels) {
         this.tunnels = tunnels;
-        this.server = server;
+        this.supervisor = supervisor;
+        this.listener = listener;
         this.tls = tls;
         this.handlers = handlers;
     }
@@ -101,76 +105,62 @@ public final class RpcServer implements Closeable {
      * @throws IOException if the address cannot be bound
      */
     public static RpcServer open(
-            InetSocketAddress address, Supplier<SSLContext> tls, Supplier<Handler> handlers, Tunnels tunnels)
+            Supervisor supervisor,
+            InetSocketAddress address,
+            Supplier<SSLContext> tls,
+            Supplier<Handler> handlers,
+            Tunnels tunnels)
             throws IOException {
-        ServerSocket server = ServerSocketChannel.open().socket();
-        try {
-            server.bind(address);
-        } catch (IOException e) {
-            server.close();
-            throw new IOException(
-                    "cannot listen on " + address.getHostString() + ":" + address.getPort() + ": " + e.getMessage(), e);
-        }
-        return serve(server, tls, handlers, tunnels);
+        return serve(supervisor, SelectingListener.bind(address), tls, handlers, tunnels);
     }
 
-    static RpcServer serve(ServerSocket server, Supplier<SSLContext> tls, Supplier<Handler> handlers, Tunnels tunnels) {
-        var rpcServer = new RpcServer(server, tls, handlers, tunnels);
-        ClusterThreads.builder().name("dunlin-rpc-accept").start(() -> {
-            try {
-                RestartingLoop.of(rpcServer::run).run();
-            } finally {
-                rpcServer.stopped.complete(true);
+    static RpcServer serve(
+            Supervisor supervisor,
+            Listener listener,
+            Supplier<SSLContext> tls,
+            Supplier<Handler> handlers,
+            Tunnels tunnels)
+            throws IOException {
+        boolean isStarted = false;
+        try {
+            var server = new RpcServer(supervisor, listener, tls, handlers, tunnels);
+            supervisor
+                    .loop(
+                            "dunlin-rpc-accept",
+                            Loop.OnFailure.RESTART,
+                            new AcceptLoop<>(() -> !server.isClosed, listener, server::admit))
+                    .start();
+            isStarted = true;
+            return server;
+        } finally {
+            if (!isStarted) {
+                listener.close();
             }
-        });
-        return rpcServer;
+        }
     }
 
     public InetSocketAddress address() {
-        return (InetSocketAddress) server.getLocalSocketAddress();
+        return listener.address();
     }
 
-    /**
-     * Returns the error that currently prevents the server from accepting connections, or an empty string if there is
-     * none.
-     */
-    public String problem() {
-        return problem;
-    }
-
-    private void run() {
-        while (!server.isClosed()) {
-            try {
-                Socket plain = server.accept();
-                problem = "";
-                open.add(plain);
-                if (server.isClosed()) {
-                    // close() may have missed this connection. Left open, it would keep answering for a stopped
-                    // manager,
-                    // and the caller would never reconnect to the manager that replaces it.
-                    plain.close();
-                    return;
-                }
-                unauthenticated.add(plain, plain.getInetAddress()).ifPresent(this::close);
-                ClusterThreads.builder().name("dunlin-rpc-connection").start(() -> dispatch(plain));
-            } catch (IOException e) {
-                if (server.isClosed()) {
-                    return;
-                }
-                problem = "this manager cannot accept connections: " + e.getMessage();
-                if (isClosedAfterBackoff()) {
-                    return;
-                }
-            }
-        }
-    }
-
-    private boolean isClosedAfterBackoff() {
+    private void admit(Socket plain) throws IOException {
+        boolean isDispatched = false;
         try {
-            return closed.await(ACCEPT_BACKOFF.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return true;
+            open.add(plain);
+            if (isClosed) {
+                // close() may have missed this connection. Left open, it would keep answering for a stopped manager,
+                // and
+                // the caller would never reconnect to the manager that replaces it.
+                plain.close();
+                return;
+            }
+            unauthenticated.add(plain, plain.getInetAddress()).ifPresent(RpcServer::disconnect);
+            var _ = supervisor.spawn("dunlin-rpc-connection", () -> dispatch(plain));
+            isDispatched = true;
+        } finally {
+            if (!isDispatched) {
+                forget(plain);
+            }
         }
     }
 
@@ -190,7 +180,7 @@ public final class RpcServer implements Closeable {
         } finally {
             forget(plain);
             if (!isTakenOver) {
-                close(plain);
+                disconnect(plain);
             }
         }
     }
@@ -200,11 +190,11 @@ public final class RpcServer implements Closeable {
         unauthenticated.remove(plain);
     }
 
-    private void close(Socket plain) {
+    private static void disconnect(Socket plain) {
         try {
             plain.close();
         } catch (IOException e) {
-            problem = "this manager cannot close a connection: " + e.getMessage();
+            throw new UncheckedIOException("cannot close a connection", e);
         }
     }
 
@@ -277,17 +267,11 @@ public final class RpcServer implements Closeable {
         }
     }
 
-    /** A channel releases its port only when the thread that is blocked in {@code accept} has returned. */
-    private void awaitAcceptor() {
-        var _ = stopped.completeOnTimeout(true, 1, TimeUnit.SECONDS).join();
-    }
-
     /** Stops listening and closes all connections. */
     @Override
     public void close() throws IOException {
-        server.close();
-        closed.countDown();
-        awaitAcceptor();
+        isClosed = true;
+        listener.close();
         for (Socket each : open) {
             each.close();
         }

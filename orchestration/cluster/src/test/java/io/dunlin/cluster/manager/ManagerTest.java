@@ -21,6 +21,7 @@ import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.ipam.Address;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -222,6 +223,7 @@ class ManagerTest {
         Member worker = swarm.join(swarm.managers.getFirst().token(Role.WORKER), "w1");
         SSLContext tls = Tls.of(worker.credentials(), Clock.systemUTC());
         try (RpcServer gate = RpcServer.open(
+                new Supervisor(System::nanoTime, (_, _) -> {}),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 () -> tls,
                 () -> {

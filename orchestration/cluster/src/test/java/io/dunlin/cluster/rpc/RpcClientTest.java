@@ -10,6 +10,7 @@ import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,6 +30,8 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 
 class RpcClientTest {
+    private final Supervisor supervisor = new Supervisor(System::nanoTime, (_, _) -> {});
+
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final byte[] REQUEST = {0};
 
@@ -42,7 +45,8 @@ class RpcClientTest {
         SSLContext renewed = issue(newRoot, trusted);
         var own = new AtomicReference<>(issue(oldRoot, trusted));
         var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (RpcServer server = RpcServer.open(anyPort, () -> renewed, () -> new RootChecker(newRoot), Tunnels.NONE);
+        try (RpcServer server = RpcServer.open(
+                        supervisor, anyPort, () -> renewed, () -> new RootChecker(newRoot), Tunnels.NONE);
                 var client = new RpcClient(own::get, () -> 0)) {
             assertThatThrownBy(() -> client.call(server.address(), REQUEST, TIMEOUT))
                     .isInstanceOf(RejectedException.class)
@@ -58,7 +62,7 @@ class RpcClientTest {
         SSLContext tls = issue(root, List.of(root.certificatePem()));
         byte[] raft = new ByteWriter().constant(RpcMethod.AGREE).toBytes();
         var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (RpcServer server = RpcServer.open(anyPort, () -> tls, ThreadReporter::new, Tunnels.NONE)) {
+        try (RpcServer server = RpcServer.open(supervisor, anyPort, () -> tls, ThreadReporter::new, Tunnels.NONE)) {
             // Each connection is closed before the next one is opened, so the threads never run out.
             for (int i = 0; i <= RpcServer.MAX_RAFT_THREADS; i++) {
                 try (var client = new RpcClient(() -> tls, () -> 0)) {
@@ -80,8 +84,9 @@ class RpcClientTest {
         var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         var now = new AtomicLong();
         var connection = new AtomicReference<Thread>();
-        try (RpcServer former = RpcServer.open(anyPort, () -> tls, () -> new ThreadRecorder(connection), Tunnels.NONE);
-                RpcServer current = RpcServer.open(anyPort, () -> tls, ThreadReporter::new, Tunnels.NONE);
+        try (RpcServer former = RpcServer.open(
+                        supervisor, anyPort, () -> tls, () -> new ThreadRecorder(connection), Tunnels.NONE);
+                RpcServer current = RpcServer.open(supervisor, anyPort, () -> tls, ThreadReporter::new, Tunnels.NONE);
                 var client = new RpcClient(() -> tls, now::get)) {
             var _ = client.call(former.address(), REQUEST, TIMEOUT);
             Thread first = Objects.requireNonNull(connection.get());

@@ -4,9 +4,10 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.ipam.Address;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,21 +24,52 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 class RpcServerTest {
+    private final Supervisor supervisor = new Supervisor(System::nanoTime, (_, _) -> {});
+
+    private abstract static class FakeListener implements RpcServer.Listener {
+        @Override
+        public InetSocketAddress address() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void close() {}
+    }
+
     @Test
     void acceptBacksOffAndReportsWhenDescriptorsRunOut() throws Exception {
         var attempts = new LinkedBlockingQueue<Long>();
-        var server = new ServerSocket() {
+        var server = new FakeListener() {
             @Override
             public Socket accept() throws IOException {
                 attempts.add(System.nanoTime());
                 throw new IOException("Too many open files");
             }
         };
-        try (RpcServer gate = RpcServer.serve(server, Assertions::fail, Assertions::fail, Tunnels.NONE)) {
+        try (RpcServer _ = RpcServer.serve(supervisor, server, Assertions::fail, Assertions::fail, Tunnels.NONE)) {
             long first = attempts.take();
-            assertThat(attempts.take() - first).isGreaterThanOrEqualTo(RpcServer.ACCEPT_BACKOFF.toNanos());
-            assertThat(gate.problem()).contains("Too many open files");
+            assertThat(attempts.take() - first).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(40));
+            await(() -> !supervisor.faults().isEmpty());
+            assertThat(supervisor.faults().getFirst().cause()).hasMessage("Too many open files");
         }
+        await(() -> supervisor.loops().isEmpty());
+    }
+
+    @Test
+    void anInterruptLeavesThePortOpenAndClosingReleasesIt() throws IOException {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        for (int i = 0; i < 2; i++) {
+            try (RpcServer server =
+                    RpcServer.open(supervisor, address, Assertions::fail, Assertions::fail, Tunnels.NONE)) {
+                address = server.address();
+                supervisor.loops().forEach(loop -> loop.thread().interrupt());
+                try (var client = new Socket(address.getAddress(), address.getPort())) {
+                    client.getOutputStream().write(7);
+                    assertThat(client.getInputStream().read()).isEqualTo(-1);
+                }
+            }
+        }
+        await(() -> supervisor.loops().isEmpty());
     }
 
     @Test
@@ -63,7 +95,7 @@ class RpcServerTest {
         };
         var sockets = new ArrayList<Socket>();
         var anyPort = new InetSocketAddress(Address.parse("127.0.0.1").toInetAddress(), 0);
-        try (RpcServer server = RpcServer.open(anyPort, Assertions::fail, Assertions::fail, tunnels)) {
+        try (RpcServer server = RpcServer.open(supervisor, anyPort, Assertions::fail, Assertions::fail, tunnels)) {
             InetSocketAddress address = server.address();
             for (int i = 0; i <= RpcServer.MAX_UNAUTHENTICATED; i++) {
                 var source = Address.parse(i == 0 ? "127.0.0.2" : "127.0.0.3").toInetAddress();
@@ -86,7 +118,7 @@ class RpcServerTest {
         var accepting = new Semaphore(0);
         var closed = new Semaphore(0);
         var late = new Socket();
-        var server = new ServerSocket() {
+        var server = new FakeListener() {
             @Override
             public Socket accept() {
                 accepting.release();
@@ -99,7 +131,7 @@ class RpcServerTest {
             handshakes.incrementAndGet();
             throw new IllegalStateException("a closed server started a handshake");
         };
-        try (RpcServer _ = RpcServer.serve(server, tls, Assertions::fail, Tunnels.NONE)) {
+        try (RpcServer _ = RpcServer.serve(supervisor, server, tls, Assertions::fail, Tunnels.NONE)) {
             accepting.acquire();
         }
         closed.release();

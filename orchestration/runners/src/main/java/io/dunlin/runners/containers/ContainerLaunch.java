@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.docker.DockerPlugin;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.runners.containers.engine.Container;
 import io.dunlin.runners.containers.engine.ContainerState;
 import io.dunlin.runners.containers.engine.Images;
@@ -111,7 +112,7 @@ final class ContainerLaunch {
         startWithAddresses(container);
         ContainerState state = state(container);
         host.apiMounts().follow(container, state.pid(), task.spec(), apiSocket);
-        return new RunningContainer(host, container, state, link, check);
+        return new RunningContainer(Supervision.of(task), host, container, state, link, check);
     }
 
     /** Starts the container. Its addresses are allocated first, so that tasks do not wait for each other in Docker. */

@@ -4,6 +4,7 @@ import io.dunlin.docker.DockerPlugin;
 import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.runners.containers.engine.Container;
@@ -122,7 +123,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
         if (!sockets.getFirst().endsWith(HostEngine.DOCKER)) {
             return () -> {};
         }
-        DockerPlugin driver = DockerDriver.start(reconciler, participation, directory, state, log);
+        DockerPlugin driver = DockerDriver.start(node, reconciler, participation, directory, state, log);
         plugin = driver;
         node.health().include(() -> FailureLog.asProblems(driver.troubles()));
         return driver::close;
@@ -198,12 +199,13 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
     private static RunningTask adopt(HostEngine host, TaskOrder task, Container container, ContainerState state)
             throws IOException {
         if (!state.isRunning()) {
-            return new RunningContainer(host, container, state, Wiring.Link.NONE, Optional.empty());
+            return new RunningContainer(
+                    Supervision.of(task), host, container, state, Wiring.Link.NONE, Optional.empty());
         }
         host.apiMounts().follow(container, state.pid(), task.spec(), Optional.empty());
         Optional<TaskHealthCheck> check = new Images(host.api()).healthCheck(state.image());
         Wiring.Link link = OwnDnsLink.around(host.wiring().adopt(container, state.pid(), task), task);
-        return new RunningContainer(host, container, state, link, check);
+        return new RunningContainer(Supervision.of(task), host, container, state, link, check);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.dunlin.runners.containers;
 
 import io.dunlin.docker.DockerPlugin;
+import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import java.io.IOException;
@@ -22,10 +23,19 @@ public final class DockerDriver {
      * @param directory the node's state directory
      */
     public static DockerPlugin start(
-            NetworkReconciler reconciler, JoinPolicy participation, Path run, Path directory, Consumer<String> log)
+            OverlayNode node,
+            NetworkReconciler reconciler,
+            JoinPolicy participation,
+            Path run,
+            Path directory,
+            Consumer<String> log)
             throws IOException {
         Supplier<SecureRandom> entropy = SecureRandom::new;
         return DockerPlugin.start(
-                new DockerNetworks(reconciler, participation), run, directory.resolve(STATE_FILE), entropy.get(), log);
+                new DockerNetworks(node.supervisor(), reconciler, participation),
+                run,
+                directory.resolve(STATE_FILE),
+                entropy.get(),
+                log);
     }
 }

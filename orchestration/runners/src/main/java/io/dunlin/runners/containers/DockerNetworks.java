@@ -7,6 +7,8 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.reconcile.DesiredState;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.RejectedStateException;
+import io.dunlin.vxlan.threads.Supervised;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
@@ -16,18 +18,26 @@ import java.util.concurrent.ConcurrentHashMap;
  * Adds the networks that Docker uses to the node's desired state, alongside those from the configuration file and from
  * commands.
  */
-final class DockerNetworks implements Participation {
+final class DockerNetworks implements Participation, Supervised {
     private static final String DOCKER = "Docker";
 
+    private final Supervisor supervisor;
     private final NetworkReconciler networks;
     private final io.dunlin.node.reconcile.JoinPolicy participation;
 
     /** The networks that the node has joined only for Docker. */
     private final Set<String> joined = ConcurrentHashMap.newKeySet();
 
-    DockerNetworks(NetworkReconciler networks, io.dunlin.node.reconcile.JoinPolicy participation) {
+    DockerNetworks(
+            Supervisor supervisor, NetworkReconciler networks, io.dunlin.node.reconcile.JoinPolicy participation) {
+        this.supervisor = supervisor;
         this.networks = networks;
         this.participation = participation;
+    }
+
+    @Override
+    public Supervisor supervisor() {
+        return supervisor;
     }
 
     @Override

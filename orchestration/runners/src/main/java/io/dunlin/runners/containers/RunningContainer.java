@@ -2,7 +2,6 @@ package io.dunlin.runners.containers;
 
 import io.dunlin.docker.engine.DaemonUnreachableException;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.runners.containers.engine.Container;
 import io.dunlin.runners.containers.engine.ContainerProcess;
 import io.dunlin.runners.containers.engine.ContainerState;
@@ -11,7 +10,8 @@ import io.dunlin.runners.programs.NamespaceSockets;
 import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskHealthCheck;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -35,8 +35,10 @@ final class RunningContainer implements RunningTask {
     private final Optional<TaskHealthCheck> healthCheck;
     private final HealthProbe probe;
     private final CompletableFuture<Integer> ended = new CompletableFuture<>();
+    private int attempts; // confined to the waiting thread
 
     RunningContainer(
+            Supervisor supervisor,
             HostEngine host,
             Container container,
             ContainerState state,
@@ -51,26 +53,26 @@ final class RunningContainer implements RunningTask {
         this.probe = new HealthProbe(host.api(), container);
         var _ = ended.whenComplete((_, _) -> host.apiMounts().forget(container));
         if (state.isRunning()) {
-            BlockingThreads.builder().name("dunlin-container-wait").start(RestartingLoop.of(this::await));
+            supervisor
+                    .loop("dunlin-container-wait", Loop.OnFailure.RESTART, () -> awaitExit() && !supervisor.isClosed())
+                    .start();
         } else {
             ended.complete(state.exitCode());
         }
     }
 
-    /** Waits for the container to exit, across restarts of the engine. */
-    private void await() {
-        int attempts = 0;
-        while (!ended.isDone()) {
-            try {
-                ended.complete(host.api().await(container).orElse(ContainerState.KILLED));
-            } catch (IOException _) {
-                // The runner's waitsFor reports that the engine is unreachable. The container may outlive it.
-                if (process.filter(each -> !each.isAlive()).isPresent() && ++attempts >= EXIT_CODE_ATTEMPTS) {
-                    ended.complete(ContainerState.KILLED);
-                }
-                LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+    /** Waits for the container to exit. Returns true if that must be repeated, as after a restart of the engine. */
+    private boolean awaitExit() {
+        try {
+            ended.complete(host.api().await(container).orElse(ContainerState.KILLED));
+        } catch (IOException _) {
+            // The runner's waitsFor reports that the engine is unreachable. The container may outlive it.
+            if (process.filter(each -> !each.isAlive()).isPresent() && ++attempts >= EXIT_CODE_ATTEMPTS) {
+                ended.complete(ContainerState.KILLED);
             }
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
         }
+        return !ended.isDone();
     }
 
     @Override

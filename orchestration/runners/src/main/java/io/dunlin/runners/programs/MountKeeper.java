@@ -1,22 +1,21 @@
 package io.dunlin.runners.programs;
 
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.runners.programs.ProgramSandbox.Mount;
-import io.dunlin.vxlan.threads.BlockingThreads;
-import java.io.Closeable;
+import io.dunlin.vxlan.threads.Flag;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Keeps a task's own files mounted over the host's, until its program exits. When the host replaces a file, as DHCP
+ * Keeps a task's own files mounted over the host's, until its program exits or its node closes.
+ * When the host replaces a file, as DHCP
  * clients do with resolv.conf, Linux removes the mounts on it in all other namespaces (mount_namespaces(7)).
  */
 final class MountKeeper {
@@ -28,36 +27,44 @@ final class MountKeeper {
 
     private static final int MOUNT_POINT_COLUMN = 4;
 
+    private final Supervisor supervisor;
     private final String task;
     private final SessionLeader leader;
     private final Supplier<List<Mount>> mounts;
-    private final Semaphore changes = new Semaphore(0);
-    private final Runnable listener = changes::release;
+    private final Flag changes = new Flag();
+    private final Runnable listener = changes::set;
     private boolean isFailing;
 
-    private MountKeeper(String task, SessionLeader leader, Supplier<List<Mount>> mounts) {
+    private MountKeeper(Supervisor supervisor, String task, SessionLeader leader, Supplier<List<Mount>> mounts) {
+        this.supervisor = supervisor;
         this.task = task;
         this.leader = leader;
         this.mounts = mounts;
     }
 
-    static void start(String task, SessionLeader leader, Supplier<List<Mount>> mounts) {
-        var keeper = new MountKeeper(task, leader, mounts);
+    static void start(Supervisor supervisor, String task, SessionLeader leader, Supplier<List<Mount>> mounts) {
+        var keeper = new MountKeeper(supervisor, task, leader, mounts);
         var _ = leader.ended().whenComplete((_, _) -> keeper.listener.run());
-        BlockingThreads.builder().name("dunlin-task-mounts").start(RestartingLoop.of(keeper::run));
+        supervisor
+                .loop("dunlin-task-mounts", Loop.OnFailure.RESTART, keeper::step)
+                .onExit(keeper::stopWatching)
+                .start();
     }
 
-    private void run() {
-        try (Closeable _ = () -> HOST_FILES.remove(listener)) {
-            while (!leader.ended().isDone()) {
-                check();
-                var _ = changes.tryAcquire(CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
-                changes.drainPermits();
-            }
+    private boolean step() throws InterruptedException {
+        if (leader.ended().isDone() || supervisor.isClosed()) {
+            return false;
+        }
+        check();
+        changes.awaitAndClear(CHECK_INTERVAL.toNanos());
+        return true;
+    }
+
+    private void stopWatching() {
+        try {
+            HOST_FILES.remove(listener);
         } catch (IOException e) {
             LOG.warn("cannot stop watching the host's files: {}", e.getMessage());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -66,7 +73,7 @@ final class MountKeeper {
             List<Mount> wanted = mounts.get();
             try {
                 for (Mount mount : wanted) {
-                    HOST_FILES.watch(Path.of(mount.target()), listener);
+                    HOST_FILES.watch(supervisor, Path.of(mount.target()), listener);
                 }
             } finally {
                 restore(wanted); // Without a watch, the periodic check still does its work.

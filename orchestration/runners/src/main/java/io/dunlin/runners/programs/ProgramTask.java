@@ -2,11 +2,11 @@ package io.dunlin.runners.programs;
 
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.WorkloadEndpoints;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.runners.output.OutputFile;
 import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.RunningTask;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +48,7 @@ final class ProgramTask implements RunningTask {
      * @param signal the name of the stop signal
      */
     ProgramTask(
+            Supervisor supervisor,
             SessionLeader leader,
             WorkloadEndpoints endpoints,
             Executor executor,
@@ -61,26 +62,27 @@ final class ProgramTask implements RunningTask {
         this.signal = signal;
         this.cleanup = cleanup;
         if (files.logger().isEmpty()) {
-            BlockingThreads.builder()
-                    .name("dunlin-output-trim")
-                    .start(RestartingLoop.of(() -> trimPeriodically(new OutputFile(files.output()))));
+            var output = new OutputFile(files.output());
+            supervisor
+                    .loop(
+                            "dunlin-output-trim",
+                            Loop.OnFailure.RESTART,
+                            () -> trimLater(output) && !supervisor.isClosed())
+                    .start();
         }
     }
 
     /**
-     * Trims the output file periodically. This is needed only for programs started by version 0.2.0. Until such a
+     * Trims the output file after an interval, or returns false if the program exits first.
+     * This is needed only for programs started by version 0.2.0. Until such a
      * program is restarted, it has no logger process and writes directly to its output file.
      */
-    private void trimPeriodically(OutputFile output) {
-        while (!leader.ended().isDone()) {
-            try {
-                var _ = leader.ended().get(TRIM_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (TimeoutException e) {
-                trim(output);
-            } catch (ExecutionException | InterruptedException e) {
-                return;
-            }
+    private boolean trimLater(OutputFile output) throws InterruptedException {
+        if (SessionLeader.completesWithin(leader.ended(), TRIM_INTERVAL)) {
+            return false;
         }
+        trim(output);
+        return true;
     }
 
     private static void trim(OutputFile output) {

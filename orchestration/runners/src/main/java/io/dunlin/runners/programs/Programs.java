@@ -2,6 +2,7 @@ package io.dunlin.runners.programs;
 
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.WorkloadEndpoints;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.runners.output.OutputFile;
 import io.dunlin.runners.output.OutputLog;
 import io.dunlin.swarm.LogPage;
@@ -11,6 +12,7 @@ import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,7 +133,8 @@ public record Programs(Path directory) implements TaskRunner {
                     EndpointSpec.named(task.name()).pid(process.get().pid()));
             // If the process is still alive, the PID was its own while the namespace was opened.
             if (process.get().isAlive()) {
-                return Optional.of(running(task, SessionLeader.adopted(process.get(), files), endpoints));
+                return Optional.of(
+                        running(task, SessionLeader.adopted(Supervision.of(task), process.get(), files), endpoints));
             }
             endpoints.close();
         }
@@ -141,8 +144,10 @@ public record Programs(Path directory) implements TaskRunner {
     private RunningTask running(TaskOrder task, SessionLeader leader, WorkloadEndpoints endpoints) {
         var names = new NameFiles(task.spec(), files(task.id()));
         Path namespaceFiles = NAMESPACE_FILES.resolve(NAMESPACE + task.id());
-        MountKeeper.start(task.name(), leader, () -> names.allMounts(namespaceFiles));
+        Supervisor supervisor = Supervision.of(task);
+        MountKeeper.start(supervisor, task.name(), leader, () -> names.allMounts(namespaceFiles));
         return new ProgramTask(
+                supervisor,
                 leader,
                 endpoints,
                 (command, hasPidNamespace) -> {
@@ -255,7 +260,7 @@ public record Programs(Path directory) implements TaskRunner {
         }
         Optional<ProcessHandle> process = SessionLeader.find(started.get(), files);
         if (process.isPresent()) {
-            SessionLeader leader = SessionLeader.adopted(process.get(), files);
+            SessionLeader leader = SessionLeader.adopted(Supervision.outsideNode(), process.get(), files);
             TaskProcesses.signalGroup(leader.pid(), spec.stopSignal().orElse("TERM"));
             var _ = SessionLeader.completesWithin(leader.ended(), spec.stopGrace());
             clean(task);

@@ -1,7 +1,7 @@
 package io.dunlin.runners.programs;
 
-import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.Files;
@@ -11,6 +11,7 @@ import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,14 +23,22 @@ final class ReplacedFiles {
     private final Set<Path> names = new HashSet<>();
     private @Nullable WatchService service;
 
+    /** The supervisor of the thread that reads the service. */
+    private @Nullable Supervisor owner;
+
     /**
      * Watches a file and, if it is a symbolic link, its current target. Call this again after each replacement.
      *
+     * @param supervisor supplies the thread, unless a node that is still open has done so
      * @param listener runs when any watched file is replaced, and must not block
      */
-    synchronized void watch(Path file, Runnable listener) throws IOException {
+    synchronized void watch(Supervisor supervisor, Path file, Runnable listener) throws IOException {
+        if (owner != null && owner.isClosed()) {
+            close();
+            listeners.forEach(Runnable::run); // They watch their files again.
+        }
         listeners.add(listener);
-        WatchService current = service == null ? open(file) : service;
+        WatchService current = service == null ? open(supervisor, file) : service;
         service = current;
         register(current, file);
         if (Files.exists(file)) {
@@ -37,9 +46,17 @@ final class ReplacedFiles {
         }
     }
 
-    private WatchService open(Path file) throws IOException {
+    private WatchService open(Supervisor supervisor, Path file) throws IOException {
         WatchService opened = file.getFileSystem().newWatchService();
-        BlockingThreads.builder().name("dunlin-replaced-files").start(RestartingLoop.of(() -> run(opened)));
+        try {
+            supervisor
+                    .loop("dunlin-replaced-files", Loop.OnFailure.RESTART, () -> dispatchNext(opened))
+                    .start();
+        } catch (RejectedExecutionException e) {
+            opened.close();
+            throw new IOException(e.getMessage(), e);
+        }
+        owner = supervisor;
         return opened;
     }
 
@@ -50,30 +67,41 @@ final class ReplacedFiles {
 
     synchronized void remove(Runnable listener) throws IOException {
         listeners.remove(listener);
+        if (listeners.isEmpty()) {
+            close();
+        }
+    }
+
+    private void close() throws IOException {
         WatchService current = service;
-        if (listeners.isEmpty() && current != null) {
+        if (current != null) {
             service = null;
+            owner = null;
             names.clear();
             current.close();
         }
     }
 
-    private void run(WatchService current) {
+    private boolean dispatchNext(WatchService current) throws InterruptedException {
         try {
-            while (true) {
-                dispatch(current.take());
-            }
-        } catch (ClosedWatchServiceException | InterruptedException _) {
-            // The last listener has been removed.
+            dispatch(current.take());
+            return true;
+        } catch (ClosedWatchServiceException _) {
+            return false;
         }
     }
 
     private synchronized void dispatch(WatchKey key) {
-        // An event without a name says that events were lost.
-        boolean isRelevant = key.pollEvents().stream()
-                .anyMatch(event -> !(event.context() instanceof Path name) || names.contains(name));
-        if (!key.reset() || isRelevant) {
-            listeners.forEach(Runnable::run);
+        boolean isRelevant = true;
+        try {
+            // An event without a name says that events were lost.
+            isRelevant = key.pollEvents().stream()
+                    .anyMatch(event -> !(event.context() instanceof Path name) || names.contains(name));
+        } finally {
+            // A key that is not reset reports nothing more.
+            if (!key.reset() || isRelevant) {
+                listeners.forEach(Runnable::run);
+            }
         }
     }
 }

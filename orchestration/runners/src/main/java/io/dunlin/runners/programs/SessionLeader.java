@@ -1,7 +1,7 @@
 package io.dunlin.runners.programs;
 
-import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -75,22 +75,21 @@ record SessionLeader(ProcessHandle process, ProcessIdentity identity, Completabl
 
     /**
      * Returns a leader that is not a child of this JVM. Its exit is polled for, because {@link ProcessHandle#onExit}
-     * alone would take up to five seconds to notice it.
+     * alone would take up to five seconds to notice it. The polling ends with the node, whose successor adopts the
+     * program again.
      */
-    static SessionLeader adopted(ProcessHandle process, TaskFiles files) throws IOException {
+    static SessionLeader adopted(Supervisor supervisor, ProcessHandle process, TaskFiles files) throws IOException {
         ProcessIdentity identity = ProcessIdentity.of(process);
         var ended = new CompletableFuture<Integer>();
-        BlockingThreads.builder().name("dunlin-adopted-program").start(RestartingLoop.of(() -> {
-            try {
-                CompletableFuture<ProcessHandle> exit = process.onExit();
-                while (isRunning(process, files) && !completesWithin(exit, EXIT_POLL_INTERVAL)) {
-                    // Check again.
-                }
-                ended.complete(files.exitCode(KILLED_EXIT_CODE));
-            } catch (InterruptedException e) {
-                ended.completeExceptionally(e);
-            }
-        }));
+        CompletableFuture<ProcessHandle> exit = process.onExit();
+        supervisor
+                .loop("dunlin-adopted-program", Loop.OnFailure.RESTART, () -> {
+                    if (!isRunning(process, files) || completesWithin(exit, EXIT_POLL_INTERVAL)) {
+                        ended.complete(files.exitCode(KILLED_EXIT_CODE));
+                    }
+                    return !ended.isDone() && !supervisor.isClosed();
+                })
+                .start();
         return new SessionLeader(process, identity, ended);
     }
 

@@ -3,8 +3,8 @@ package io.dunlin.swarm.assembly;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.Membership;
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Rounds;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -25,42 +25,50 @@ final class ManagerContactMonitor implements AutoCloseable {
      */
     private static final int TOLERATED_POLLS = 5;
 
-    private final Thread thread;
+    private final Membership membership;
+    private final Consumer<String> log;
+    private final Loop loop;
+
+    // The following fields are confined to the loop's thread.
+    private int failedPolls;
+    private boolean isOwnManager;
 
     ManagerContactMonitor(Membership membership, Host host, Consumer<String> log) {
-        this.thread = BlockingThreads.builder().name("dunlin-contact-monitor").start(RestartingLoop.of(() -> {
-            try {
-                int failedPolls = 0;
-                boolean isOwnManager = false;
-                while (true) {
-                    String error = membership.problem();
-                    if (!error.isEmpty() && failedPolls++ == TOLERATED_POLLS) {
-                        isOwnManager = error.equals(membership.managerProblem());
-                        boolean isOver = membership.isTemporary() && membership.isRemoved();
-                        LOG.warn(
-                                log,
-                                (isOwnManager || isOver ? "" : "this node keeps running without its swarm's managers: ")
-                                        + error);
-                    } else if (error.isEmpty()) {
-                        if (failedPolls > TOLERATED_POLLS) {
-                            LOG.info(
-                                    log,
-                                    isOwnManager
-                                            ? "this node's manager has recovered"
-                                            : "contact with the swarm's managers is restored");
-                        }
-                        failedPolls = 0;
-                    }
-                    host.pause().sleep(failedPolls == 0 ? HEALTHY_POLL_INTERVAL : POLL_INTERVAL);
-                }
-            } catch (InterruptedException e) {
-                // The node is shutting down.
+        this.membership = membership;
+        this.log = log;
+        this.loop = host.supervisor()
+                .loop(
+                        "dunlin-contact-monitor",
+                        Loop.OnFailure.RESTART,
+                        new Rounds(
+                                this::poll,
+                                () -> host.pause(failedPolls == 0 ? HEALTHY_POLL_INTERVAL : POLL_INTERVAL)));
+        loop.start();
+    }
+
+    private void poll() {
+        String error = membership.problem();
+        if (error.isEmpty()) {
+            boolean wasLogged = failedPolls > TOLERATED_POLLS;
+            failedPolls = 0;
+            if (wasLogged) {
+                LOG.info(
+                        log,
+                        isOwnManager
+                                ? "this node's manager has recovered"
+                                : "contact with the swarm's managers is restored");
             }
-        }));
+        } else if (failedPolls++ == TOLERATED_POLLS) {
+            isOwnManager = error.equals(membership.managerProblem());
+            boolean isOver = membership.isTemporary() && membership.isRemoved();
+            LOG.warn(
+                    log,
+                    (isOwnManager || isOver ? "" : "this node keeps running without its swarm's managers: ") + error);
+        }
     }
 
     @Override
     public void close() {
-        thread.interrupt();
+        loop.stop();
     }
 }

@@ -10,6 +10,7 @@ import io.dunlin.node.reconcile.OfferedService;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.swarm.overlay.SwarmServices;
 import io.dunlin.swarm.tasks.agent.TaskNetworks;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -38,14 +39,18 @@ public final class NetworkAgent implements JoinPolicy, TaskNetworks, AutoCloseab
      * @param publishesPorts whether to open the services' published ports on this host
      */
     public NetworkAgent(
-            ClusterMember membership, NetworkReconciler reconciler, boolean publishesPorts, Consumer<String> log) {
+            Supervisor supervisor,
+            ClusterMember membership,
+            NetworkReconciler reconciler,
+            boolean publishesPorts,
+            Consumer<String> log) {
         this.reconciler = reconciler;
         this.publishesPorts = publishesPorts;
         this.replaced = new ReplacedNetworks(membership, reconciler, log);
         this.accepted = new AcceptedServices(all -> {
             var _ = reconciler.change(state -> state.withSwarmServices(all));
         });
-        this.services = new SwarmServices(membership, this::apply, reconciler::drainService, log);
+        this.services = new SwarmServices(supervisor, membership, this::apply, reconciler::drainService, log);
     }
 
     private void apply(Map<String, List<OfferedService>> all) {

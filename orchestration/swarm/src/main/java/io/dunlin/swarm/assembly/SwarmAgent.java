@@ -69,9 +69,11 @@ public final class SwarmAgent implements AutoCloseable {
 
     /** Starts the agent. */
     public SwarmAgent(
-            ClusterMember membership, Host host, OverlayNode node, NetworkReconciler reconciler, Settings settings) {
+            ClusterMember membership, Host system, OverlayNode node, NetworkReconciler reconciler, Settings settings) {
+        Host host = system.supervisor(node.supervisor());
         this.membership = membership;
-        this.networks = new NetworkAgent(membership, reconciler, settings.publishesPorts(), settings.log());
+        this.networks =
+                new NetworkAgent(node.supervisor(), membership, reconciler, settings.publishesPorts(), settings.log());
         this.subnetWarnings = new SubnetWarnings(host.routes(), settings.log());
         if (!settings.runners().isEmpty()) {
             membership.addListener(subnetWarnings);

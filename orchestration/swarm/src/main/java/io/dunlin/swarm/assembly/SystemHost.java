@@ -2,6 +2,7 @@ package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.ipam.Subnet;
+import io.dunlin.node.background.Supervision;
 import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.node.state.addresses.IpamAddresses;
 import io.dunlin.swarm.tasks.GrantedHostnames;
@@ -19,8 +20,11 @@ public final class SystemHost {
 
     private SystemHost() {}
 
+    /** Returns a host with a new supervisor. */
     public static Host get() {
-        return Host.of(CLOCK.get(), ENTROPY.get()).hostnames(new GrantedHostnames());
+        return Host.of(CLOCK.get(), ENTROPY.get())
+                .hostnames(new GrantedHostnames())
+                .supervisor(Supervision.outsideNode());
     }
 
     /** Lists this host's routes. They are no part of {@link #get}, because a swarm in memory has no host. */

@@ -4,16 +4,15 @@ import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Flag;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Rounds;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +36,9 @@ final class AccessReconciler {
     private final ClusterMember membership;
     private final OverlayNode node;
     private final FailureLog failures;
-    private final Semaphore updates = new Semaphore(0);
+    private final Flag updates = new Flag();
     private final Consumer<Assignments> listener = this::onAssignments;
-    private final Thread thread;
+    private final Loop loop;
 
     // Guarded by this.
     private final Map<OverlayNetwork, AccessView.Network> applied = new HashMap<>();
@@ -50,17 +49,18 @@ final class AccessReconciler {
         this.membership = membership;
         this.node = node;
         this.failures = new FailureLog(log);
-        this.thread = BlockingThreads.builder().name("dunlin-swarm-access").unstarted(RestartingLoop.of(this::run));
+        this.loop = node.supervisor()
+                .loop("dunlin-swarm-access", Loop.OnFailure.RESTART, new Rounds(this::runRound, this::awaitRound));
     }
 
     void start() {
         node.health().include(() -> FailureLog.asProblems(failures.all()));
         membership.addListener(listener);
-        thread.start();
+        loop.start();
     }
 
     private void onAssignments(Assignments assignments) {
-        updates.release();
+        updates.set();
     }
 
     /** Brings a network up to date before an endpoint is attached to it. If this throws, the attachment must fail. */
@@ -72,23 +72,15 @@ final class AccessReconciler {
         }
     }
 
-    private void run() {
+    private void awaitRound() throws InterruptedException {
+        updates.awaitAndClear(failures.all().isEmpty() ? Flag.FOREVER : RETRY_INTERVAL.toNanos());
+    }
+
+    private void runRound() {
         try {
-            while (true) {
-                if (failures.all().isEmpty()) {
-                    updates.acquire();
-                } else {
-                    var _ = updates.tryAcquire(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-                }
-                updates.drainPermits();
-                try {
-                    failures.replace(applyAll());
-                } catch (RuntimeException | VirtualMachineError e) {
-                    failures.raise("cannot apply the swarm's access rules on this node", e);
-                }
-            }
-        } catch (InterruptedException _) {
-            // The node is closing.
+            failures.replace(applyAll());
+        } catch (RuntimeException e) {
+            failures.raise("cannot apply the swarm's access rules on this node", e);
         }
     }
 
@@ -165,6 +157,6 @@ final class AccessReconciler {
     /** Stops the thread without waiting for it. Idempotent. */
     void stop() {
         membership.removeListener(listener);
-        thread.interrupt();
+        loop.stop();
     }
 }

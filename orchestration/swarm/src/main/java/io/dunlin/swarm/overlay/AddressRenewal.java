@@ -3,14 +3,14 @@ package io.dunlin.swarm.overlay;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Flag;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Rounds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -22,47 +22,34 @@ final class AddressRenewal {
 
     private final OverlayNode node;
     private final FailureLog failures;
-    private final Semaphore refusals = new Semaphore(0);
-    private final Thread thread;
+    private final Flag refusals = new Flag();
+    private final Loop loop;
 
-    /** The reasons for the failures of the last round, by activity. Confined to the thread. */
-    private Map<String, String> failed = Map.of();
+    /** The renewals that have begun, and not succeeded. Confined to the thread. */
+    private final Set<String> unfinished = new HashSet<>();
 
     AddressRenewal(OverlayNode node, Consumer<String> log) {
         this.node = node;
         this.failures = new FailureLog(log);
-        this.thread = BlockingThreads.builder().name("dunlin-address-renewal").unstarted(RestartingLoop.of(this::run));
+        this.loop = node.supervisor()
+                .loop("dunlin-address-renewal", Loop.OnFailure.RESTART, new Rounds(this::renewAll, this::awaitRound));
     }
 
     void start() {
         node.health().include(() -> FailureLog.asProblems(failures.all()));
-        thread.start();
+        loop.start();
     }
 
     /** Starts a round. Does not block. */
     void onRefused() {
-        refusals.release();
+        refusals.set();
     }
 
-    private void run() {
-        try {
-            while (true) {
-                if (failed.isEmpty()) {
-                    refusals.acquire();
-                } else {
-                    var _ = refusals.tryAcquire(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-                }
-                failed = renewAll();
-                if (!Thread.currentThread().isInterrupted()) {
-                    failures.replace(failed);
-                }
-            }
-        } catch (InterruptedException _) {
-            // The node is closing.
-        }
+    private void awaitRound() throws InterruptedException {
+        refusals.awaitAndClear(unfinished.isEmpty() ? Flag.FOREVER : RETRY_INTERVAL.toNanos());
     }
 
-    private Map<String, String> renewAll() {
+    private void renewAll() {
         var reasons = new HashMap<String, String>();
         for (OverlayNetwork network : node.networks()) {
             for (Endpoint endpoint : network.endpoints()) {
@@ -71,19 +58,24 @@ final class AddressRenewal {
                         + network.spec().name();
                 try {
                     // An attempt withdraws the refused claim, even if it fails.
-                    if (endpoint.refusal().isPresent() || failed.containsKey(activity)) {
+                    if (endpoint.refusal().isPresent() || unfinished.contains(activity)) {
+                        unfinished.add(activity);
                         endpoint.renewAddresses();
+                        unfinished.remove(activity);
                     }
                 } catch (IOException | RuntimeException e) {
                     reasons.put(activity, FailureLog.describe(e));
                 }
             }
         }
-        return reasons;
+        unfinished.retainAll(reasons.keySet());
+        if (!Thread.currentThread().isInterrupted()) {
+            failures.replace(reasons);
+        }
     }
 
     /** Stops the thread without waiting for it. Idempotent. */
     void stop() {
-        thread.interrupt();
+        loop.stop();
     }
 }

@@ -6,8 +6,7 @@ import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.ipam.Address;
-import io.dunlin.node.background.RestartingLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -25,7 +24,7 @@ final class AddressRequestQueue {
     private final ClusterMember membership;
     private final Host host;
     private final RejectionListener rejectionListener;
-    private final Thread thread;
+    private final Loop loop;
     private final Map<Endpoint, List<Address>> pending = new LinkedHashMap<>(); // guarded by this
     private @Nullable Endpoint inFlight; // guarded by this
 
@@ -42,9 +41,9 @@ final class AddressRequestQueue {
         this.rejectionListener = rejectionListener;
         this.membership = membership;
         this.host = host;
-        this.thread = BlockingThreads.builder()
-                .name("dunlin-address-requests-" + membership.node())
-                .start(RestartingLoop.of(this::run));
+        this.loop = host.supervisor()
+                .loop("dunlin-address-requests-" + membership.node(), Loop.OnFailure.RESTART, this::sendNext);
+        loop.start();
     }
 
     /**
@@ -70,19 +69,18 @@ final class AddressRequestQueue {
         }
     }
 
-    private void run() {
+    private boolean sendNext() throws InterruptedException {
+        Map.Entry<Endpoint, List<Address>> next = next();
+        boolean isDone = false;
         try {
-            while (true) {
-                Map.Entry<Endpoint, List<Address>> next = next();
-                boolean isDone = send(next.getKey(), next.getValue());
-                finish(next, isDone);
-                if (!isDone) {
-                    host.pause().sleep(RETRY_DELAY);
-                }
-            }
-        } catch (InterruptedException e) {
-            // Interrupted by stop().
+            isDone = send(next.getKey(), next.getValue());
+        } finally {
+            finish(next, isDone);
         }
+        if (!isDone) {
+            host.pause().sleep(RETRY_DELAY);
+        }
+        return true;
     }
 
     private synchronized Map.Entry<Endpoint, List<Address>> next() throws InterruptedException {
@@ -90,8 +88,9 @@ final class AddressRequestQueue {
             wait();
         }
         Endpoint first = pending.keySet().iterator().next();
+        Map.Entry<Endpoint, List<Address>> request = Map.entry(first, pending.getOrDefault(first, List.of()));
         inFlight = first;
-        return Map.entry(first, pending.getOrDefault(first, List.of()));
+        return request;
     }
 
     /** Sends one request. Returns false if it must be retried because the managers did not commit it. */
@@ -126,6 +125,6 @@ final class AddressRequestQueue {
     }
 
     void stop() {
-        thread.interrupt();
+        loop.stop();
     }
 }

@@ -17,12 +17,11 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.RefusedException;
 import io.dunlin.node.RefusedException.Reason;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.addresses.HolderNames;
 import io.dunlin.node.state.addresses.IpamAddresses;
 import io.dunlin.vxlan.InnerMtu;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -56,7 +55,7 @@ final class ManagedAddresses implements AddressAuthority {
     private final HeldAddresses held = new HeldAddresses(this::claim);
     private final Consumer<Assignments> listener = this::onAssignments;
     private final AddressCollector collector;
-    private final Thread cleaner;
+    private final Loop cleaner;
     private volatile Runnable refusalListener = () -> {};
 
     /** The networks that the node has joined, keyed by the network name that the caller requested. */
@@ -80,18 +79,13 @@ final class ManagedAddresses implements AddressAuthority {
         this.requests = new AddressRequestQueue(membership, host, this::onRejected);
         this.collector = new AddressCollector(requests);
         membership.addListener(listener);
-        this.cleaner = BlockingThreads.builder()
-                .name("dunlin-address-cleanup-" + membership.node())
-                .start(RestartingLoop.of(() -> {
-                    try {
-                        while (true) {
-                            host.pause().sleep(AddressCollector.INTERVAL);
-                            collect();
-                        }
-                    } catch (InterruptedException e) {
-                        // Interrupted by stop().
-                    }
-                }));
+        this.cleaner = host.supervisor()
+                .loop("dunlin-address-cleanup-" + membership.node(), Loop.OnFailure.RESTART, () -> {
+                    host.pause().sleep(AddressCollector.INTERVAL);
+                    collect();
+                    return true;
+                });
+        cleaner.start();
     }
 
     private void onAssignments(Assignments assignments) {
@@ -415,7 +409,7 @@ final class ManagedAddresses implements AddressAuthority {
 
     void stop() {
         membership.removeListener(listener);
-        cleaner.interrupt();
+        cleaner.stop();
         requests.stop();
     }
 }

@@ -3,7 +3,7 @@ package io.dunlin.swarm.overlay;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,7 +29,7 @@ final class ManagedGossipKeys implements AutoCloseable {
     private boolean isClosed;
 
     /** The keys of earlier generations that are still accepted, each with the thread that will retire it. */
-    private final Map<Bytes, Thread> retiring = new LinkedHashMap<>();
+    private final Map<Bytes, Loop> retiring = new LinkedHashMap<>();
 
     /** A node that starts sends with the current key, so the previous one would be of no use to it. */
     ManagedGossipKeys(int generation, List<byte[]> keys, Host host) {
@@ -68,27 +68,23 @@ final class ManagedGossipKeys implements AutoCloseable {
     }
 
     private void startRetiring(Bytes key) {
-        if (retiring.size() < MAX_RETIRING) {
-            retiring.computeIfAbsent(
-                    key,
-                    _ -> BlockingThreads.builder()
-                            .name("dunlin-gossip-key-retirement")
-                            .start(() -> retireLater(key)));
+        if (retiring.size() < MAX_RETIRING && !retiring.containsKey(key)) {
+            Loop loop = host.supervisor()
+                    .loop("dunlin-gossip-key-retirement", Loop.OnFailure.RESTART, () -> retireLater(key));
+            loop.start();
+            retiring.put(key, loop);
         }
     }
 
-    private void retireLater(Bytes key) {
-        try {
-            host.pause(RequestedRotations.REPEAT_DELAY);
-        } catch (InterruptedIOException _) {
-            return; // The node has stopped.
-        }
+    private boolean retireLater(Bytes key) throws InterruptedIOException {
+        host.pause(RequestedRotations.REPEAT_DELAY);
         synchronized (this) {
             retiring.remove(key);
             if (!isClosed) {
                 install();
             }
         }
+        return false;
     }
 
     private void install() {
@@ -107,7 +103,7 @@ final class ManagedGossipKeys implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
-        retiring.values().forEach(Thread::interrupt);
+        retiring.values().forEach(Loop::stop);
         ring.close();
     }
 }

@@ -11,17 +11,15 @@ import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.addresses.AddressCluster;
 import io.dunlin.swarm.service.stored.ParsedServices;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +53,7 @@ public final class SwarmManagers implements Managers {
     private volatile @Nullable AccessReconciler access;
     private volatile @Nullable AddressRenewal renewal;
     private volatile @Nullable LeaderRounds keyRounds;
-    private volatile @Nullable Thread keyRotator;
+    private volatile @Nullable Loop keyRotator;
 
     public SwarmManagers(ClusterMember membership, Host host) {
         this.membership = membership;
@@ -70,7 +68,10 @@ public final class SwarmManagers implements Managers {
     /** Starts the node that these managers serve, on the given platform. */
     @SuppressWarnings("deprecation") // The method is deprecated for applications, and exists for this caller.
     public OverlayNode startNode(NodeConfig config, NodeOptions options, Platform platform) throws IOException {
-        return OverlayNode.start(config, options, this, platform);
+        OverlayNode node = OverlayNode.start(config, options, this, platform);
+        // The membership's threads are older than the node, and go on when it restarts.
+        node.supervisor().include(host.supervisor());
+        return node;
     }
 
     /**
@@ -161,17 +162,13 @@ public final class SwarmManagers implements Managers {
         var rounds = new LeaderRounds(membership, host);
         keyRounds = rounds;
         var rotations = new RequestedRotations(membership, host.clock(), rotate);
-        keyRotator = BlockingThreads.builder()
-                .name("dunlin-key-rotation-" + membership.node())
-                .start(RestartingLoop.of(() -> {
-                    try {
-                        while (true) {
-                            rounds.await(POLL_INTERVAL, rotations.rotateIfDue());
-                        }
-                    } catch (InterruptedIOException e) {
-                        // Interrupted by stop().
-                    }
-                }));
+        Loop rotator = host.supervisor()
+                .loop("dunlin-key-rotation-" + membership.node(), Loop.OnFailure.RESTART, () -> {
+                    rounds.await(POLL_INTERVAL, rotations.rotateIfDue());
+                    return true;
+                });
+        keyRotator = rotator;
+        rotator.start();
     }
 
     @Override
@@ -224,10 +221,11 @@ public final class SwarmManagers implements Managers {
     @Override
     public void onHomeLinks(List<HostPort> dialed, boolean hasRoamed) {
         // Storing the addresses writes a file, and the caller must not block.
-        BlockingThreads.builder()
-                .name("dunlin-entry-points")
-                .start(() -> membership.onLinksChanged(
-                        dialed.stream().map(HostPort::address).toList(), hasRoamed));
+        var _ = host.supervisor()
+                .spawn(
+                        "dunlin-entry-points",
+                        () -> membership.onLinksChanged(
+                                dialed.stream().map(HostPort::address).toList(), hasRoamed));
     }
 
     @Override
@@ -248,13 +246,13 @@ public final class SwarmManagers implements Managers {
         if (renewing != null) {
             renewing.stop();
         }
+        Loop rotator = keyRotator;
+        if (rotator != null) {
+            rotator.stop();
+        }
         LeaderRounds rounds = keyRounds;
         if (rounds != null) {
             rounds.close();
-        }
-        Thread rotator = keyRotator;
-        if (rotator != null) {
-            rotator.interrupt();
         }
     }
 }

@@ -6,13 +6,15 @@ import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.node.PublishedPort;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.node.reconcile.OfferedService;
 import io.dunlin.swarm.overlay.RemovedServices.Removed;
 import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.service.stored.PortCodec;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Flag;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Rounds;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,8 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -50,10 +50,10 @@ public final class SwarmServices implements AutoCloseable {
     private final Consumer<Map<String, List<OfferedService>>> offer;
     private final FailureLog failures;
     private final FailureLog unreadable;
-    private final Semaphore updates = new Semaphore(0);
+    private final Flag updates = new Flag();
     private final Consumer<Assignments> listener = this::onAssignments;
     private final ParsedServices parsed = new ParsedServices();
-    private final Thread thread;
+    private final Loop loop;
 
     /** Guarded by this. */
     private final RemovedServices removed;
@@ -69,6 +69,7 @@ public final class SwarmServices implements AutoCloseable {
      * @param log receives a log line for each failure
      */
     public SwarmServices(
+            Supervisor supervisor,
             ClusterMember membership,
             Consumer<Map<String, List<OfferedService>>> offer,
             BiPredicate<String, String> drain,
@@ -78,29 +79,21 @@ public final class SwarmServices implements AutoCloseable {
         this.offer = offer;
         this.failures = new FailureLog(log);
         this.unreadable = new FailureLog(log);
-        this.thread = BlockingThreads.builder().name("dunlin-swarm-services").start(RestartingLoop.of(this::run));
+        this.loop = supervisor.loop(
+                "dunlin-swarm-services", Loop.OnFailure.RESTART, new Rounds(this::apply, this::awaitRound));
+        loop.start();
         membership.addListener(listener);
     }
 
     private void onAssignments(Assignments assignments) {
-        updates.release();
+        updates.set();
     }
 
-    private void run() {
-        try {
-            while (true) {
-                if (isDraining()) {
-                    var _ = updates.tryAcquire(DRAIN_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-                } else if (!failures.all().isEmpty()) {
-                    var _ = updates.tryAcquire(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-                } else {
-                    updates.acquire();
-                }
-                updates.drainPermits();
-                apply();
-            }
-        } catch (InterruptedException e) {
-            // The node is shutting down.
+    private void awaitRound() throws InterruptedException {
+        if (isDraining()) {
+            updates.awaitAndClear(DRAIN_INTERVAL.toNanos());
+        } else {
+            updates.awaitAndClear(failures.all().isEmpty() ? Flag.FOREVER : RETRY_INTERVAL.toNanos());
         }
     }
 
@@ -132,7 +125,7 @@ public final class SwarmServices implements AutoCloseable {
             }
             failures.clear(APPLY_FAILED);
             applied = view;
-        } catch (RuntimeException | VirtualMachineError e) {
+        } catch (RuntimeException e) {
             if (!Thread.currentThread().isInterrupted()) {
                 failures.raise(APPLY_FAILED, e);
             }
@@ -247,6 +240,6 @@ public final class SwarmServices implements AutoCloseable {
     @Override
     public void close() {
         membership.removeListener(listener);
-        thread.interrupt();
+        loop.stop();
     }
 }

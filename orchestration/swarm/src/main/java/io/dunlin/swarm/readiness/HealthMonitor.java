@@ -2,14 +2,13 @@ package io.dunlin.swarm.readiness;
 
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.TaskDetails.Health;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.overlay.FailureLog;
+import io.dunlin.vxlan.threads.Loop;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.ThreadFactory;
 
 /** Runs one health check periodically. It has its own thread, because a probe blocks for up to its timeout. */
 final class HealthMonitor implements AutoCloseable {
@@ -18,10 +17,12 @@ final class HealthMonitor implements AutoCloseable {
     private final Host host;
     private final long startedAt;
     private final Runnable onChanged;
-    private final Thread thread;
-    private volatile Duration firstDelay = Duration.ZERO;
+    private final Loop loop;
+
     private volatile ProbeLog log = new ProbeLog(HealthState.STARTING, List.of());
-    private volatile boolean isClosed;
+
+    /** The wait before the next probe. Confined to the loop's thread, once that has started. */
+    private Duration nextDelay = Duration.ZERO;
 
     interface Probe {
         /**
@@ -38,21 +39,19 @@ final class HealthMonitor implements AutoCloseable {
      * @param startedAt when the task was started, on the host's monotonic clock
      * @param onChanged called on the monitor's thread when the state has changed
      */
-    HealthMonitor(
-            HealthPolicy policy, Probe probe, Host host, ThreadFactory threads, long startedAt, Runnable onChanged) {
+    HealthMonitor(HealthPolicy policy, Probe probe, Host host, long startedAt, Runnable onChanged) {
         this.policy = policy;
         this.probe = probe;
         this.host = host;
         this.startedAt = startedAt;
         this.onChanged = onChanged;
-        this.thread = threads.newThread(RestartingLoop.of(this::run));
-        thread.setName("dunlin-task-health");
+        this.loop = host.supervisor().loop("dunlin-task-health", Loop.OnFailure.RESTART, this::step);
     }
 
     void start(HealthState initial, Duration delay) {
         log = new ProbeLog(initial, List.of());
-        firstDelay = delay;
-        thread.start();
+        nextDelay = delay;
+        loop.start();
     }
 
     ProbeLog log() {
@@ -63,27 +62,18 @@ final class HealthMonitor implements AutoCloseable {
         return policy;
     }
 
-    private void run() {
-        try {
-            if (firstDelay.isPositive()) {
-                host.pause().sleep(firstDelay);
-            }
-            while (!isClosed) {
-                HealthState before = log.state();
-                log = probeOnce(log);
-                HealthState next = log.state();
-                if (!next.equals(before)) {
-                    onChanged.run();
-                }
-                if (next.isFatal() || isClosed) {
-                    return;
-                }
-                host.pause()
-                        .sleep(next.health() == Health.STARTING ? policy.startingDelay(uptime()) : policy.interval());
-            }
-        } catch (InterruptedException _) {
-            // The monitor was closed.
+    private boolean step() throws InterruptedException {
+        if (nextDelay.isPositive()) {
+            host.pause().sleep(nextDelay);
         }
+        HealthState before = log.state();
+        log = probeOnce(log);
+        HealthState next = log.state();
+        if (!next.equals(before)) {
+            onChanged.run();
+        }
+        nextDelay = next.health() == Health.STARTING ? policy.startingDelay(uptime()) : policy.interval();
+        return !next.isFatal();
     }
 
     private ProbeLog probeOnce(ProbeLog before) throws InterruptedException {
@@ -95,6 +85,7 @@ final class HealthMonitor implements AutoCloseable {
                     before.state().after(result, begin, uptime().minus(begin), policy),
                     new ProbeLog.Entry(start, host.clock().instant(), true, result.isHealthy(), result.output()));
         } catch (IOException | RuntimeException | Error e) {
+            // Whatever keeps a runner from probing, the last result must not pass for a current one.
             HealthState next = before.state().withoutResult(FailureLog.describe(e));
             return before.after(next, new ProbeLog.Entry(start, host.clock().instant(), false, false, next.output()));
         }
@@ -106,7 +97,6 @@ final class HealthMonitor implements AutoCloseable {
 
     @Override
     public void close() {
-        isClosed = true;
-        thread.interrupt();
+        loop.stop();
     }
 }

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +28,7 @@ public final class TaskHealth implements AutoCloseable {
     private final TaskSpec spec;
     private final boolean isAdopted;
     private final Host host;
-    private final ThreadFactory threads;
+
     private final long startedAt;
     private final Runnable onChanged;
     private volatile @Nullable HealthMonitor command;
@@ -56,9 +55,8 @@ public final class TaskHealth implements AutoCloseable {
      * @param isAdopted whether an earlier run of the node started the task. Such a task is probed immediately
      * @param onChanged called on another thread when the verdict may have changed
      */
-    public TaskHealth(
-            TaskSpec spec, RunningTask task, boolean isAdopted, Host host, ThreadFactory threads, Runnable onChanged) {
-        this.threads = threads;
+    public TaskHealth(TaskSpec spec, RunningTask task, boolean isAdopted, Host host, Runnable onChanged) {
+
         this.spec = spec;
         this.isAdopted = isAdopted;
         this.host = host;
@@ -77,8 +75,7 @@ public final class TaskHealth implements AutoCloseable {
     }
 
     private HealthMonitor monitor(HealthPolicy policy, HealthMonitor.Probe probe) {
-        return new HealthMonitor(
-                isAdopted ? policy.afterAdoption() : policy, probe, host, threads, startedAt, onChanged);
+        return new HealthMonitor(isAdopted ? policy.afterAdoption() : policy, probe, host, startedAt, onChanged);
     }
 
     /**

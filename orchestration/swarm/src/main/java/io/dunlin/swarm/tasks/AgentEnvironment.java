@@ -1,12 +1,12 @@
 package io.dunlin.swarm.tasks;
 
 import io.dunlin.cluster.manager.Host;
-import java.util.concurrent.ThreadFactory;
+import io.dunlin.vxlan.threads.Loop;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * What a {@code TaskAgent} needs from its surroundings. The agent creates every thread with this factory, and every
+ * What a {@code TaskAgent} needs from its surroundings. The agent gets every thread from the host's supervisor, and every
  * timed wait uses the host's sleep function, so that a simulation can run it deterministically on virtual time.
  *
  * @param hostname the host's name; if empty, the node's name is reported instead
@@ -16,16 +16,14 @@ import java.util.function.Function;
  */
 public record AgentEnvironment(
         Host host,
-        ThreadFactory threads,
+
         String hostname,
         Function<Assignment, TaskAttachments> attachments,
         Consumer<String> log,
         boolean startsTasks) {
-    /** Returns a thread that has not been started. */
-    public Thread newThread(String name, Runnable code) {
-        Thread thread = threads.newThread(code);
-        thread.setName(name);
-        return thread;
+    /** Returns a loop that has not been started, and that restarts after a failure. */
+    public Loop newLoop(String name, Loop.Step step) {
+        return host.supervisor().loop(name, Loop.OnFailure.RESTART, step);
     }
 
     /** Returns the time on the monotonic clock, in nanoseconds. */

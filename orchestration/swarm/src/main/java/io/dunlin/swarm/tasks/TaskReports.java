@@ -9,8 +9,8 @@ import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.swarm.overlay.FailureLog;
+import io.dunlin.vxlan.threads.Loop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -42,13 +42,15 @@ public final class TaskReports implements AutoCloseable {
     private final FailureLog failures;
     private final Wakeup queued;
     private final Wakeup sent;
-    private final Thread thread;
+    private final Loop loop;
     private volatile boolean hasFailed;
 
     // The following fields are guarded by this.
     private final Map<String, TaskReport> pending = new LinkedHashMap<>();
     private @Nullable NodeCapacity capacity;
-    private boolean isSending;
+
+    /** The reports that are being sent, or whose sending has ended in a failure of the thread. */
+    private @Nullable Command sending;
 
     public TaskReports(ClusterMember member, AgentEnvironment environment, FailureLog failures) {
         this.failures = failures;
@@ -56,8 +58,8 @@ public final class TaskReports implements AutoCloseable {
         this.host = environment.host();
         this.queued = new Wakeup(host);
         this.sent = new Wakeup(host);
-        this.thread = environment.newThread("dunlin-task-reports", RestartingLoop.of(this::run));
-        thread.start();
+        this.loop = environment.newLoop("dunlin-task-reports", this::sendNext);
+        loop.start();
     }
 
     public void report(String task, TaskPhase phase, String message) {
@@ -85,35 +87,31 @@ public final class TaskReports implements AutoCloseable {
         return member.mayBeClone();
     }
 
-    private void run() {
-        try {
-            while (true) {
-                while (!isBusy() || mayBeClone()) {
-                    queued.sleep(isBusy() ? RETRY_INTERVAL : INDEFINITELY);
-                }
-                Command command = next();
-                boolean isAccepted = isAccepted(command);
-                hasFailed = !isAccepted;
-                completeSend(command, isAccepted);
-                if (!isAccepted) {
-                    host.pause(RETRY_INTERVAL);
-                }
-            }
-        } catch (InterruptedException | IOException e) {
-            // The reporter was closed.
+    private boolean sendNext() throws InterruptedException {
+        completeSend(false);
+        while (!isBusy() || mayBeClone()) {
+            queued.sleep(isBusy() ? RETRY_INTERVAL : INDEFINITELY);
         }
+        boolean isAccepted = isAccepted(next());
+        completeSend(isAccepted);
+        if (!isAccepted) {
+            host.pause().sleep(RETRY_INTERVAL);
+        }
+        return true;
     }
 
     private synchronized Command next() {
-        isSending = true;
         NodeCapacity offered = capacity;
         if (offered != null) {
+            sending = new Command.ReportCapacity(member.node(), offered);
             capacity = null;
-            return new Command.ReportCapacity(member.node(), offered);
+            return sending;
         }
         List<TaskReport> all = pending.values().stream().limit(MAX_REPORTS).toList();
+        Command command = new Command.ReportTasks(member.node(), all);
+        sending = command;
         all.forEach(report -> pending.remove(report.task()));
-        return new Command.ReportTasks(member.node(), all);
+        return command;
     }
 
     private boolean isAccepted(Command command) {
@@ -127,25 +125,31 @@ public final class TaskReports implements AutoCloseable {
         } catch (IOException e) {
             return false; // No manager is reachable or there is no quorum; the node reports that separately.
             // The manager may also have sent a response that only later versions can parse.
-        } catch (RuntimeException | Error e) {
+        } catch (RuntimeException e) {
             failures.raise(REPORTING, e);
             return false;
         }
     }
 
-    /** Finishes a send attempt. A report that was not accepted is requeued, unless a newer report has replaced it. */
-    private synchronized void completeSend(Command command, boolean isAccepted) {
-        isSending = false;
-        sent.wake();
-        if (isAccepted) {
+    /**
+     * Finishes the send attempt, if there is one. A report that was not accepted is requeued, unless a newer report has
+     * replaced it.
+     */
+    private synchronized void completeSend(boolean isAccepted) {
+        if (sending == null) {
             return;
         }
-        if (command instanceof Command.ReportCapacity(String _, NodeCapacity offered) && capacity == null) {
+        hasFailed = !isAccepted;
+        if (!isAccepted
+                && sending instanceof Command.ReportCapacity(String _, NodeCapacity offered)
+                && capacity == null) {
             capacity = offered;
         }
-        if (command instanceof Command.ReportTasks(String _, List<TaskReport> reports)) {
+        if (!isAccepted && sending instanceof Command.ReportTasks(String _, List<TaskReport> reports)) {
             reports.forEach(report -> pending.putIfAbsent(report.task(), report));
         }
+        sending = null;
+        sent.wake();
     }
 
     /** Waits until the managers have accepted all reports, or the timeout expires. Only one thread may wait. */
@@ -159,12 +163,12 @@ public final class TaskReports implements AutoCloseable {
     }
 
     private synchronized boolean isBusy() {
-        return isSending || capacity != null || !pending.isEmpty();
+        return sending != null || capacity != null || !pending.isEmpty();
     }
 
     @Override
     public void close() {
+        loop.stop();
         queued.close();
-        thread.interrupt();
     }
 }

@@ -8,7 +8,6 @@ import io.dunlin.cluster.manager.StateListeners;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmEvent;
 import io.dunlin.swarm.SwarmWatch;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -62,12 +61,13 @@ final class RunningWatch implements SwarmWatch {
     void start() {
         try {
             poll();
+            // A watch never restarts, because it may have lost events. Its owner gets the failure instead.
+            var _ = host.supervisor().spawn("dunlin-swarm-watch", this::run);
         } catch (RuntimeException e) {
             unsubscribe();
             ended.completeExceptionally(e);
             throw e;
         }
-        BlockingThreads.builder().name("dunlin-swarm-watch").start(this::run);
     }
 
     private void run() {

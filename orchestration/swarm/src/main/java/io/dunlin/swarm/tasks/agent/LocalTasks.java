@@ -61,6 +61,10 @@ final class LocalTasks {
         @Nullable
         TaskSupervisor supervisor;
 
+        /** The supervisor that has abandoned the task, until the task has another one. */
+        @Nullable
+        TaskSupervisor predecessor;
+
         ServicePorts ports = ServicePorts.NONE;
 
         /** The entry from which the ports were parsed. */
@@ -188,6 +192,7 @@ final class LocalTasks {
             boolean wasAbandoned = local.isAbandoned;
             if (wasAbandoned) {
                 local.isAbandoned = false;
+                local.predecessor = local.supervisor;
                 local.supervisor = null;
                 local.origin = Origin.STARTED;
             }
@@ -263,8 +268,12 @@ final class LocalTasks {
                         "starting a task of service " + assignment.service() + ": " + assignment.spec());
             }
             added.update(round.view(), task, local.ports);
+            if (local.predecessor != null) {
+                added.inherit(local.predecessor);
+            }
             added.start();
             local.supervisor = added;
+            local.predecessor = null;
         } catch (RuntimeException e) {
             report(task, local, TaskPhase.FAILED, FailureLog.describe(e));
         }

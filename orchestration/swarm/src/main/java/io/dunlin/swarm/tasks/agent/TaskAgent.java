@@ -8,7 +8,6 @@ import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Resources;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.swarm.HealthReport;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.overlay.FailureLog;
@@ -17,7 +16,8 @@ import io.dunlin.swarm.tasks.AgentEnvironment;
 import io.dunlin.swarm.tasks.TaskReports;
 import io.dunlin.swarm.tasks.logs.TaskLogs;
 import io.dunlin.swarm.tasks.supervisor.TaskSupervisor;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Rounds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -53,7 +53,7 @@ public final class TaskAgent implements AutoCloseable {
     private final LocalTasks tasks;
     private final Wakeup wakeup;
     private final Consumer<Assignments> listener = this::onAssignments;
-    private final Thread thread;
+    private final Loop loop;
 
     /** Serializes the ways of shutting down. */
     private final ReentrantLock shutdown = new ReentrantLock();
@@ -88,13 +88,7 @@ public final class TaskAgent implements AutoCloseable {
                 member,
                 runners,
                 capacity,
-                new AgentEnvironment(
-                        host,
-                        BlockingThreads.builder().factory(),
-                        hostname,
-                        task -> new OverlayAttachments(networks, task),
-                        log,
-                        startsTasks));
+                new AgentEnvironment(host, hostname, task -> new OverlayAttachments(networks, task), log, startsTasks));
     }
 
     public TaskAgent(ClusterMember member, List<TaskRunner> all, Resources capacity, AgentEnvironment environment) {
@@ -111,10 +105,16 @@ public final class TaskAgent implements AutoCloseable {
         this.cleaner = new TaskCleaner(runners, failures, environment.log());
         this.wakeup = new Wakeup(environment.host());
         this.tasks = new LocalTasks(member, runners, cleaner, reports, environment, wakeup::wake);
-        this.thread = environment.newThread("dunlin-task-reconciler", RestartingLoop.of(this::run));
+        // Periodic rounds also retry failed operations. A shutdown lets the current round finish, so it sends no
+        // interrupt.
+        this.loop = environment
+                .newLoop(
+                        "dunlin-task-reconciler",
+                        new Rounds(this::reconcile, () -> wakeup.sleep(ReadyRunners.POLL_INTERVAL)))
+                .wakeWith(wakeup::wake);
         member.setQueryHandler(new TaskLogs(runners::everReady));
         member.addListener(listener);
-        thread.start();
+        loop.start();
     }
 
     /**
@@ -133,17 +133,6 @@ public final class TaskAgent implements AutoCloseable {
     private void onAssignments(Assignments assignments) {
         latest = assignments.view();
         wakeup.wake();
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                reconcile();
-                wakeup.sleep(ReadyRunners.POLL_INTERVAL); // Periodic rounds also retry failed operations.
-            }
-        } catch (InterruptedException _) {
-            // The agent was closed.
-        }
     }
 
     private void reconcile() {
@@ -167,7 +156,7 @@ public final class TaskAgent implements AutoCloseable {
                 offer(new NodeCapacity(runners.offeredKinds(tasks.kinds()), resources, description), view.isExtended());
             }
             failures.clear(RECONCILING);
-        } catch (RuntimeException | Error e) {
+        } catch (RuntimeException e) {
             failures.raise(RECONCILING, e);
         }
     }
@@ -186,6 +175,7 @@ public final class TaskAgent implements AutoCloseable {
     /** Ends the reconciliation, and returns the last capacity if this is the first call and one has been reported. */
     private Optional<NodeCapacity> stopReconciling() {
         member.removeListener(listener);
+        loop.stop();
         wakeup.close();
         synchronized (this) {
             Optional<NodeCapacity> last = Optional.ofNullable(isStopped ? null : offered);
@@ -253,8 +243,8 @@ public final class TaskAgent implements AutoCloseable {
         if (view == null || keepsHistory && view.isExtended()) {
             return;
         }
-        thread.interrupt();
-        thread.join(); // The cleaner is confined to one thread.
+        loop.thread().interrupt();
+        loop.thread().join(); // The cleaner is confined to one thread.
         Set<String> kept = new HashSet<>();
         view.tasks().orElse(List.of()).stream()
                 .filter(task -> keepsHistory && task.isComplete())
@@ -285,7 +275,7 @@ public final class TaskAgent implements AutoCloseable {
     public void close() {
         var _ = stopReconciling();
         tasks.close().forEach(TaskSupervisor::release);
-        thread.interrupt();
+        loop.thread().interrupt();
         reports.close();
     }
 }

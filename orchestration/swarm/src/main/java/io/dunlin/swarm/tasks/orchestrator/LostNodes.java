@@ -8,11 +8,10 @@ import io.dunlin.cluster.manager.Roster;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Heartbeat;
 import io.dunlin.cluster.state.NodeEntry;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.swarm.overlay.FailureLog;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Rounds;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -74,7 +73,7 @@ final class LostNodes implements AutoCloseable {
     private final FailureLog failureLog;
     private final Runnable onChange;
     private final LeaderRounds rounds;
-    private final Thread thread;
+    private final Loop loop;
     private volatile Set<String> lost = Set.of();
 
     /** The probe state of each node that gossip reports down, keyed by node ID. Confined to the detector's thread. */
@@ -103,27 +102,20 @@ final class LostNodes implements AutoCloseable {
         this.member = member;
         this.host = host;
         this.gossipMembers = gossipMembers;
-        this.thread = BlockingThreads.builder().name("dunlin-lost-nodes").unstarted(RestartingLoop.of(this::run));
+        this.loop = host.supervisor()
+                .loop(
+                        "dunlin-lost-nodes",
+                        Loop.OnFailure.RESTART,
+                        new Rounds(this::runRound, () -> rounds.await(POLL_INTERVAL, idleFor())));
     }
 
     void start() {
-        thread.start();
+        loop.start();
     }
 
     /** Returns the IDs of the lost nodes. */
     Set<String> current() {
         return lost;
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                runRound();
-                rounds.await(POLL_INTERVAL, idleFor());
-            }
-        } catch (InterruptedIOException e) {
-            // The detector was closed.
-        }
     }
 
     /** Causes another round, because gossip reports other nodes as up than before. Thread-safe. */
@@ -155,7 +147,7 @@ final class LostNodes implements AutoCloseable {
             }
             failures = 0;
             failureLog.clear(PROBING);
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException | RuntimeException e) {
             // Keep the previous probe results until the next round.
             if (++failures >= FAILURES_BEFORE_REPORT && !Thread.currentThread().isInterrupted()) {
                 failureLog.raise(PROBING, e);
@@ -226,7 +218,7 @@ final class LostNodes implements AutoCloseable {
 
     @Override
     public void close() {
+        loop.stop();
         rounds.close();
-        thread.interrupt();
     }
 }

@@ -12,7 +12,6 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
-import io.dunlin.node.background.RestartingLoop;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
@@ -20,9 +19,9 @@ import io.dunlin.swarm.scheduler.plan.TaskPlanner.Step;
 import io.dunlin.swarm.service.UpdateProgress;
 import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.service.stored.ProgressCodec;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Rounds;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -108,7 +107,7 @@ public final class Orchestrator implements AutoCloseable {
     private final FailureLog schedulerErrors;
     private final FailureLog serviceErrors;
     private final LeaderRounds rounds;
-    private final Thread thread;
+    private final Loop loop;
     private Runnable unwatchPeers = () -> {};
 
     // The following fields are confined to the orchestrator's thread.
@@ -120,6 +119,7 @@ public final class Orchestrator implements AutoCloseable {
     private long nextPlanAt = Long.MAX_VALUE;
     private Set<String> restarting = Set.of();
     private boolean isActive;
+    private Duration interval = POLL_INTERVAL;
     private Duration idleFor = Duration.ZERO;
     private long activeSince;
     private long lastSuccess;
@@ -141,7 +141,7 @@ public final class Orchestrator implements AutoCloseable {
         this(member, host, () -> liveNames(node), node.peers().signsOfLife()::mayBeAlive, log);
         unwatchPeers = node.peers().watch(lost::onGossipChanged);
         lost.start();
-        thread.start();
+        loop.start();
     }
 
     /**
@@ -171,7 +171,11 @@ public final class Orchestrator implements AutoCloseable {
         this.reaper = new TemporaryNodeReaper(host, gossipMembers, mayBeAlive, log);
         this.lastSuccess = host.nanoClock().getAsLong();
         this.timers = new TaskTimers(host.nanoClock());
-        this.thread = BlockingThreads.builder().name("dunlin-orchestrator").unstarted(RestartingLoop.of(this::run));
+        this.loop = host.supervisor()
+                .loop(
+                        "dunlin-orchestrator",
+                        Loop.OnFailure.RESTART,
+                        new Rounds(this::runTimedRound, () -> rounds.await(interval, idleFor)));
     }
 
     private static Set<String> liveNames(OverlayNode node) {
@@ -194,15 +198,8 @@ public final class Orchestrator implements AutoCloseable {
                 .toList();
     }
 
-    private void run() {
-        try {
-            while (!Thread.currentThread().isInterrupted()) {
-                Duration interval = runRound() ? intervalFor(timers.size()) : IDLE_POLL_INTERVAL;
-                rounds.await(interval, idleFor);
-            }
-        } catch (InterruptedIOException e) {
-            // The orchestrator was closed.
-        }
+    private void runTimedRound() {
+        interval = runRound() ? intervalFor(timers.size()) : IDLE_POLL_INTERVAL;
     }
 
     /** Returns the minimum interval between rounds. A round visits every task, on the thread that also runs Raft. */
@@ -232,6 +229,7 @@ public final class Orchestrator implements AutoCloseable {
             skipIdleRounds();
         }
         idleFor = Duration.ZERO;
+        boolean isPlanCurrent = false;
         try {
             Optional<? extends ClusterStore> manager = member.manager();
             Optional<String> leader = manager.flatMap(ClusterStore::leader);
@@ -239,7 +237,6 @@ public final class Orchestrator implements AutoCloseable {
             Set<String> awaited = leader.isPresent() ? manager.get().read(expected::awaited) : Set.of();
             isActive = isLeading && manager.get().read(ClusterState::runsTasks);
             if (!isActive) {
-                lastInputs = PlanInputs.UNKNOWN;
                 timers = new TaskTimers(host.nanoClock());
                 parsed = new ParsedServices();
                 activeSince = host.nanoClock().getAsLong();
@@ -254,11 +251,15 @@ public final class Orchestrator implements AutoCloseable {
             schedule(manager.get(), awaited);
             succeeded();
             idleFor = timeUntilDue(manager.get(), awaited);
-        } catch (IOException | RuntimeException | Error e) {
-            lastInputs = PlanInputs.UNKNOWN;
+            isPlanCurrent = true;
+        } catch (IOException | RuntimeException e) {
             boolean isPersistent = host.nanoClock().getAsLong() - lastSuccess > ELECTION_GRACE.toNanos();
             if (!Thread.currentThread().isInterrupted() && (isPersistent || !(e instanceof IOException))) {
                 schedulerErrors.raise(SCHEDULING, e);
+            }
+        } finally {
+            if (!isPlanCurrent) {
+                lastInputs = PlanInputs.UNKNOWN;
             }
         }
         return true;
@@ -426,7 +427,7 @@ public final class Orchestrator implements AutoCloseable {
     public void close() {
         unwatchPeers.run();
         lost.close();
+        loop.stop();
         rounds.close();
-        thread.interrupt();
     }
 }

@@ -8,12 +8,15 @@ import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.tasks.Assignment;
 import io.dunlin.swarm.tasks.SecretCache;
+import io.dunlin.vxlan.threads.Supervised;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
 /** Describes an assigned task to the task runner that starts it. */
-record AssignedTask(Assignment task, List<OverlayNetwork> networks, SecretCache secrets) implements TaskOrder {
+record AssignedTask(Assignment task, List<OverlayNetwork> networks, SecretCache secrets, Supervisor supervisor)
+        implements TaskOrder, Supervised {
     @Override
     public String id() {
         return task.id();

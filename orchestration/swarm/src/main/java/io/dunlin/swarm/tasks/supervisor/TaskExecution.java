@@ -5,6 +5,7 @@ import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.tasks.Assignment;
 import io.dunlin.swarm.tasks.SecretCache;
 import io.dunlin.swarm.tasks.TaskAttachments;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ final class TaskExecution {
     private final TaskRunner runner;
     private final TaskAttachments attachments;
     private final SecretCache secrets;
+    private final Supervisor threads;
     private @Nullable RunningTask current;
 
     /** Whether the task may exist although there is no handle for it: it was inherited, or its start has failed. */
@@ -26,12 +28,24 @@ final class TaskExecution {
     private @Nullable Thread starting; // guarded by this
     private boolean isCanceled; // guarded by this
 
-    TaskExecution(Assignment assignment, TaskRunner runner, TaskAttachments attachments, SecretCache secrets) {
+    TaskExecution(
+            Assignment assignment,
+            TaskRunner runner,
+            TaskAttachments attachments,
+            SecretCache secrets,
+            Supervisor threads) {
+        this.threads = threads;
         this.assignment = assignment;
         this.runner = runner;
         this.attachments = attachments;
         this.secrets = secrets;
         this.mayExist = assignment.isInherited();
+    }
+
+    /** Takes over the running task of an execution whose thread has ended. */
+    void inherit(TaskExecution predecessor) {
+        current = predecessor.current;
+        mayExist &= current == null;
     }
 
     /** Returns the task if it exists already, whether it is running or has exited. */
@@ -65,7 +79,7 @@ final class TaskExecution {
     }
 
     private AssignedTask order() throws IOException {
-        return new AssignedTask(assignment, attachments.join(), secrets);
+        return new AssignedTask(assignment, attachments.join(), secrets, threads);
     }
 
     /** Interrupts a start that is in progress, such as an image pull, and prevents later ones. Thread-safe. */

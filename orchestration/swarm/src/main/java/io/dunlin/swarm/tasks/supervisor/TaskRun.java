@@ -121,13 +121,8 @@ final class TaskRun {
         Wakeup wakeup = context.wakeup();
         var _ = ended.whenComplete((_, _) -> wakeup.wake());
         updateLocation(); // The task may have exited already.
-        try (var health = new TaskHealth(
-                context.spec(),
-                task,
-                isAdopted,
-                context.host(),
-                context.environment().threads(),
-                wakeup::wake)) {
+        try (var health = new TaskHealth(context.spec(), task, isAdopted, context.host(), wakeup::wake)) {
+
             task.containerId().ifPresent(container -> context.status().setChecks(container, health));
             while (!ended.isDone() && !context.isStopRequested().getAsBoolean()) {
                 wakeup.requireOpen();

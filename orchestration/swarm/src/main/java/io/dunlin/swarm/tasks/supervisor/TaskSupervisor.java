@@ -17,6 +17,7 @@ import io.dunlin.swarm.tasks.Assignment;
 import io.dunlin.swarm.tasks.SecretCache;
 import io.dunlin.swarm.tasks.TaskAttachments;
 import io.dunlin.swarm.tasks.TaskReports;
+import io.dunlin.vxlan.threads.Loop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -65,7 +66,7 @@ public final class TaskSupervisor {
     private final Wakeup wakeup;
     private final TaskRun.Context context;
     private final TaskTeardown teardown;
-    private final Thread thread;
+    private final Loop loop;
     private final long createdAt;
 
     private volatile ServicePorts ports = ServicePorts.NONE;
@@ -79,6 +80,7 @@ public final class TaskSupervisor {
     // The following fields are confined to the supervisor's thread.
     private final RestartPolicy policy;
     private final CrashLoop crashes = new CrashLoop();
+    private boolean hasBegun;
     private boolean isComplete;
     private boolean hasStarted;
     private int postponements;
@@ -103,7 +105,8 @@ public final class TaskSupervisor {
         this.runner = runner;
         this.environment = environment;
         TaskAttachments attachments = environment.attachments().apply(assignment);
-        this.execution = new TaskExecution(assignment, runner, attachments, secrets);
+        this.execution = new TaskExecution(
+                assignment, runner, attachments, secrets, environment.host().supervisor());
         this.reports = reports;
         this.status = new TaskStatus(assignment.id(), assignment.failures(), reports);
         this.wakeup = new Wakeup(environment.host());
@@ -112,15 +115,23 @@ public final class TaskSupervisor {
         this.teardown = new TaskTeardown(assignment, execution, context, () -> isShuttingDown);
         this.createdAt = environment.now();
         this.policy = new RestartPolicy(assignment, createdAt);
-        this.thread = environment.newThread("dunlin-task-" + assignment.id(), () -> run(onAbandoned));
+        this.loop = environment.newLoop("dunlin-task-" + assignment.id(), () -> step(onAbandoned));
     }
 
     public String kind() {
         return runner.kind();
     }
 
+    /**
+     * Takes over the running task of a supervisor that has abandoned it, before {@link #start}. A runner that cannot adopt
+     * tasks would otherwise start a second instance.
+     */
+    public void inherit(TaskSupervisor predecessor) {
+        execution.inherit(predecessor.execution);
+    }
+
     public void start() {
-        thread.start();
+        loop.start();
     }
 
     /** Returns whether the task was not found. It may still be running if its runner does not implement adoption. */
@@ -134,7 +145,7 @@ public final class TaskSupervisor {
     }
 
     public boolean isAlive() {
-        return thread.isAlive();
+        return loop.thread().isAlive();
     }
 
     /** Applies the task's entry in the node's latest assignments, and its service's current ports. */
@@ -203,29 +214,38 @@ public final class TaskSupervisor {
 
     /** Stops supervising the task but leaves it running. */
     public void release() {
+        loop.stop();
         wakeup.close();
-        thread.interrupt();
     }
 
     public void join() throws InterruptedException {
-        thread.join();
+        loop.thread().join();
     }
 
     // ------------------------------------------------------------------ the supervisor's thread
 
-    private void run(Runnable onAbandoned) {
-        try {
-            if (!supervise()) {
-                onAbandoned.run();
+    /**
+     * Supervises the task once. A failure or a stray interrupt leaves this object's state half changed, so the next
+     * step only hands the task to a new supervisor.
+     */
+    private boolean step(Runnable onAbandoned) {
+        if (!hasBegun) {
+            hasBegun = true;
+            try {
+                if (supervise()) {
+                    return false;
+                }
+            } catch (InterruptedException _) {
+                // After a release, there is no next step. In a shutdown, the next agent takes over the task.
+                return !isShuttingDown;
+            } catch (RuntimeException e) {
+                LOG.warn(
+                        environment.log(),
+                        "task " + assignment.name() + " cannot be supervised: " + FailureLog.describe(e));
             }
-        } catch (InterruptedException _) {
-            // The supervisor was released, or the host is shutting down and the task could not be stopped.
-        } catch (RuntimeException | Error e) {
-            LOG.warn(
-                    environment.log(),
-                    "task " + assignment.name() + " cannot be supervised: " + FailureLog.describe(e));
-            onAbandoned.run();
         }
+        onAbandoned.run();
+        return false;
     }
 
     /** Returns whether the task is known to have stopped. */

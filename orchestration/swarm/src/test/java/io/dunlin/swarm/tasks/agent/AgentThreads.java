@@ -2,13 +2,16 @@ package io.dunlin.swarm.tasks.agent;
 
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.swarm.tasks.VirtualTime;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -17,6 +20,9 @@ import java.util.function.BooleanSupplier;
 /** The threads of an agent on virtual time. Time advances only while all of them are asleep, so timings are exact. */
 final class AgentThreads implements ThreadFactory {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    /** The failures that have reached the supervisor. */
+    final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
     private final VirtualTime time;
     private final Set<Thread> threads = new HashSet<>();
@@ -28,7 +34,8 @@ final class AgentThreads implements ThreadFactory {
 
     Host host() {
         Host base = time.host();
-        return new Host(base.clock(), base.nanoClock(), this::sleep, base.random());
+        return new Host(base.clock(), base.nanoClock(), this::sleep, base.random())
+                .supervisor(new Supervisor(base.nanoClock(), (_, failure) -> failures.add(failure), this));
     }
 
     @Override

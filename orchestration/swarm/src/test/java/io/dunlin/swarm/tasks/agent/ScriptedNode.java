@@ -3,6 +3,7 @@ package io.dunlin.swarm.tasks.agent;
 import static io.dunlin.testkit.Await.await;
 
 import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -27,6 +28,7 @@ import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.AgentEnvironment;
 import io.dunlin.swarm.tasks.SteppedSwarm;
 import io.dunlin.swarm.tasks.TaskAttachments;
+import io.dunlin.vxlan.threads.Loop;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -36,10 +38,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +86,10 @@ final class ScriptedNode implements AutoCloseable {
     /** Whether the service has healthy tasks on other nodes. */
     volatile boolean isServedByOthers;
 
+    /** The errors that the next commands to the managers throw. */
+    final Queue<Error> changeErrors = new ConcurrentLinkedQueue<>();
+
+    private final Host host = time.host();
     private TaskAgent agent;
 
     interface Probe {
@@ -252,6 +260,10 @@ final class ScriptedNode implements AutoCloseable {
     }
 
     private @Nullable Object call(Method method, Object[] arguments) throws Throwable {
+        Error error = method.getName().equals("change") ? changeErrors.poll() : null;
+        if (error != null) {
+            throw error;
+        }
         try {
             return switch (method.getName()) {
                 case "isClone" -> isClone;
@@ -272,7 +284,7 @@ final class ScriptedNode implements AutoCloseable {
                 scripted,
                 List.of(new Runner()),
                 new Resources(1000, 1 << 30),
-                new AgentEnvironment(time.host(), time, "host-b", _ -> new Attachments(), _ -> {}, startsTasks));
+                new AgentEnvironment(host, "host-b", _ -> new Attachments(), _ -> {}, startsTasks));
     }
 
     /** Creates the service, and assigns its task to this node. */
@@ -289,6 +301,13 @@ final class ScriptedNode implements AutoCloseable {
         change(service);
         String run = TaskCodec.of(spec, replicas).run();
         plan(List.of(TaskEntry.of(TASK, SteppedSwarm.SERVICE, 1, member.node(), run)), List.of());
+    }
+
+    Loop loop(String name) {
+        return host.supervisor().loops().stream()
+                .filter(loop -> loop.name().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     static ServiceSpec service() {

@@ -153,7 +153,7 @@ class TaskAgentTest {
                 List.of(new Runner()),
                 Resources.NONE,
                 new AgentEnvironment(
-                        time.host(), time, "", task -> new OverlayAttachments(new OneNetwork(), task), _ -> {}, true));
+                        time.host(), "", task -> new OverlayAttachments(new OneNetwork(), task), _ -> {}, true));
         await(() -> swarm.read(state -> !state.capacities().isEmpty()));
     }
 

@@ -1,6 +1,8 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,6 +89,13 @@ final class Lockstep implements ThreadFactory {
         random = new Random(seed * 0x9E3779B97F4A7C15L); // Consecutive seeds would begin with similar values.
         InstantSource clock = () -> START.plusMillis(now);
         host = new Host(clock.withZone(ZoneOffset.UTC), () -> now * 1_000_000, this::sleep, new SeededRandom(random));
+    }
+
+    /** Returns a host whose threads come from a factory that wraps this one. Their failures end the simulation. */
+    Host hostWith(ThreadFactory threads) {
+        var supervisor = new Supervisor(host.nanoClock(), (_, thrown) -> failure = thrown, threads);
+        host.supervisor().include(supervisor);
+        return host.supervisor(supervisor);
     }
 
     /** Returns the virtual time in milliseconds. */
@@ -209,6 +218,7 @@ final class Lockstep implements ThreadFactory {
     void finish() {
         for (int i = 0; i < 100 && hasThread(_ -> true); i++) {
             events.clear();
+            host.supervisor().loops().forEach(Loop::stop);
             actors.forEach(actor -> actor.thread.interrupt());
             run(0);
         }

@@ -1,6 +1,7 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.LeaderRounds;
@@ -514,15 +515,14 @@ class OrchestratorTest {
     }
 
     @Test
-    void anErrorFromThePlannerIsReportedAndDoesNotStopTheOrchestrator() {
+    void anErrorFromThePlannerIsLeftToTheSupervisorAndTheNextRoundPlansAgain() {
         useFaultyClock();
         fault = () -> {
             throw new NoClassDefFoundError("a replaced jar");
         };
         create(Replicas.of(1));
-        converge();
 
-        assertReportedOnce("cannot schedule tasks", "NoClassDefFoundError: a replaced jar");
+        assertThatThrownBy(this::converge).isInstanceOf(NoClassDefFoundError.class);
         assertRecovers();
     }
 

@@ -197,7 +197,7 @@ final class SimulatedHost {
                     new Class<?>[] {ClusterMember.class},
                     (_, method, arguments) -> call(method, arguments));
             var environment = new AgentEnvironment(
-                    time.host, this::newThread, name, task -> new NoNetwork(task.id(), joined), _ -> {}, true);
+                    time.hostWith(this::newThread), name, task -> new NoNetwork(task.id(), joined), _ -> {}, true);
             agent = new TaskAgent(connection, List.of(this), new Resources(1000, 1 << 30), environment);
         }
 
