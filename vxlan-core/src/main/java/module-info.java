@@ -26,6 +26,7 @@ module io.dunlin.vxlan {
             io.dunlin.daemon,
             io.dunlin.docker,
             io.dunlin.engine,
+            io.dunlin.ipsec,
             io.dunlin.kubernetes,
             io.dunlin.lb,
             io.dunlin.netty,

@@ -352,8 +352,8 @@ final class FlowShard {
             moveAll(old, queue);
             maxEstablished = configuredMaxEstablished;
             maxRecords = configuredMaxRecords;
-            // Keep running with a smaller flow table instead of letting the error kill the worker thread.
         } catch (OutOfMemoryError e) {
+            // The flows may be half moved, so the shard returns to its old tables, and limits itself to their size.
             groups = old;
             opening = queue;
             overflowByService = byService;
@@ -402,6 +402,7 @@ final class FlowShard {
                 overflowByService.ensureCapacity();
                 overflowByBackend.ensureCapacity();
             } catch (OutOfMemoryError e) {
+                // The old indexes still hold all flows. Each attempt costs a garbage collection, so the next one waits.
                 memory.indexFailures().add(ticks);
             }
         }

@@ -31,6 +31,9 @@ final class SimulatedPath {
 
     int errors;
 
+    /** Whether sending the next packet throws such an error. */
+    boolean failsNext;
+
     /** The kinds of TCP options that are removed from all packets, as if neither host knew them. */
     Set<Integer> removedOptions = Set.of();
 
@@ -100,7 +103,8 @@ final class SimulatedPath {
     }
 
     private void send(Host from, Memory packet, int bytes) {
-        if (errorRate > 0 && random.nextDouble() < errorRate) {
+        if (failsNext || (errorRate > 0 && random.nextDouble() < errorRate)) {
+            failsNext = false;
             errors++;
             throw new OutOfMemoryError("simulated by the test");
         }

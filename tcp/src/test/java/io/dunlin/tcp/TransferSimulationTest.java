@@ -104,6 +104,23 @@ class TransferSimulationTest {
         }
     }
 
+    @Test
+    void aReadReturnsItsDataAlthoughTheWindowUpdateFindsNoMemory() {
+        var path = new SimulatedPath(1, Conditions.ideal(1_000_000));
+        TcpListener listener = Objects.requireNonNull(path.right.tcp.listen(null, PORT, 5, () -> {}));
+        TcpConnection dialed = Objects.requireNonNull(path.left.tcp.connect(SimulatedPath.RIGHT, PORT, 0, () -> {}));
+        path.time.pass(Duration.ofMillis(10).toNanos());
+        TcpConnection accepted = Objects.requireNonNull(listener.accept());
+        new SimulatedApplication(path.left, dialed, new byte[0]).write(10_000_000);
+        path.time.pass(Duration.ofSeconds(1).toNanos());
+
+        path.right.tcp.at(path.time.now());
+        path.failsNext = true; // The read opens the window, which is announced.
+        var buffer = new byte[accepted.available()];
+        assertThat(accepted.read(buffer, 0, buffer.length)).isEqualTo(buffer.length);
+        assertThat(path.errors).isOne();
+    }
+
     @Tag("slow")
     @Test
     void manyFaultyPathsLoseNoData() {

@@ -2,6 +2,8 @@ package io.dunlin.ipsec.endpoint;
 
 import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.ipsec.rotation.RotationConfig;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -14,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,7 @@ public final class EspEndpoint implements AutoCloseable {
     }
 
     private final Transport transport;
-    private final Thread timer;
+    private final Loop timer;
 
     /** Guards the protocol. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -92,8 +93,14 @@ public final class EspEndpoint implements AutoCloseable {
                 Objects.requireNonNull(config, "config"),
                 AeadEngines.loadBest(),
                 new SecureRandom());
-        this.timer = new Thread(this::runTimers, "dunlin-esp-" + name);
-        timer.setDaemon(true);
+        this.timer = new Supervisor(System::nanoTime, (_, failure) -> report(failure))
+                .platformLoop("dunlin-esp-" + name, Loop.OnFailure.RESTART, this::step);
+    }
+
+    private void report(Throwable failure) {
+        if (!isClosed) {
+            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
+        }
     }
 
     /**
@@ -215,17 +222,9 @@ public final class EspEndpoint implements AutoCloseable {
     }
 
     /** Only this thread sends control messages, so a transport that blocks for one peer delays no caller. */
-    private void runTimers() {
-        while (!isClosed) {
-            try {
-                awaitControl().forEach(this::sendControl);
-            } catch (InterruptedException | RuntimeException | Error e) {
-                if (!isClosed) {
-                    timer.getUncaughtExceptionHandler().uncaughtException(timer, e);
-                    LockSupport.parkNanos(protocol.tickNanos());
-                }
-            }
-        }
+    private boolean step() throws InterruptedException {
+        awaitControl().forEach(this::sendControl);
+        return !isClosed;
     }
 
     private List<Message> awaitControl() throws InterruptedException {
@@ -235,7 +234,7 @@ public final class EspEndpoint implements AutoCloseable {
             while (remaining > 0 && !isClosed && !protocol.hasOutput()) {
                 remaining = hasWork.awaitNanos(remaining);
             }
-            return call(protocol::drainOutbox);
+            return isClosed ? List.of() : call(protocol::drainOutbox);
         } finally {
             lock.unlock();
         }

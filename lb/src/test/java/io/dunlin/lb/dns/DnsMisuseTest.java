@@ -14,6 +14,7 @@ import io.dunlin.lb.dns.upstream.ResolvConf;
 import io.dunlin.lb.dns.upstream.SocketExchange;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.lb.dns.upstream.Upstreams;
+import io.dunlin.testkit.ThreadShortage;
 import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -36,6 +37,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -246,6 +248,33 @@ class DnsMisuseTest {
         }
         server.close(); // A second close does nothing.
         assertThat(reported).hasSize(2);
+    }
+
+    @Test
+    void aQueryThatGetsNoThreadIsRefusedAndFreesItsPlace() {
+        try (var shortage = new ThreadShortage()) {
+            shortage.begin();
+            assertThat(forwarder.forward("client", query("web"), false, _ -> {}))
+                    .isFalse();
+        }
+        assertThat(forwarder.forward("client", query("web"), false, _ -> {})).isTrue();
+    }
+
+    @Test
+    void aServerOutlivesAFullHeap() throws IOException {
+        var isFull = new AtomicBoolean(true);
+        Supplier<Zone> failing = () -> {
+            if (isFull.getAndSet(false)) {
+                throw new InternalError(new OutOfMemoryError("simulated by the test"));
+            }
+            return zone;
+        };
+        try (var server = DnsServer.start(ANY_PORT, failing, forwarder, System::nanoTime);
+                var client = sockets.open(server.address(), false, TIMEOUT_NANOS)) {
+            client.send(query("web"));
+            client.send(query("web"));
+            assertThat(rcode(client)).isEqualTo(Rcode.NOERROR);
+        }
     }
 
     /** Signals, and then blocks until the thread is interrupted. */

@@ -249,7 +249,7 @@ public final class NodeAssembly {
             shutdown.add(Component.GROUPS, multicast::stop);
             multicast.deleteAbandonedDevices();
             this.isolated = new IsolatedEndpoints(lock, services.isolation(), names);
-            var hosts = new SocketHosts(nanoClock, entropy, bufferBudget);
+            var hosts = new SocketHosts(nanoClock, entropy, bufferBudget, env.supervisor());
             this.sockets = new NodeSockets(name, hosts, new OpenSockets(name), options.drainTimeout());
             flowTable.keepWhileOpen(sockets.open());
             var health = new HealthChecks(
@@ -317,7 +317,8 @@ public final class NodeAssembly {
                     new NodeLostPeersAdapter(env, lock, membership, peers, services, networks, sockets, traversal),
                     new NodeKeyAdapter(lock, membership, peers, encryption, traversal::renewKey),
                     new NodeProbeAdapter(env, lock, membership, peers, dataPaths, traversal));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
+            // A node that fails to start, even for lack of threads, must release its ports and devices.
             supervisor.close();
             shutdown.run();
             throw e;

@@ -62,8 +62,14 @@ public final class ProgramReadiness {
         ReadinessCheck evidence = check;
         if (evidence != null) {
             node.health().include(this::problems);
-            new CheckLoop(node.name(), evidence, sockets, () -> !isDraining && !sockets.isClosed(), this::onResults)
-                    .start(node.supervisor());
+            new CheckLoop(
+                            node.supervisor(),
+                            node.name(),
+                            evidence,
+                            sockets,
+                            () -> !isDraining && !sockets.isClosed(),
+                            this::onResults)
+                    .start();
         } else if (own != null && own.hasHealthyPeer()) {
             node.supervisor()
                     .loop("dunlin-backend-registration", Loop.OnFailure.RESTART, () -> admitWhenListening(own, sockets))

@@ -3,15 +3,14 @@ package io.dunlin.overlay.ready;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.threads.Loop;
 import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -25,13 +24,15 @@ import org.jspecify.annotations.Nullable;
 public final class CheckLoop {
     private static final PrintableLog LOG = PrintableLog.of(CheckLoop.class);
     private static final long ROUND_MILLIS = 1000;
+    private static final long IDLE_SECONDS = 10;
 
     private final String name;
     private final ReadinessCheck check;
     private final SocketHost sockets;
     private final BooleanSupplier isNeeded;
     private final Consumer<CheckResults> listener;
-    private final ExecutorService checker;
+    private final Supervisor supervisor;
+    private final ThreadPoolExecutor checker;
 
     // Confined to the thread that runs the rounds.
     private CheckResults results = CheckResults.NONE;
@@ -44,6 +45,7 @@ public final class CheckLoop {
      * @param listener receives the results after every round
      */
     public CheckLoop(
+            Supervisor supervisor,
             String name,
             ReadinessCheck check,
             SocketHost sockets,
@@ -54,21 +56,24 @@ public final class CheckLoop {
         this.sockets = sockets;
         this.isNeeded = isNeeded;
         this.listener = listener;
-        this.checker = BlockingThreads.pool("dunlin-readiness-check-" + name, 1);
+        this.supervisor = supervisor;
+        this.checker = supervisor.timer("dunlin-readiness-check-" + name);
+        checker.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+        checker.allowCoreThreadTimeOut(true);
     }
 
     /** Runs the first round on this thread, so that an application that is already ready serves from the start. */
-    public void start(Supervisor supervisor) throws InterruptedException {
+    public void start() throws InterruptedException {
         try {
             round();
+            supervisor
+                    .loop("dunlin-readiness-" + name, Loop.OnFailure.RESTART, this::step)
+                    .onExit(checker::shutdownNow)
+                    .start();
         } catch (InterruptedException | RuntimeException e) {
             checker.shutdownNow();
             throw e;
         }
-        supervisor
-                .loop("dunlin-readiness-" + name, Loop.OnFailure.RESTART, this::step)
-                .onExit(checker::shutdownNow)
-                .start();
     }
 
     private boolean step() throws InterruptedException {
@@ -83,6 +88,7 @@ public final class CheckLoop {
     }
 
     private void round() throws InterruptedException {
+        var _ = checker.prestartCoreThread(); // While no thread can start, each round would otherwise queue a check.
         Future<Optional<String>> running = pending == null ? checker.submit(() -> check.whyNotReady(sockets)) : pending;
         pending = running;
         CheckResults before = results;

@@ -1,25 +1,28 @@
 package io.dunlin.tcp.sockets;
 
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.lang.ref.Cleaner.Cleanable;
 import java.lang.ref.PhantomReference;
 import java.lang.ref.ReferenceQueue;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Closes the sockets of one {@link SocketHost} that the program has dropped without closing them. It differs from a
- * {@link java.lang.ref.Cleaner} in that its thread is virtual, starts with the first socket, and ends when the socket
+ * {@link java.lang.ref.Cleaner} in that its thread starts with the first socket, and ends when the socket
  * stack is closed rather than at some later garbage collection. Thread-safe.
  */
 final class SocketCleaner {
+    private final Supervisor supervisor;
     private final String threadName;
     private final ReferenceQueue<Object> dropped = new ReferenceQueue<>();
 
     // Guarded by this object's monitor.
     private final Set<Registration> registrations = new HashSet<>();
-    private @Nullable Thread thread;
+    private @Nullable Loop loop;
     private boolean isClosed;
 
     private final class Registration extends PhantomReference<Object> implements Cleanable {
@@ -42,7 +45,8 @@ final class SocketCleaner {
         }
     }
 
-    SocketCleaner(String threadName) {
+    SocketCleaner(Supervisor supervisor, String threadName) {
+        this.supervisor = supervisor;
         this.threadName = threadName;
     }
 
@@ -56,23 +60,23 @@ final class SocketCleaner {
     synchronized Cleanable register(Object socket, boolean outlivesStack, Runnable action) {
         var registration = new Registration(socket, outlivesStack, action);
         if (!isClosed || outlivesStack) {
-            if (thread == null) {
-                thread = start();
+            if (loop == null) {
+                tryToStart();
             }
             registrations.add(registration);
         }
         return registration;
     }
 
-    /** Starts a thread that retains nothing from the thread that happens to open the first socket. */
-    private Thread start() {
-        Thread started = BlockingThreads.builder()
-                .name(threadName)
-                .inheritInheritableThreadLocals(false)
-                .unstarted(this::run);
-        started.setContextClassLoader(null);
-        started.start();
-        return started;
+    private void tryToStart() {
+        Loop next = supervisor.loop(threadName, Loop.OnFailure.RESTART, this::step);
+        next.thread().setContextClassLoader(null); // It must not retain that of whoever opens the first socket.
+        try {
+            next.start();
+            loop = next;
+        } catch (RejectedExecutionException _) {
+            // The socket already holds its port, and works without the thread. The next socket tries again.
+        }
     }
 
     private synchronized boolean claim(Registration registration) {
@@ -91,35 +95,14 @@ final class SocketCleaner {
     }
 
     private void stopIfFinished() {
-        if (isClosed && registrations.isEmpty() && thread != null) {
-            thread.interrupt();
+        if (isClosed && registrations.isEmpty() && loop != null) {
+            loop.stop();
+            loop = null;
         }
     }
 
-    private synchronized boolean retire() {
-        if (isClosed && registrations.isEmpty()) {
-            thread = null;
-        }
-        return thread == null;
-    }
-
-    private void run() {
-        while (!retire()) {
-            try {
-                ((Cleanable) dropped.remove()).clean();
-            } catch (InterruptedException e) {
-                // The interrupt only asks the thread to check whether it is finished.
-            } catch (RuntimeException | Error e) {
-                report(e);
-            }
-        }
-    }
-
-    private static void report(Throwable failure) {
-        try {
-            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
-        } catch (OutOfMemoryError | InternalError e) {
-            // The report needs memory too, and the remaining sockets matter more.
-        }
+    private boolean step() throws InterruptedException {
+        ((Cleanable) dropped.remove()).clean();
+        return true;
     }
 }

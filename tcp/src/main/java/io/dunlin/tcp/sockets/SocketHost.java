@@ -6,6 +6,7 @@ import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.UdpStack;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.threads.BargingLock;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.InterruptedIOException;
 import java.net.BindException;
@@ -45,6 +46,7 @@ public final class SocketHost implements AutoCloseable {
     private final Names names;
     private final LongSupplier nanoClock;
     private final long origin;
+    private final Supervisor supervisor;
     private final StackLock lock;
     private final TimerThread timer;
     private final TcpStack tcp;
@@ -116,6 +118,7 @@ public final class SocketHost implements AutoCloseable {
         this.addresses = new CopyOnWriteArrayList<>(addresses);
         this.names = names;
         this.nanoClock = node.nanoClock();
+        this.supervisor = node.supervisor();
         this.origin = nanoClock.getAsLong();
         this.tcp = new TcpStack(addresses, device.mtu(), random, this.device, node.budget());
         this.udp = new UdpStack(addresses, device.mtu(), random, this.device::sendDatagram);
@@ -126,7 +129,7 @@ public final class SocketHost implements AutoCloseable {
         ReentrantLock mutex = BargingLock.ifNeeded();
         this.timer = new TimerThread("dunlin-sockets-" + name, this, mutex);
         this.lock = new StackLock(this, this.device, timer, mutex);
-        this.cleaner = new SocketCleaner("dunlin-cleaner-" + name);
+        this.cleaner = new SocketCleaner(supervisor, "dunlin-cleaner-" + name);
         this.tcpSockets = new TcpSockets(this, this.addresses, routes, random);
         this.udpSockets = new UdpSockets(this, this.addresses, routes, multicast);
         udp.enableMulticast(
@@ -283,6 +286,12 @@ public final class SocketHost implements AutoCloseable {
     /** Returns the memory budget that limits the buffers of this socket stack's connections and flows. */
     public BufferBudget budget() {
         return tcp.budget();
+    }
+
+    /** Returns the supervisor of the threads that serve this stack. Not API. */
+    @SuppressWarnings("exports")
+    public Supervisor supervisor() {
+        return supervisor;
     }
 
     TcpStack tcp() {

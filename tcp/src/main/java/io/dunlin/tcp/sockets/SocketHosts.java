@@ -5,6 +5,7 @@ import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;
 import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.vxlan.io.MemoryDevice;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
 import java.util.List;
@@ -54,10 +55,12 @@ public final class SocketHosts {
     private final LongSupplier nanoClock;
     private final RandomGenerator random;
     private final BufferBudget budget;
+    private final Supervisor supervisor;
     private final Reassembly fragments = new Reassembly();
 
     /**
-     * Creates the state that is shared by all socket stacks of a node.
+     * Creates the state that is shared by all socket stacks of a node. The first of a series of failures of their
+     * threads goes to the uncaught exception handler.
      *
      * @param nanoClock a monotonic clock
      * @param random a thread-safe source of unpredictable numbers
@@ -67,6 +70,22 @@ public final class SocketHosts {
         this.nanoClock = nanoClock;
         this.random = random;
         this.budget = budget;
+        this.supervisor = new Supervisor(System::nanoTime, this::reportIfFirst);
+    }
+
+    /** Creates the state for stacks whose threads belong to a node's supervisor. Not API. */
+    @SuppressWarnings("exports")
+    public SocketHosts(LongSupplier nanoClock, RandomGenerator random, BufferBudget budget, Supervisor supervisor) {
+        this.nanoClock = nanoClock;
+        this.random = random;
+        this.budget = budget;
+        this.supervisor = supervisor;
+    }
+
+    private void reportIfFirst(String thread, Throwable failure) {
+        if (supervisor.faults().stream().noneMatch(fault -> fault.thread().equals(thread))) {
+            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
+        }
     }
 
     /**
@@ -114,6 +133,10 @@ public final class SocketHosts {
 
     BufferBudget budget() {
         return budget;
+    }
+
+    Supervisor supervisor() {
+        return supervisor;
     }
 
     Reassembly fragments() {

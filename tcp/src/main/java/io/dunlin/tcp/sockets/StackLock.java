@@ -2,6 +2,7 @@ package io.dunlin.tcp.sockets;
 
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.vxlan.threads.StackHeadroom;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.InterruptedIOException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
@@ -85,8 +86,8 @@ final class StackLock {
     void unlock(long written) {
         try {
             unlockAfterDeferredWork(written);
-        } catch (OutOfMemoryError | InternalError e) {
-            if (e instanceof InternalError && !(e.getCause() instanceof OutOfMemoryError)) {
+        } catch (Error e) {
+            if (!Supervisor.isOutOfMemory(e)) {
                 throw e;
             }
             // The caller's operation has taken effect, and an error would hide how many bytes it has read. The next

@@ -1,6 +1,6 @@
 package io.dunlin.tcp.sockets;
 
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Loop;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
@@ -21,7 +21,7 @@ final class TimerThread {
 
     private final SocketHost host;
     private final Lock mutex;
-    private volatile Thread thread;
+    private volatile Loop loop;
 
     /** The time at which the thread is scheduled to wake up. Guarded by the mutex. */
     private long wakeupTime;
@@ -30,22 +30,31 @@ final class TimerThread {
     TimerThread(String name, SocketHost host, Lock mutex) {
         this.host = host;
         this.mutex = mutex;
-        this.thread = BlockingThreads.builder().name(name).unstarted(this::run);
+        this.loop = prepare(host.supervisor().loop(name, Loop.OnFailure.RESTART, this::step));
+    }
+
+    /**
+     * The loop is only unparked, because an interrupt would close a channel to which a timer's callback writes. When it
+     * ends, a successor must schedule its wakeup again, which this thread may have replaced.
+     */
+    private Loop prepare(Loop unstarted) {
+        return unstarted.wakeWith(() -> {}).onExit(this::wake);
     }
 
     void start() {
-        thread.start();
+        loop.start();
     }
 
     /** Replaces the virtual thread with a platform daemon thread. Idempotent. */
     synchronized void moveToPlatformThread() {
-        Thread previous = thread;
-        if (previous.isVirtual() && !host.isDetached()) {
-            Thread next = Thread.ofPlatform().daemon().name(previous.getName()).unstarted(this::run);
-            next.setContextClassLoader(previous.getContextClassLoader());
-            thread = next;
-            next.start();
-            LockSupport.unpark(previous);
+        Loop previous = loop;
+        if (previous.thread().isVirtual() && !host.isDetached()) {
+            Loop next = prepare(host.supervisor().platformLoop(previous.name(), Loop.OnFailure.RESTART, this::step));
+            next.thread().setContextClassLoader(previous.thread().getContextClassLoader());
+            next.start(); // If this fails, the previous thread continues.
+            loop = next;
+            wake();
+            previous.stop();
         }
     }
 
@@ -63,37 +72,18 @@ final class TimerThread {
     }
 
     void wake() {
-        LockSupport.unpark(thread);
+        LockSupport.unpark(loop.thread());
     }
 
-    private void run() {
-        Thread self = Thread.currentThread();
-        boolean isFailing = false;
-        while (!host.isDetached() && self.equals(thread)) {
-            try {
-                LockSupport.parkNanos(scheduleSleep());
-                host.lock();
-                wakeupTime = 0;
-                host.unlock();
-                isFailing = false;
-            } catch (RuntimeException | Error e) {
-                // The application may have exhausted the heap for a moment, and the timers must outlive that.
-                if (!isFailing) {
-                    isFailing = true;
-                    report(e);
-                }
-                LockSupport.parkNanos(MIN_SLEEP);
-            }
+    private boolean step() {
+        if (host.isDetached()) {
+            return false;
         }
-        LockSupport.unpark(thread); // A successor must schedule its wakeup again, which this thread may have replaced.
-    }
-
-    private static void report(Throwable failure) {
-        try {
-            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
-        } catch (OutOfMemoryError | InternalError e) {
-            // The report needs memory too, and the timers matter more.
-        }
+        LockSupport.parkNanos(scheduleSleep());
+        host.lock();
+        wakeupTime = 0;
+        host.unlock();
+        return true;
     }
 
     private long scheduleSleep() {

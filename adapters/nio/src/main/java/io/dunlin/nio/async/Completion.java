@@ -56,6 +56,7 @@ abstract class Completion<V extends @Nullable Object> {
         private final A attachment;
         private final CompletionHandler<V, ? super A> handler;
         private final boolean mayRunDirectly;
+        private boolean isCalled; // Guarded by this object's monitor.
 
         ToHandler(ChannelGroup group, A attachment, CompletionHandler<V, ? super A> handler, boolean mayRunDirectly) {
             this.group = group;
@@ -81,15 +82,31 @@ abstract class Completion<V extends @Nullable Object> {
         void deliver() {
             try {
                 group.handlers().submit(this);
-            } catch (RejectedExecutionException e) {
-                // The group has just terminated, or its executor is full. No caller is left to receive an exception,
-                // and a handler that is never called would leak its connection.
-                run();
+            } catch (RejectedExecutionException | OutOfMemoryError e) {
+                // The group has just terminated, or its executor is full or cannot start a thread. No caller is left to
+                // receive an exception, and a handler that is never called would leak its connection.
+                if (!claim()) {
+                    throw e;
+                }
+                callHandler();
             }
+        }
+
+        /** Returns true only once, because an executor that throws may have queued or run the task nevertheless. */
+        private synchronized boolean claim() {
+            boolean isFirst = !isCalled;
+            isCalled = true;
+            return isFirst;
         }
 
         @Override
         public void run() {
+            if (claim()) {
+                callHandler();
+            }
+        }
+
+        private void callHandler() {
             if (failure == null) {
                 handler.completed(result, attachment);
             } else {

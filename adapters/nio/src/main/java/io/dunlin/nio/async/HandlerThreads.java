@@ -33,17 +33,19 @@ final class HandlerThreads {
     }
 
     /** Returns a factory for daemon threads that retain nothing from the thread that happens to start them. */
-    static ThreadFactory daemons(String name) {
+    private static ThreadFactory daemons(String name) {
         ThreadFactory factory = Thread.ofPlatform()
                 .name(name, 1)
                 .daemon()
                 .inheritInheritableThreadLocals(false)
                 .factory();
-        return task -> {
-            Thread thread = factory.newThread(task);
-            thread.setContextClassLoader(ClassLoader.getSystemClassLoader());
-            return thread;
-        };
+        return task -> withSystemLoader(factory.newThread(task));
+    }
+
+    /** Keeps a new thread from retaining the context class loader of the thread that happens to start it. */
+    static Thread withSystemLoader(Thread thread) {
+        thread.setContextClassLoader(ClassLoader.getSystemClassLoader());
+        return thread;
     }
 
     /** Loads the configured factory only when a thread is needed, because the provider is created before main. */

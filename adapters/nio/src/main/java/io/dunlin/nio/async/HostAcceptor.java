@@ -47,6 +47,7 @@ final class HostAcceptor implements CompletionHandler<AsynchronousSocketChannel,
         try {
             host.accept(onOutcome, this);
         } catch (RuntimeException | Error e) {
+            // No accept is outstanding, so the next poll must start one.
             synchronized (this) {
                 isAccepting = false;
             }

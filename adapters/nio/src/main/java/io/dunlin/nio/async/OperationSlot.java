@@ -102,7 +102,7 @@ final class OperationSlot {
             return false;
         } catch (ClosedChannelException e) {
             operation.completion().failure = channel.isOpen() ? e : new AsynchronousCloseException();
-        } catch (IOException | RuntimeException | OutOfMemoryError | InternalError e) {
+        } catch (IOException | RuntimeException | Error e) {
             // No retry has been arranged, so the operation would never complete unless it fails now.
             operation.completion().failure = e;
         } finally {

@@ -1,6 +1,8 @@
 package io.dunlin.nio.async;
 
 import io.dunlin.nio.select.Timeout;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.CancelledKeyException;
@@ -11,8 +13,8 @@ import java.nio.channels.Selector;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class Poller {
     private static final long IDLE_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
-    /** The pause after a failed selection, which keeps a lasting failure from occupying a core. */
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
     private final Consumer<SelectionKey> dispatcher = Poller::dispatch;
     private final SelectorProvider provider;
+    private final Supervisor supervisor;
     private final ScheduledThreadPoolExecutor timers;
 
     // Guarded by this object's monitor.
@@ -39,10 +39,12 @@ final class Poller {
     private long lastUse;
     private boolean isClosed;
 
-    Poller(SelectorProvider provider) {
+    Poller(SelectorProvider provider, Supervisor supervisor) {
         this.provider = provider;
-        this.timers = new ScheduledThreadPoolExecutor(1, HandlerThreads.daemons("dunlin-nio-timer-"));
-        timers.setRemoveOnCancelPolicy(true);
+        this.supervisor = supervisor;
+        this.timers = supervisor.timer("dunlin-nio-timer");
+        ThreadFactory supervised = timers.getThreadFactory();
+        timers.setThreadFactory(worker -> HandlerThreads.withSystemLoader(supervised.newThread(worker)));
         timers.setKeepAliveTime(IDLE_MILLIS, TimeUnit.MILLISECONDS);
         timers.allowCoreThreadTimeOut(true);
     }
@@ -92,38 +94,38 @@ final class Poller {
     }
 
     private Selector selector() throws IOException {
-        if (selector == null) {
-            Selector opened = provider.openSelector();
-            try {
-                HandlerThreads.daemons("dunlin-nio-poller-")
-                        .newThread(() -> run(opened))
-                        .start();
-            } catch (OutOfMemoryError | InternalError e) {
-                opened.close();
-                throw e;
-            }
-            selector = opened;
+        if (selector != null) {
+            return selector;
         }
-        return selector;
+        Selector opened = provider.openSelector();
+        try {
+            Loop loop = supervisor
+                    .platformLoop("dunlin-nio-poller", Loop.OnFailure.RESTART, () -> step(opened))
+                    .wakeWith(opened::wakeup)
+                    .onExit(() -> release(opened));
+            var _ = HandlerThreads.withSystemLoader(loop.thread());
+            loop.start();
+            selector = opened;
+            return opened;
+        } finally {
+            if (selector == null) {
+                opened.close();
+            }
+        }
     }
 
-    private void run(Selector own) {
-        boolean isFailing = false;
+    private boolean step(Selector own) throws IOException {
+        own.select(dispatcher, IDLE_MILLIS);
+        return !retire(own);
+    }
+
+    private void release(Selector own) {
         try (own) {
-            do {
-                Thread.interrupted(); // An executor that runs handlers in its caller may leave the status set.
-                try {
-                    own.select(dispatcher, IDLE_MILLIS);
-                    isFailing = false;
-                } catch (IOException | RuntimeException | Error e) {
-                    // The application may have exhausted the heap for a moment, and the channels must outlive that.
-                    if (!isFailing) {
-                        isFailing = true;
-                        report(e);
-                    }
-                    LockSupport.parkNanos(RETRY_NANOS);
+            synchronized (this) {
+                if (own.equals(selector)) { // The loop has ended without retiring, after its node.
+                    selector = null;
                 }
-            } while (!retire(own));
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -150,20 +152,15 @@ final class Poller {
         reportingFailure(((Watch) key.attachment()).onReady, ready);
     }
 
-    /** A failure of one channel's executor or handler must not stop the other channels. */
+    /**
+     * Passes the failure of an application's executor or handler to the uncaught exception handler, as the JDK does. It is
+     * no fault of the node, and the other channels must not wait while the loop pauses.
+     */
     private static void reportingFailure(IntConsumer action, int argument) {
         try {
             action.accept(argument);
         } catch (RuntimeException | Error e) {
-            report(e);
-        }
-    }
-
-    private static void report(Throwable failure) {
-        try {
-            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
-        } catch (OutOfMemoryError | InternalError e) {
-            // The report needs memory too, and the other channels matter more.
+            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), e);
         }
     }
 

@@ -4,7 +4,9 @@ import io.dunlin.lb.dns.DnsResponder;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.upstream.Forwarder;
 import io.dunlin.lb.dns.upstream.StreamMessages;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.AcceptLoop;
+import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;
 import java.net.BindException;
@@ -20,14 +22,13 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A DNS server that serves one overlay network's names. It listens on a host address, over UDP and TCP. One platform
- * thread processes datagrams sequentially. Each TCP connection has a virtual thread, which answers its queries in order
+ * thread processes datagrams sequentially. Each TCP connection has a thread, which answers its queries in order
  * (RFC 7766).
  */
 public final class DnsServer implements AutoCloseable {
@@ -43,11 +44,6 @@ public final class DnsServer implements AutoCloseable {
     /** The idle timeout of a connection (RFC 7766 section 6.2.3). */
     private static final long IDLE_NANOS = 10_000_000_000L;
 
-    /**
-     * The delay before retrying after {@code accept} fails, which usually means that file descriptors are exhausted.
-     */
-    private static final long ACCEPT_BACKOFF_NANOS = 100_000_000L;
-
     /** Unlike a channel, this socket stays open if an interrupted thread sends, as those of a closing forwarder do. */
     private final DatagramSocket datagrams;
 
@@ -57,6 +53,7 @@ public final class DnsServer implements AutoCloseable {
     private final LongSupplier nanoClock;
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isZoneFailing = new AtomicBoolean();
+    private final Supervisor supervisor = new Supervisor(System::nanoTime, DnsServer::report);
     private volatile boolean isClosed;
 
     private DnsServer(
@@ -103,36 +100,61 @@ public final class DnsServer implements AutoCloseable {
             InetSocketAddress address, Supplier<Zone> zone, Forwarder forwarder, LongSupplier nanoClock)
             throws IOException {
         DatagramSocket datagrams = new DatagramSocket(address);
+        ServerSocket listener = null;
+        boolean isStarted = false;
         try {
-            var listener = new ServerSocket(datagrams.getLocalPort(), MAX_CONNECTIONS, address.getAddress());
+            listener = new ServerSocket(datagrams.getLocalPort(), MAX_CONNECTIONS, address.getAddress());
             var server = new DnsServer(datagrams, listener, zone, forwarder, nanoClock);
-            Thread.ofPlatform().name("dunlin-dns-udp").daemon().start(server::answerDatagrams);
-            BlockingThreads.builder().name("dunlin-dns-tcp").start(server::accept);
+            server.startLoops();
+            isStarted = true;
             return server;
-        } catch (IOException | RuntimeException e) {
-            datagrams.close();
-            throw e;
+        } finally {
+            if (!isStarted) {
+                datagrams.close();
+                if (listener != null) {
+                    listener.close();
+                }
+            }
+        }
+    }
+
+    /** Each loop ends when its socket is closed. */
+    private void startLoops() {
+        var responder = new DnsResponder();
+        var buffer = new byte[DnsResponder.MAX_MESSAGE];
+        Memory memory = Memory.of(buffer);
+        var packet = new DatagramPacket(buffer, buffer.length);
+        Loop.Step answer = () -> {
+            try {
+                answerDatagram(responder, memory, packet);
+            } catch (IOException _) {
+                // The server was closed, or sending one response failed, which must not delay other queries.
+            }
+            return !datagrams.isClosed();
+        };
+        supervisor
+                .platformLoop("dunlin-dns-udp", Loop.OnFailure.RESTART, answer)
+                .start();
+        var accept = new AcceptLoop<Socket>(() -> !listener.isClosed(), listener::accept, this::admit);
+        supervisor.loop("dunlin-dns-tcp", Loop.OnFailure.RESTART, accept).start();
+    }
+
+    /**
+     * Passes a failure to the default uncaught exception handler, unless it is a shortage of descriptors, memory or threads.
+     * That passes, and some applications exit in the handler.
+     */
+    private static void report(String thread, Throwable failure) {
+        if (failure instanceof IOException || Supervisor.isOutOfMemory(failure)) {
+            System.getLogger(DnsServer.class.getName()).log(System.Logger.Level.DEBUG, thread + " has failed", failure);
+        } else {
+            Thread current = Thread.currentThread();
+            Objects.requireNonNull(current.getThreadGroup()).uncaughtException(current, failure);
         }
     }
 
     /** Returns the address on which the server listens. */
     public InetSocketAddress address() {
         return (InetSocketAddress) listener.getLocalSocketAddress();
-    }
-
-    private void answerDatagrams() {
-        var responder = new DnsResponder();
-        var buffer = new byte[DnsResponder.MAX_MESSAGE];
-        Memory memory = Memory.of(buffer);
-        var packet = new DatagramPacket(buffer, buffer.length);
-        while (!isClosed) {
-            try {
-                answerDatagram(responder, memory, packet);
-            } catch (IOException | OutOfMemoryError | InternalError e) {
-                // The server was closed, or sending one response failed, which does not affect other queries.
-                rethrowIfUnexpected(e);
-            }
-        }
     }
 
     private void answerDatagram(DnsResponder responder, Memory memory, DatagramPacket packet) throws IOException {
@@ -185,40 +207,26 @@ public final class DnsServer implements AutoCloseable {
         return memory.toArray(0, new DnsResponder().fail(memory, 0, query.length));
     }
 
-    private void accept() {
-        while (!isClosed) {
-            try {
-                Socket connection = listener.accept();
-                if (connections.size() >= MAX_CONNECTIONS) {
-                    connection.close();
-                    continue;
-                }
-                connections.add(connection);
-                if (isClosed) { // close() may have missed this connection.
-                    connection.close();
-                    return;
-                }
-                BlockingThreads.builder().name("dunlin-dns-connection").start(() -> serve(connection));
-            } catch (IOException | OutOfMemoryError | InternalError e) {
-                rethrowIfUnexpected(e);
-                if (!isClosed) {
-                    LockSupport.parkNanos(ACCEPT_BACKOFF_NANOS); // UDP queries are still answered during the pause.
-                }
+    private void admit(Socket connection) throws IOException {
+        boolean isServed = false;
+        try {
+            // The connection is added before the check, because close() could otherwise miss it.
+            if (connections.size() < MAX_CONNECTIONS && connections.add(connection) && !isClosed) {
+                var _ = supervisor.spawn("dunlin-dns-connection", () -> serve(connection));
+                isServed = true;
+            }
+        } finally {
+            if (!isServed) {
+                connections.remove(connection);
+                connection.close();
             }
         }
     }
 
-    /** Rethrows an {@link InternalError}, unless it only wraps the error of a full heap. */
-    private static void rethrowIfUnexpected(Throwable failure) {
-        if (failure instanceof InternalError error && !(error.getCause() instanceof OutOfMemoryError)) {
-            throw error;
-        }
-    }
-
     private void serve(Socket connection) {
-        var responder = new DnsResponder();
-        var memory = Memory.of(new byte[DnsResponder.MAX_MESSAGE]);
         try (connection) {
+            var responder = new DnsResponder();
+            var memory = Memory.of(new byte[DnsResponder.MAX_MESSAGE]);
             connection.setTcpNoDelay(true);
             byte[] query = StreamMessages.read(connection, IDLE_NANOS, nanoClock);
             while (query != null) {

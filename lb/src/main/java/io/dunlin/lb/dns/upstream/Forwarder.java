@@ -2,6 +2,7 @@ package io.dunlin.lb.dns.upstream;
 
 import io.dunlin.lb.dns.DnsHeader;
 import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,20 +59,13 @@ public final class Forwarder implements AutoCloseable {
     }
 
     private void runInBackground(Runnable task) {
-        if (tryAcquire(BACKGROUND_CLIENT)) {
+        var _ = tryStart(BACKGROUND_CLIENT, () -> {
             try {
-                threads.execute(() -> {
-                    try {
-                        task.run();
-                    } finally {
-                        release(BACKGROUND_CLIENT);
-                    }
-                });
-            } catch (RejectedExecutionException | OutOfMemoryError | InternalError e) {
+                task.run();
+            } finally {
                 release(BACKGROUND_CLIENT);
-                rethrowIfUnexpected(e);
             }
-        }
+        });
     }
 
     /**
@@ -104,32 +98,34 @@ public final class Forwarder implements AutoCloseable {
                     "DNS query of " + query.length + " bytes is too short: expected at least " + DnsHeader.LENGTH);
         }
         byte[] copy = query.clone();
-        if (inCallback.size() >= maxInFlight + SPARE_CALLBACKS || !tryAcquire(asker)) {
+        if (inCallback.size() >= maxInFlight + SPARE_CALLBACKS) {
+            return false;
+        }
+        return tryStart(asker, () -> {
+            byte[] answer = null;
+            try {
+                answer = resolver.resolve(copy, isStream);
+            } finally {
+                release(asker);
+                deliver(answer, answered);
+            }
+        });
+    }
+
+    /** Takes one of the client's places, and starts a task that must release it. Returns false if either is impossible. */
+    private boolean tryStart(Object asker, Runnable task) {
+        if (!tryAcquire(asker)) {
             return false;
         }
         try {
-            threads.execute(() -> {
-                byte[] answer = null;
-                try {
-                    answer = resolver.resolve(copy, isStream);
-                } finally {
-                    release(asker);
-                    deliver(answer, answered);
-                }
-            });
+            threads.execute(task);
             return true;
-        } catch (RejectedExecutionException | OutOfMemoryError | InternalError e) {
-            // The heap is full, or the process has reached its limit of threads.
-            release(asker);
-            rethrowIfUnexpected(e);
+        } catch (RejectedExecutionException | Error e) {
+            release(asker); // The task will never run, so it cannot release its place.
+            if (e instanceof Error && !Supervisor.isOutOfMemory(e)) {
+                throw e;
+            }
             return false;
-        }
-    }
-
-    /** Rethrows an {@link InternalError}, unless it only wraps the error of a full heap. */
-    private static void rethrowIfUnexpected(Throwable failure) {
-        if (failure instanceof InternalError error && !(error.getCause() instanceof OutOfMemoryError)) {
-            throw error;
         }
     }
 
@@ -143,11 +139,8 @@ public final class Forwarder implements AutoCloseable {
     }
 
     private boolean tryAcquire(Object asker) {
-        if (inFlight.incrementAndGet() > maxInFlight) {
-            inFlight.decrementAndGet();
-            return false;
-        }
-        if (inFlightByClient.merge(asker, 1, Integer::sum) > maxPerClient) {
+        int ofClient = inFlightByClient.merge(asker, 1, Integer::sum); // This comes first, because it needs memory.
+        if (inFlight.incrementAndGet() > maxInFlight || ofClient > maxPerClient) {
             release(asker);
             return false;
         }

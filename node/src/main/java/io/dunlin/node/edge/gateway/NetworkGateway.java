@@ -4,7 +4,9 @@ import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.TcpRequest;
 import io.dunlin.tcp.fragments.Reassembly;
+import io.dunlin.tcp.sockets.Routes;
 import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.SocketHosts;
 import io.dunlin.vxlan.AddressMap;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
@@ -58,7 +60,8 @@ public final class NetworkGateway {
         this.pings = pings;
         this.queue = new MemoryDevice("gateway of " + network, mtu);
         this.fragmenter = new Fragmenter(mtu, random.nextInt());
-        this.host = new SocketHost("gateway-" + network, queue, List.of(), _ -> List.of(), nanoClock, random, budget);
+        this.host = new SocketHosts(nanoClock, random, budget, sockets.errors().supervisor())
+                .open("gateway-" + network, queue, List.of(), _ -> List.of(), new Routes() {});
         this.device = new GatewayDevice(queue, this, policy, fragments, nanoClock);
         var _ = host.withTcp(tcp -> {
             tcp.standIn(this::onConnectionRequest);
