@@ -65,6 +65,11 @@ final class DropCounters {
         countKind(reason, what, from);
     }
 
+    void countFailure(Throwable failure) {
+        observer.failed(failure);
+        countKind(DropReason.FAILED, failure.toString(), null);
+    }
+
     void count(RoutingDrop reason) {
         countKind(reason, "", null);
     }

@@ -70,7 +70,8 @@ record GossipAssembly(
         Transport transport = network == null
                 ? new SocketTransport(thread.loop(), listen, config.profile().streamTimeout(), counters, maxHeap)
                 : network.transport(clock, listen);
-        var dispatcher = new ListenerDispatcher(config.name(), listener, thread.callbacks());
+        var dispatcher =
+                new ListenerDispatcher(config.name(), listener, thread.callbacks(), thread.loop()::reportToOwner);
         var messages = new UserMessages(dispatcher::message);
         SecureRandom entropy = ENTROPY.get();
         // Before Java 23, the generators of RandomGeneratorFactory are services that some class loaders cannot see.

@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.Clock;
 import java.util.function.BooleanSupplier;
 
@@ -40,32 +41,24 @@ final class GuardedClock implements Clock {
 
     @Override
     public Timer schedule(long delayNanos, Runnable task) {
-        return clock.schedule(delayNanos, () -> runTimer(task));
-    }
-
-    /** Passes on the errors of a full heap. The event loop logs them, and repeats a timer that has no successor. */
-    private void runTimer(Runnable task) {
-        try {
-            if (!stopped.getAsBoolean()) {
-                task.run();
-            }
-        } catch (OutOfMemoryError | InternalError e) {
-            throw e; // Reporting it here would need memory, and could replace it with another error.
-        } catch (RuntimeException | VirtualMachineError e) {
-            drops.count(DropReason.FAILED, e.toString(), null);
-        }
+        return clock.schedule(delayNanos, () -> runGuarded(task, true));
     }
 
     /** Runs {@code task} immediately, on the calling thread. */
     void run(Runnable task) {
-        if (stopped.getAsBoolean()) {
-            return;
-        }
+        runGuarded(task, false);
+    }
+
+    private void runGuarded(Runnable task, boolean isTimer) {
         try {
-            task.run();
-            // VirtualMachineError is caught too, because an OutOfMemoryError may be transient and caused by other code
+            if (!stopped.getAsBoolean()) {
+                task.run();
+            }
         } catch (RuntimeException | VirtualMachineError e) {
-            drops.count(DropReason.FAILED, e.toString(), null);
+            if (isTimer && EventLoop.isOutOfMemory(e)) {
+                throw e; // The event loop must see this error to repeat the timer, and a report could replace it.
+            }
+            drops.countFailure(e); // The counter limits the log, which a peer that triggers a bug could flood.
         }
     }
 }

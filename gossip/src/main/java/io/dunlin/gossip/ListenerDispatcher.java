@@ -9,6 +9,7 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Refused;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +20,13 @@ final class ListenerDispatcher implements Observer {
     private final String name;
     private final GossipListener listener;
     private final Callbacks callbacks;
+    private final Consumer<Throwable> failures;
 
-    ListenerDispatcher(String name, GossipListener listener, Callbacks callbacks) {
+    ListenerDispatcher(String name, GossipListener listener, Callbacks callbacks, Consumer<Throwable> failures) {
         this.name = name;
         this.listener = listener;
         this.callbacks = callbacks;
+        this.failures = failures;
     }
 
     @Override
@@ -132,6 +135,11 @@ final class ListenerDispatcher implements Observer {
         public int retainedBytes() {
             return data.length();
         }
+    }
+
+    @Override
+    public void failed(Throwable failure) {
+        failures.accept(failure);
     }
 
     @Override

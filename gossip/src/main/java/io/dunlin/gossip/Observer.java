@@ -54,4 +54,7 @@ interface Observer {
      * @param from the sender's address, or null if unknown
      */
     default void dropped(Enum<?> reason, String what, @Nullable InetSocketAddress from) {}
+
+    /** Called for every failure of a task, which is also counted as {@link DropReason#FAILED}. It must not log each. */
+    default void failed(Throwable failure) {}
 }

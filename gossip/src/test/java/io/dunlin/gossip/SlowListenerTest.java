@@ -169,7 +169,7 @@ class SlowListenerTest {
             var clock = new StoppedClock();
             thread = new CallbackThread("listener", clock, budget, timeout);
             callbacks = new Callbacks("a", clock, thread);
-            listener = new ListenerDispatcher("a", new Recorder(events), callbacks);
+            listener = new ListenerDispatcher("a", new Recorder(events), callbacks, _ -> {});
             watcher = new WatcherDispatcher(events::add, callbacks);
             TableWatcher blocking = _ -> {
                 entered.complete(Thread.currentThread());

@@ -3,16 +3,26 @@ package io.dunlin.node;
 import static io.dunlin.testkit.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.gossip.Table;
+import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.node.platform.Platform;
+import io.dunlin.testkit.ThreadShortage;
 import io.dunlin.vxlan.threads.Loop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fails the loops that a running node's supervisor lists, so a new loop is covered without a change here. */
 @Timeout(180)
@@ -44,7 +54,7 @@ class SupervisedLoopsTest {
     }
 
     private static boolean isReady(OverlayNode node) {
-        return node.cluster().orElseThrow().endpoints() == 1
+        return node.cluster().orElseThrow().endpoints() >= 1
                 && node.keys().orElseThrow().peers() == 1
                 && node.waitsFor().isEmpty();
     }
@@ -61,6 +71,12 @@ class SupervisedLoopsTest {
         try (var node = start("failing", 1);
                 var _ = node.peers().subscribe(new ClusterListener() {})) {
             Endpoint own = attach(node, 2);
+            // The first socket starts the threads of the endpoint's stack.
+            node.networks()
+                    .getFirst()
+                    .attach(EndpointSpec.named("sockets").address("10.0.0.4").inMemory())
+                    .datagramSocket(0)
+                    .close();
             List<Loop> loops = node.supervisor().loops();
             List<Loop> workers = loops.stream()
                     .filter(loop -> loop.name().equals("dunlin-failing"))
@@ -113,5 +129,48 @@ class SupervisedLoopsTest {
             await(() -> node.supervisor().faults().isEmpty());
             assertThat(problemsOfThreads(node)).isEmpty();
         }
+    }
+
+    /** The event loop catches one kind of error, and the protocol the other. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRecurringFailureOfGossipIsAProblemUntilAQuietMinuteHasPassed(boolean isOfTheJvm) throws IOException {
+        var skipped = new AtomicLong();
+        NodeConfig config = loopback.config("gossiping", "127.0.247.4").gossip(loopback.gossip("gossiping"));
+        try (var node = OverlayNode.start(config, Platform.choose(config), () -> System.nanoTime() + skipped.get())) {
+            Table table = node.parts().membership.member().orElseThrow().table("test");
+            var _ = table.watch(_ -> {
+                throw isOfTheJvm ? new StackOverflowError("broken") : new AssertionError("broken");
+            });
+            for (String key : List.of("first", "second")) {
+                var _ = table.put(key, Bytes.utf8(key));
+            }
+            await(() -> !problemsOfThreads(node).isEmpty());
+            assertThat(problemsOfThreads(node)).singleElement().satisfies(problem -> {
+                assertThat(problem.subject()).isEqualTo("thread dunlin-gossip-gossiping");
+                assertThat(problem.detail()).endsWith("Error: broken (2 times)");
+            });
+
+            skipped.set(Duration.ofMinutes(1).toNanos());
+            assertThat(problemsOfThreads(node)).isEmpty();
+        }
+    }
+
+    @Test
+    void aNodeThatCannotStartItsThreadsReleasesItsPort() throws IOException {
+        try (var shortage = new ThreadShortage()) {
+            NodeConfig config = loopback.config("limited", "127.0.247.5").gossip(loopback.gossip("limited"));
+            Thread caller = Thread.currentThread();
+            // The node has bound its port by the time that a worker reads the clock.
+            LongSupplier clock = () -> {
+                if (!caller.equals(Thread.currentThread())) {
+                    shortage.begin();
+                }
+                return System.nanoTime();
+            };
+            assertThatThrownBy(() -> OverlayNode.start(config, Platform.choose(config), clock))
+                    .isInstanceOf(OutOfMemoryError.class);
+        }
+        start("limited", 5).close();
     }
 }

@@ -139,8 +139,8 @@ public final class CallbackThread {
         while (isNeeded) {
             try {
                 isNeeded = runNext();
-            } catch (VirtualMachineError _) {
-                // The queue and the log need memory too. The shortage may be brief, so the thread must survive.
+            } catch (RuntimeException | Error _) {
+                // The queue or the log has failed, usually for lack of memory. No other thread would empty the backlog.
                 LockSupport.parkNanos(BLOCKED_NANOS);
             }
         }
@@ -154,7 +154,7 @@ public final class CallbackThread {
         var _ = Thread.interrupted(); // One call's interrupt must not fail the next.
         try {
             next.call.run();
-        } catch (Throwable e) {
+        } catch (Throwable e) { // A listener that fails must not delay the calls behind it.
             next.owner.reportFailure(e);
         }
         return true;

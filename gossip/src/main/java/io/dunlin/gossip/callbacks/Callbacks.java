@@ -92,7 +92,7 @@ public final class Callbacks {
                 if (!isClosed) {
                     request.accept(answer);
                 }
-            } catch (RuntimeException | Error e) {
+            } catch (RuntimeException | Error e) { // The request will never be answered, and its caller may be waiting.
                 Answer.detach(() -> fail(future, e));
                 throw e; // The event loop logs it, because many callers ignore the future.
             }

@@ -149,9 +149,12 @@ public final class LinkServer {
                 var _ = new TcpStream(channel).write(Preamble.refusal(Status.BUSY));
                 SocketStream.close(channel);
             }
-        } catch (IOException | OutOfMemoryError | InternalError e) {
-            // The heap is full, or the process has reached its limit of threads.
+        } catch (IOException | Error e) {
+            // No thread serves the connection, so it must give up its place among the unproven ones.
             unproven.refuse(channel, LinkCounter.NOT_ACCEPTED);
+            if (e instanceof Error error && !EventLoop.isOutOfMemory(error)) {
+                throw error;
+            }
             LOG.debug("could not accept a link", e);
         }
     }

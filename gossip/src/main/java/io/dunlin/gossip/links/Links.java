@@ -104,7 +104,9 @@ public final class Links implements AutoCloseable {
                 started.server.listenWithTls(settings.tlsListen(), random);
             }
             return started;
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException
+                | RuntimeException
+                | Error e) { // The caller gets nothing to close, so the thread must end here.
             loop.shutdown();
             loop.awaitTermination();
             throw e;
@@ -151,19 +153,24 @@ public final class Links implements AutoCloseable {
                     new LinkException(Reason.BUSY, MAX_CONCURRENT_DIALS + " links are already being dialed", null));
             return;
         }
-        Thread thread = Thread.ofPlatform().daemon().name("dunlin-link-dial").unstarted(() -> {
-            try {
-                connect(targets, expectedName, timeout, result);
-            } catch (IOException | RuntimeException | Error e) {
-                result.completeExceptionally(failure(targets.toString(), e));
-            }
-        });
-        dials.put(thread, result);
-        var _ = result.whenComplete((_, _) -> dials.remove(thread));
         try {
+            Thread thread = Thread.ofPlatform()
+                    .daemon()
+                    .name("dunlin-link-dial")
+                    .unstarted(() -> {
+                        try {
+                            connect(targets, expectedName, timeout, result);
+                        } catch (IOException
+                                | RuntimeException
+                                | Error e) { // Only its result frees the place of a dial.
+                            result.completeExceptionally(failure(targets.toString(), e));
+                        }
+                    });
+            dials.put(thread, result);
+            var _ = result.whenComplete((_, _) -> dials.remove(thread));
             thread.start();
-        } catch (OutOfMemoryError | InternalError e) {
-            // The heap is full, or the process has reached its limit of threads.
+        } catch (Error e) {
+            // No thread can start, and only its result frees the place of a dial.
             result.completeExceptionally(failure(targets.toString(), e));
         }
     }

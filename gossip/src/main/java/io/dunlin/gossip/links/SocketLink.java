@@ -10,6 +10,7 @@ import io.dunlin.gossip.links.streams.SocketStream;
 import io.dunlin.gossip.links.streams.TcpStream;
 import io.dunlin.gossip.links.streams.TlsStream;
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.HostPort;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -304,12 +305,13 @@ final class SocketLink implements Link {
         abort("this node is shutting down");
     }
 
+    /** Closes the link after any failure, because a frame may be half read or half written. */
     private void fail(Throwable failure) {
         if (failure instanceof IOException) {
             abort(Objects.requireNonNullElse(failure.getMessage(), "the connection was closed"));
         } else {
             abort("internal error: " + failure);
-            String remedy = failure instanceof OutOfMemoryError ? "the heap is full" : "please report this bug";
+            String remedy = EventLoop.isOutOfMemory(failure) ? "the heap is full" : "please report this bug";
             LOG.error("the {} has failed: {}", this, remedy, failure);
         }
     }

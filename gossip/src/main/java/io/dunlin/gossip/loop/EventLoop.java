@@ -71,6 +71,12 @@ public final class EventLoop implements Executor {
     /** Whether the running timer has scheduled another one. Confined to the loop. */
     private boolean hasScheduled;
 
+    static {
+        // Resolving a class can need memory, so the failure path resolves its classes now.
+        LockSupport.parkNanos(0);
+        var _ = isOutOfMemory(new IllegalStateException(new IllegalStateException()));
+    }
+
     /** Serves one channel. */
     public interface Handler {
         /** Called on the event loop with the channel's key, which is valid. */
@@ -94,16 +100,31 @@ public final class EventLoop implements Executor {
         var loop = new EventLoop(name, nanoTime);
         try {
             loop.thread.start();
-        } catch (OutOfMemoryError e) { // the limit on threads has been reached
+        } catch (OutOfMemoryError e) { // No thread can start, so nothing else would close the selector.
             loop.selector.close();
             throw e;
         }
         return loop;
     }
 
+    /**
+     * Returns whether a failure is an {@link OutOfMemoryError}, or directly wraps one. The JDK wraps it in an
+     * {@link InternalError} if the heap is full when a lambda expression is first evaluated.
+     */
+    public static boolean isOutOfMemory(Throwable failure) {
+        return failure instanceof OutOfMemoryError || failure.getCause() instanceof OutOfMemoryError;
+    }
+
     /** Passes each further failure, with the name of the thread, to the owner's log instead of logging it. */
     public void reportTo(BiConsumer<String, Throwable> log) {
         failureLog = log;
+    }
+
+    /** Passes a failure that the caller has handled and logged to the owner's log, if there is one. */
+    public void reportToOwner(Throwable failure) {
+        if (failureLog != null) {
+            report(failure);
+        }
     }
 
     /** Returns the monotonic time in nanoseconds, from an arbitrary origin. */
@@ -149,7 +170,7 @@ public final class EventLoop implements Executor {
         execute(() -> {
             try {
                 result.complete(task.call());
-            } catch (Throwable e) {
+            } catch (Throwable e) { // The caller may be waiting.
                 result.completeExceptionally(e);
             }
         });
@@ -237,8 +258,8 @@ public final class EventLoop implements Executor {
             while (!isShutDown) {
                 try {
                     iterate();
-                } catch (Throwable e) {
-                    pause();
+                } catch (Throwable e) { // This is the restart that a supervisor does for the threads of other modules.
+                    LockSupport.parkNanos(FAILURE_PAUSE_NANOS);
                     report(e);
                 }
             }
@@ -247,14 +268,6 @@ public final class EventLoop implements Executor {
             runTasks(Integer.MAX_VALUE);
             timers.clear();
             closeChannels();
-        }
-    }
-
-    private static void pause() {
-        try {
-            LockSupport.parkNanos(FAILURE_PAUSE_NANOS);
-        } catch (OutOfMemoryError _) {
-            // The first call needs memory to resolve the class. The caller reports the original failure.
         }
     }
 
@@ -274,13 +287,11 @@ public final class EventLoop implements Executor {
         hasScheduled = false;
         try {
             timer.run();
-        } catch (OutOfMemoryError | InternalError e) {
-            // The JDK throws the latter if the heap is full when a lambda expression is first evaluated.
-            if (!hasScheduled) {
+        } catch (Throwable e) {
+            // A periodic task would end for good without a successor.
+            if (!hasScheduled && isOutOfMemory(e)) {
                 timers.retry(timer, elapsedNanos() + FAILURE_PAUSE_NANOS);
             }
-            report(e);
-        } catch (Throwable e) {
             report(e);
         }
     }
@@ -302,7 +313,7 @@ public final class EventLoop implements Executor {
             if (key.isValid()) { // an earlier handler may have closed the channel
                 ((Handler) key.attachment()).ready(key);
             }
-        } catch (Throwable e) {
+        } catch (Throwable e) { // One channel must not make the others, or the timers, wait for the loop's pause.
             report(e);
         }
     }
@@ -320,7 +331,7 @@ public final class EventLoop implements Executor {
     private void runGuarded(Runnable task) {
         try {
             task.run();
-        } catch (Throwable e) {
+        } catch (Throwable e) { // The tasks behind it must run, even after a shutdown.
             report(e);
         }
     }
@@ -343,8 +354,9 @@ public final class EventLoop implements Executor {
             } else {
                 log.accept(thread.getName(), failure);
             }
-        } catch (VirtualMachineError e) {
-            // Logging needs memory too. The shortage may be brief and caused by other code, so the loop must survive.
+        } catch (RuntimeException | Error _) {
+            // The loop's own handler must not throw. Logging needs memory, and a full heap can leave the backend
+            // unusable.
         }
     }
 

@@ -51,7 +51,8 @@ final class Acceptor {
                 }
                 accepted.accept(connection);
             }
-        } catch (IOException | OutOfMemoryError | InternalError e) {
+        } catch (IOException | Error e) {
+            // The port stays ready during a shortage, so it must pause, or the loop would spin.
             counters.increment(TransportCounter.STREAMS_NOT_ACCEPTED);
             // The timer comes first, because the pause would never end if there were no memory for it.
             loop.schedule(PAUSE_NANOS, () -> {
@@ -60,6 +61,9 @@ final class Acceptor {
                 }
             });
             key.interestOps(0);
+            if (e instanceof Error error && !EventLoop.isOutOfMemory(error)) {
+                throw error;
+            }
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.dunlin.gossip.sockets;
 
 import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.TransportCounter;
 import java.io.IOException;
 import java.nio.channels.Channel;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * Reports unexpected exceptions thrown while handling received data. Every exception is counted, but at most one per
@@ -17,13 +17,13 @@ final class Faults {
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final TransportCounters counters;
-    private final LongSupplier nanoTime;
+    private final EventLoop loop;
     private long nextLogNanos;
 
-    Faults(TransportCounters counters, LongSupplier nanoTime) {
+    Faults(TransportCounters counters, EventLoop loop) {
         this.counters = counters;
-        this.nanoTime = nanoTime;
-        this.nextLogNanos = nanoTime.getAsLong();
+        this.loop = loop;
+        this.nextLogNanos = loop.nanoTime();
     }
 
     /** Closes a socket. A failure leaves nothing to undo, so it is only logged. */
@@ -37,10 +37,11 @@ final class Faults {
 
     void report(String what, Throwable failure) {
         counters.increment(TransportCounter.FAULTS);
-        long now = nanoTime.getAsLong();
+        loop.reportToOwner(failure);
+        long now = loop.nanoTime();
         if (now - nextLogNanos >= 0) {
             nextLogNanos = now + LOG_INTERVAL_NANOS;
-            String remedy = failure instanceof OutOfMemoryError ? "the heap is full" : "please report this bug";
+            String remedy = EventLoop.isOutOfMemory(failure) ? "the heap is full" : "please report this bug";
             LOG.error("gossip failed while handling {} from a peer: {}", what, remedy, failure);
         }
     }

@@ -6,7 +6,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
@@ -27,19 +26,27 @@ final class NameLookup {
     }
 
     /**
-     * Resolves {@code name}, and then passes its addresses to {@code done} on the loop, or none if the host is unknown.
-     * The callback may run long after the caller has timed out.
+     * Resolves {@code name}, and then passes its addresses to {@code done} on the loop, or none if the host is unknown
+     * or the lookup has failed. The callback may run long after the caller has timed out.
      */
     void find(InetSocketAddress name, EventLoop loop, Consumer<List<InetSocketAddress>> done) {
         long now = loop.nanoTime();
-        Thread.ofPlatform().daemon().name("dunlin-gossip-lookup").start(() -> {
-            List<InetSocketAddress> found = lookUp(name, now);
-            try {
-                loop.execute(() -> done.accept(found));
-            } catch (RejectedExecutionException e) {
-                // the event loop has shut down, so the result is not needed
-            }
-        });
+        Runnable giveUp = () -> done.accept(List.of());
+        try {
+            Thread.ofPlatform().daemon().name("dunlin-gossip-lookup").start(() -> {
+                Runnable result = giveUp;
+                try {
+                    List<InetSocketAddress> found = lookUp(name, now);
+                    result = () -> done.accept(found);
+                } finally {
+                    var _ = loop.offer(result); // If the loop has shut down, the result is not needed.
+                }
+            });
+        } catch (OutOfMemoryError e) {
+            // No thread can start. Without a result, a seed would count as being resolved forever.
+            var _ = loop.offer(giveUp);
+            loop.reportToOwner(e);
+        }
     }
 
     private List<InetSocketAddress> lookUp(InetSocketAddress name, long nowNanos) {

@@ -71,7 +71,7 @@ public final class SocketTransport implements Transport {
         this.streamTimeoutNanos = streamTimeout.toNanos();
         this.counters = counters;
         this.names = new NameLookup(listen.getAddress());
-        this.faults = new Faults(counters, loop::nanoTime);
+        this.faults = new Faults(counters, loop);
         StreamLimits limits = StreamLimits.ofHeap(maxHeap);
         this.inbound = new PeerStreams(MAX_INBOUND_STREAMS, MAX_STREAMS_PER_ADDRESS, limits.unfinished());
         this.responseBudget = new StreamBudget(limits.calls());

@@ -150,6 +150,42 @@ class EventLoopTest {
     }
 
     @Test
+    void aSubmittedTaskThatThrowsFailsItsFuture() {
+        var failure = new AssertionError("as asked for by a test");
+        CompletableFuture<Boolean> result = loop.submit(() -> {
+            throw failure;
+        });
+        assertThatThrownBy(() -> result.get(30, TimeUnit.SECONDS)).hasCause(failure);
+    }
+
+    @Test
+    void theLastTasksRunEvenIfOneFailsAndTheLogIsUnusable() {
+        loop.reportTo((_, _) -> {
+            throw new NoClassDefFoundError("as asked for by a test");
+        });
+        loop.execute(() -> {
+            loop.execute(() -> {
+                throw new AssertionError("as asked for by a test");
+            });
+            loop.execute(() -> done.complete(true));
+            loop.shutdown();
+        });
+        loop.awaitTermination();
+        assertThat(done).isCompleted();
+    }
+
+    @Test
+    void aChannelThatAlwaysFailsDoesNotStarveTheTasks() throws Exception {
+        loop.reportTo((_, _) -> {});
+        loop.submit(() -> registerReadable(_ -> {
+                    loop.execute(() -> done.complete(true));
+                    throw new AssertionError("as asked for by a test");
+                }))
+                .get();
+        assertThat(done.get(30, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
     void aTimerThatRunsOutOfMemoryIsRepeatedOnlyIfItHasNoSuccessor() throws Exception {
         var failed = new CompletableFuture<Boolean>();
         loop.schedule(0, () -> {

@@ -315,6 +315,13 @@ class SocketTransportTest {
     }
 
     @Test
+    void anExceptionWhileAResponseIsReadFailsTheCall() throws Exception {
+        var a = stations.open("127.0.0.1");
+        assertThat(a.call(a.address, "throw at the reply", true)).isInstanceOf(CallResult.Failed.class);
+        assertThat(a.count(FAULTS)).isOne();
+    }
+
+    @Test
     void receiverExceptionClosesOnlyThatStream() throws Exception {
         var a = stations.open("127.0.0.1");
 

@@ -126,7 +126,7 @@ public final class FrameReader {
         }
         try {
             message = new byte[length];
-        } catch (OutOfMemoryError e) { // The application has filled the heap.
+        } catch (OutOfMemoryError e) { // The reservation must be returned, and the link can skip the message.
             account.release(length);
             receiver.messageDropped();
         }
