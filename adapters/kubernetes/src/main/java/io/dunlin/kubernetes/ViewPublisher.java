@@ -4,6 +4,7 @@ import io.dunlin.kubernetes.client.ApiFailure;
 import io.dunlin.kubernetes.objects.ApiObject;
 import io.dunlin.kubernetes.objects.Resource;
 import io.dunlin.kubernetes.objects.SavedView;
+import io.dunlin.vxlan.threads.Flag;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -32,7 +32,7 @@ final class ViewPublisher {
     private final Path file;
     private final Consumer<ClusterView> onChange;
     private final Map<Topic, String> problems = new ConcurrentSkipListMap<>();
-    private final CountDownLatch firstView = new CountDownLatch(1);
+    private final Flag firstView = new Flag();
     private volatile ClusterView view = ClusterView.EMPTY;
     private long publishedRevision;
     private long savedRevision;
@@ -51,11 +51,11 @@ final class ViewPublisher {
     }
 
     boolean awaitFirstView(Duration timeout) throws InterruptedException {
-        return firstView.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+        return firstView.await(TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     boolean hasFirstView() {
-        return firstView.getCount() == 0;
+        return firstView.isSet();
     }
 
     List<String> problems() {
@@ -75,7 +75,7 @@ final class ViewPublisher {
         if (!snapshot.isSettled()) { // The file may still be needed for a list that has yet to fail.
             return Long.MAX_VALUE;
         }
-        firstView.countDown();
+        firstView.set();
         return saveIfDue(snapshot, now);
     }
 

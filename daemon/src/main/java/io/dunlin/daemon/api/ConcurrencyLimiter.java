@@ -1,6 +1,7 @@
 package io.dunlin.daemon.api;
 
 import io.dunlin.node.local.LocalServer;
+import io.dunlin.vxlan.threads.Flag;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedChannelException;
@@ -9,7 +10,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -21,6 +21,7 @@ final class ConcurrencyLimiter {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final Semaphore permits;
+    private final Flag released = new Flag();
     private final Set<SocketChannel> holders = ConcurrentHashMap.newKeySet();
 
     /**
@@ -38,7 +39,7 @@ final class ConcurrencyLimiter {
         queueLock.lock();
         try {
             while (connection.isOpen()) {
-                if (permits.tryAcquire(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (awaitPermit()) {
                     holders.add(connection);
                     return;
                 }
@@ -55,6 +56,15 @@ final class ConcurrencyLimiter {
         }
     }
 
+    /** Does not use the semaphore's own timeout, which a full heap disables. */
+    private boolean awaitPermit() throws InterruptedException {
+        if (permits.tryAcquire()) {
+            return true;
+        }
+        released.awaitAndClear(POLL_INTERVAL.toNanos());
+        return permits.tryAcquire();
+    }
+
     /** Tries to acquire a permit without blocking, and returns whether it succeeded. */
     boolean tryAcquire(SocketChannel connection) {
         return permits.tryAcquire() && holders.add(connection);
@@ -63,5 +73,6 @@ final class ConcurrencyLimiter {
     void release(SocketChannel connection) {
         holders.remove(connection);
         permits.release();
+        released.set();
     }
 }

@@ -3,7 +3,8 @@ package io.dunlin.daemon.api;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
@@ -24,7 +25,8 @@ final class LargeRequests {
     private static final Pattern START =
             Pattern.compile("POST /v1/" + NAMES + "[ ?]|\\s*\\{\\s*\"ask\"\\s*:\\s*\"" + NAMES + "\"");
 
-    private final Semaphore permits = new Semaphore(MAX_CONCURRENT, true);
+    /** Has an element for each permit in use. A semaphore would lose its timeout if the heap is full. */
+    private final BlockingQueue<Boolean> permits = new ArrayBlockingQueue<>(MAX_CONCURRENT, true);
 
     /** Returns whether a request that starts with the given text may be large. */
     static boolean mayBeLarge(String start) {
@@ -34,7 +36,7 @@ final class LargeRequests {
     /** Waits for a permit, which the caller must {@linkplain #release release}. */
     void acquire() throws IOException {
         try {
-            if (!permits.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+            if (!permits.offer(true, TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 throw new IOException(MAX_CONCURRENT + " other large requests are still in progress: try again");
             }
         } catch (InterruptedException _) {
@@ -44,6 +46,6 @@ final class LargeRequests {
     }
 
     void release() {
-        permits.release();
+        permits.remove();
     }
 }

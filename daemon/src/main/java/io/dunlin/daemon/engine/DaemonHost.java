@@ -9,14 +9,13 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.assembly.MemberStatus;
 import io.dunlin.swarm.assembly.SwarmMembership;
+import io.dunlin.vxlan.threads.Flag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -35,7 +34,7 @@ final class DaemonHost implements EngineHost {
     private final Path ownSocket;
     private final Optional<Path> engineDirectory;
     private final Consumer<String> log;
-    private final CountDownLatch started = new CountDownLatch(1);
+    private final Flag started = new Flag();
     private final long startDeadline = System.nanoTime() + START_TIMEOUT.toNanos();
 
     DaemonHost(
@@ -49,7 +48,7 @@ final class DaemonHost implements EngineHost {
 
     /** Signals that the daemon has resumed its membership and started its node, if it has either. */
     void started() {
-        started.countDown();
+        started.set();
     }
 
     @Override
@@ -62,7 +61,7 @@ final class DaemonHost implements EngineHost {
 
     private boolean awaitStart() {
         try {
-            return started.getCount() == 0 || started.await(startDeadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            return started.await(startDeadline - System.nanoTime());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;

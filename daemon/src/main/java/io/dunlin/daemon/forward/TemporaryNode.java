@@ -22,13 +22,13 @@ import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.RuleMode;
 import io.dunlin.overlay.settings.Secret;
 import io.dunlin.swarm.assembly.SwarmMembership;
+import io.dunlin.vxlan.threads.Flag;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
@@ -48,7 +48,7 @@ public final class TemporaryNode implements ForwardingNode {
     private final Member member;
     private final Member.Attached attached;
     private final OverlayNode node;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Flag closed = new Flag();
 
     /** Keeps the node from closing while a forwarding is opened. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -172,7 +172,7 @@ public final class TemporaryNode implements ForwardingNode {
         var desired = ForwardingSpec.parse(listen, target, isUdp);
         lock.lock();
         try {
-            if (closed.getCount() == 0) {
+            if (closed.isSet()) {
                 return;
             }
             Forwarding forwarding = desired.open(node.supervisor(), attached.endpoint(), errors);
@@ -196,7 +196,7 @@ public final class TemporaryNode implements ForwardingNode {
      */
     private void watchPaths(Consumer<String> errors) throws IOException, InterruptedException {
         var reported = new HashSet<String>();
-        while (!closed.await(PATH_POLL_SECONDS, TimeUnit.SECONDS)) {
+        while (!closed.await(TimeUnit.SECONDS.toNanos(PATH_POLL_SECONDS))) {
             Optional<SwarmMembership> removed = attached.membership().filter(SwarmMembership::isRemoved);
             if (removed.isPresent()) {
                 throw new IOException(removed.get().status().error());
@@ -245,7 +245,7 @@ public final class TemporaryNode implements ForwardingNode {
     public void close() throws IOException {
         lock.lock();
         try {
-            closed.countDown();
+            closed.set();
             member.close();
         } finally {
             lock.unlock();

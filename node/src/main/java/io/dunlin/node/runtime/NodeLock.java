@@ -2,12 +2,13 @@ package io.dunlin.node.runtime;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The monitor that guards the control state of one node. Workers never take it.
@@ -36,9 +37,12 @@ public final class NodeLock {
     @GuardedBy("this")
     private int changeDepth;
 
-    /** Opens at the next change, or is null if nobody waits. {@code Object.wait} would pin a carrier on Java 21. */
+    /**
+     * The threads to unpark at the next change. {@code Object.wait} would pin a carrier on Java 21, and a latch loses its
+     * timeout if the heap is full.
+     */
     @GuardedBy("this")
-    private @Nullable CountDownLatch nextChange;
+    private final Set<Thread> waiters = new HashSet<>();
 
     /**
      * Creates the lock.
@@ -71,10 +75,7 @@ public final class NodeLock {
         changeDepth--;
         if (changeDepth == 0) {
             publish.run();
-            if (nextChange != null) {
-                nextChange.countDown();
-                nextChange = null;
-            }
+            waiters.forEach(LockSupport::unpark);
         }
     }
 
@@ -87,7 +88,6 @@ public final class NodeLock {
     public <T> Optional<T> await(Supplier<Optional<T>> condition, Duration timeout) throws InterruptedException {
         long deadline = nanoClock.getAsLong() + TimeUnit.NANOSECONDS.convert(timeout);
         while (true) {
-            CountDownLatch changed;
             long remainingNanos;
             synchronized (this) {
                 if (changeDepth > 0) {
@@ -99,13 +99,16 @@ public final class NodeLock {
                 if (found.isPresent() || remainingNanos <= 0) {
                     return found;
                 }
-                if (nextChange == null) {
-                    nextChange = new CountDownLatch(1);
-                }
-                changed = nextChange;
+                waiters.add(Thread.currentThread());
             }
             long millis = Math.clamp(TimeUnit.NANOSECONDS.toMillis(remainingNanos), 1, POLL_INTERVAL_MILLIS);
-            var _ = changed.await(millis, TimeUnit.MILLISECONDS);
+            LockSupport.parkNanos(this, TimeUnit.MILLISECONDS.toNanos(millis));
+            synchronized (this) {
+                waiters.remove(Thread.currentThread());
+            }
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
         }
     }
 }

@@ -13,14 +13,13 @@ import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Traffic;
+import io.dunlin.vxlan.threads.Flag;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiPredicate;
@@ -43,7 +42,7 @@ public final class Attachment {
     private final EndpointHealth health;
     private final Optional<RouteMonitor> routes;
     private final FacadeSlot facade = new FacadeSlot();
-    private final CountDownLatch detaching = new CountDownLatch(1);
+    private final Flag detaching = new Flag();
 
     /** Whether the workload's namespace has policy routing rules for this endpoint's replies. */
     private final AtomicBoolean hasReplyRoutes = new AtomicBoolean();
@@ -173,12 +172,12 @@ public final class Attachment {
 
     /** Waits for the given time. Returns false as soon as the endpoint is being detached. */
     public boolean staysAttachedFor(Duration time) throws InterruptedException {
-        return !detaching.await(time.toNanos(), TimeUnit.NANOSECONDS);
+        return !detaching.await(time.toNanos());
     }
 
     /** Ends the background work in the workload's namespace. */
     public void stopBackgroundWork() {
-        detaching.countDown();
+        detaching.set();
         routes.ifPresent(RouteMonitor::close);
     }
 

@@ -5,6 +5,7 @@ import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.ServiceWatcher;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.NodeClosing;
+import io.dunlin.vxlan.threads.Flag;
 import io.dunlin.vxlan.wire.Vni;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,8 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +38,7 @@ public final class ServiceWatches {
 
     private static final class Delivery {
         final Thread thread = Thread.currentThread();
-        final CountDownLatch end = new CountDownLatch(1);
+        final Flag end = new Flag();
         volatile boolean isOverdue;
     }
 
@@ -106,7 +105,7 @@ public final class ServiceWatches {
             closing.clear();
         } finally {
             delivery = null;
-            started.end.countDown();
+            started.end.set();
         }
     }
 
@@ -117,7 +116,7 @@ public final class ServiceWatches {
             return Optional.empty();
         }
         try {
-            if (!current.isOverdue && current.end.await(BLOCKED_AFTER.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!current.isOverdue && current.end.await(BLOCKED_AFTER.toNanos())) {
                 return Optional.empty();
             }
         } catch (InterruptedException _) {
