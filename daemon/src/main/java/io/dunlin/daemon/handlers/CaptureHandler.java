@@ -45,23 +45,27 @@ record CaptureHandler(OverlayNode node, LocalNetworks networks) {
     }
 
     private static void send(PacketCapture capture, Response.Client client) throws IOException {
-        // A client that only half-closes the connection still receives the buffered packets and the totals.
-        Thread watcher = BlockingThreads.builder().start(() -> {
-            client.awaitDisconnect();
-            capture.stop();
-        });
-        try {
-            // The capture is closed before the totals are sent, so that the client can start another one at once.
-            try (capture) {
-                byte[] buffer = new byte[BUFFER_BYTES];
-                for (int length = capture.read(buffer); length >= 0; length = capture.read(buffer)) {
-                    // A client may pause for any time, as a pager does. Meanwhile, the capture drops packets.
-                    client.sendBytes(PCAPNG, ByteBuffer.wrap(buffer, 0, length));
-                }
+        try (capture) {
+            // A client that only half-closes the connection still receives the buffered packets and the totals.
+            Thread watcher = BlockingThreads.builder().start(() -> {
+                client.awaitDisconnect();
+                capture.stop();
+            });
+            try {
+                stream(capture, client);
+            } finally {
+                watcher.interrupt();
             }
-            client.send(CaptureReply.ofTotals(capture.packets(), capture.dropped()));
-        } finally {
-            watcher.interrupt();
         }
+    }
+
+    private static void stream(PacketCapture capture, Response.Client client) throws IOException {
+        byte[] buffer = new byte[BUFFER_BYTES];
+        for (int length = capture.read(buffer); length >= 0; length = capture.read(buffer)) {
+            // A client may pause for any time, as a pager does. Meanwhile, the capture drops packets.
+            client.sendBytes(PCAPNG, ByteBuffer.wrap(buffer, 0, length));
+        }
+        capture.close(); // This precedes the totals, so that the client can start another capture at once.
+        client.send(CaptureReply.ofTotals(capture.packets(), capture.dropped()));
     }
 }

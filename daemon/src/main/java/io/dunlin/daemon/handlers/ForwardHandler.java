@@ -42,7 +42,8 @@ final class ForwardHandler {
             Forwarding forwarding =
                     NetworkNamespace.ofProgram().call(() -> spec.open(supervisor, endpoint, failures::offer));
             return client -> serve(client, forwarding, failures, network, name);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
+            // Nobody else would detach the endpoint.
             networks.detach(network, name);
             throw e;
         }
@@ -51,8 +52,9 @@ final class ForwardHandler {
     private void serve(
             Response.Client client, Forwarding forwarding, BlockingQueue<String> failures, String network, String name)
             throws IOException {
-        Thread watcher = client.interruptOnDisconnect();
+        Thread watcher = null;
         try (forwarding) {
+            watcher = client.interruptOnDisconnect();
             client.send(StreamReply.listening(forwarding.listenAddress(), network));
             while (true) {
                 client.send(StreamReply.ofLine(failures.take()));
@@ -60,7 +62,9 @@ final class ForwardHandler {
         } catch (InterruptedException e) {
             // The client has disconnected, which is the normal end of forwarding.
         } finally {
-            watcher.interrupt();
+            if (watcher != null) {
+                watcher.interrupt();
+            }
             networks.detach(network, name);
         }
     }

@@ -72,8 +72,9 @@ record NodeHandler(OverlayNode node, FileReload configuration, LocalServices ser
         // to be dropped.
         var lines = new ArrayBlockingQueue<String>(packets);
         Runnable stop = node.flows().trace(packets, filter, lines::offer);
-        Thread watcher = client.interruptOnDisconnect();
+        Thread watcher = null;
         try {
+            watcher = client.interruptOnDisconnect();
             for (int i = 0; i < packets; i++) {
                 client.send(StreamReply.ofLine(withNodeNames(lines.take())));
             }
@@ -81,7 +82,9 @@ record NodeHandler(OverlayNode node, FileReload configuration, LocalServices ser
         } catch (InterruptedException e) {
             throw new IOException("the client has disconnected", e);
         } finally {
-            watcher.interrupt();
+            if (watcher != null) {
+                watcher.interrupt();
+            }
             stop.run(); // A trace whose filter matches nothing would slow the node down forever.
         }
     }

@@ -209,14 +209,28 @@ public final class WebServer implements AutoCloseable {
         if (site.isProbe(request)) {
             send(connection, respond(request), withBody);
         } else if (siteRequests.tryAcquire()) {
+            submit(connection, request, withBody);
+        } else {
+            send(connection, HttpResponse.error(HttpStatus.SERVICE_UNAVAILABLE, "too many requests"), withBody);
+        }
+    }
+
+    /** Passes a request and its permit to the pool. If that cannot start a thread, the failure goes to the supervisor. */
+    private void submit(WebConnection connection, HttpRequest request, boolean withBody) {
+        boolean isSubmitted = false;
+        try {
             siteThreads.execute(() -> {
                 siteRequests.release();
                 HttpResponse response = respond(request);
                 responses.add(() -> send(connection, response, withBody));
                 selector.wakeup();
             });
-        } else {
-            send(connection, HttpResponse.error(HttpStatus.SERVICE_UNAVAILABLE, "too many requests"), withBody);
+            isSubmitted = true;
+        } finally {
+            if (!isSubmitted) {
+                siteRequests.release();
+                send(connection, HttpResponse.error(HttpStatus.SERVICE_UNAVAILABLE, "cannot start a thread"), withBody);
+            }
         }
     }
 

@@ -144,10 +144,11 @@ public final class Member implements Closeable {
         });
         var starter = new Thread(steps, "dunlin-start-" + settings.name());
         starter.setDaemon(true);
-        starter.start();
         try {
+            starter.start();
             return await(steps);
         } catch (IOException | InterruptedException | RuntimeException | Error e) {
+            // The caller gets nothing to close, so whatever has started must end here.
             try (resources) {
                 starter.interrupt();
                 starter.join(ABORT_MILLIS);

@@ -53,6 +53,7 @@ final class Pings {
         if (!client.pings().tryAcquire()) {
             return;
         }
+        boolean isStarted = false;
         try {
             threads.execute(() -> {
                 try {
@@ -64,8 +65,13 @@ final class Pings {
                     client.pings().release();
                 }
             });
-        } catch (RejectedExecutionException e) {
-            client.pings().release();
+            isStarted = true;
+        } catch (RejectedExecutionException _) {
+            // Too many requests are outstanding.
+        } finally {
+            if (!isStarted) {
+                client.pings().release();
+            }
         }
     }
 

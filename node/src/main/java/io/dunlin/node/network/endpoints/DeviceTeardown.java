@@ -30,6 +30,8 @@ public final class DeviceTeardown {
                         .daemon()
                         .start(() -> drain(pending)));
             }
+        } catch (OutOfMemoryError _) {
+            // No further thread can start. The caller closes the rest, and must not fail once all devices are closed.
         } finally {
             threads.forEach(DeviceTeardown::join);
             drain(pending);

@@ -146,15 +146,28 @@ public final class PeerQueries {
         if (message.kind() != Kind.QUERY) {
             complete(message);
         } else if (slots.tryAcquire()) {
+            startResponse(message);
+        } else {
+            send(message.response(Kind.BUSY, Bytes.EMPTY));
+        }
+    }
+
+    /** Responds on another thread. The caller's slot is released when that has ended, or cannot start. */
+    private void startResponse(QueryMessage query) {
+        boolean isStarted = false;
+        try {
             threads.execute(() -> {
                 try {
-                    send(signed(respondTo(message)));
+                    send(signed(respondTo(query)));
                 } finally {
                     slots.release();
                 }
             });
-        } else {
-            send(message.response(Kind.BUSY, Bytes.EMPTY));
+            isStarted = true;
+        } finally {
+            if (!isStarted) {
+                slots.release();
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.dunlin.node.state.queries;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.background.ErrorLog;
@@ -27,15 +28,23 @@ class PeerQueriesTest {
     private final Queue<Runnable> handlers = new ArrayDeque<>();
     private final List<Bytes> sent = new ArrayList<>();
     private final ErrorLog errors = new ErrorLog("test");
+    private boolean hasThreads = true;
     private final PeerQueries a = node("a", "a");
     private final PeerQueries b = node("b", "b");
 
     private PeerQueries node(String name, String signer) {
         var node = new PeerQueries(
-                name, this::deliver, new DigestAuthenticator(signer, Set.of()), new Random(1), handlers::add, errors);
+                name, this::deliver, new DigestAuthenticator(signer, Set.of()), new Random(1), this::start, errors);
         node.handle(Topic.FLOWS, (from, query) -> Bytes.utf8(from + " asked " + query.text()));
         nodes.putIfAbsent(name, node);
         return node;
+    }
+
+    private void start(Runnable handler) {
+        if (!hasThreads) {
+            throw new OutOfMemoryError("unable to create native thread");
+        }
+        handlers.add(handler);
     }
 
     private void deliver(String to, Bytes message) {
@@ -141,5 +150,15 @@ class PeerQueriesTest {
                 .failsWithin(LONG)
                 .withThrowableThat()
                 .withCauseInstanceOf(TimeoutException.class);
+    }
+
+    @Test
+    void aQueryThatGetsNoThreadFreesItsSlot() {
+        hasThreads = false;
+        for (int i = 0; i < PeerQueries.MAX_RUNNING; i++) {
+            assertThatThrownBy(() -> ask(a, "b", Topic.FLOWS)).isInstanceOf(OutOfMemoryError.class);
+        }
+        hasThreads = true;
+        assertThat(ask(a, "b", Topic.FLOWS)).isCompletedWithValue(Bytes.utf8("a asked why"));
     }
 }
