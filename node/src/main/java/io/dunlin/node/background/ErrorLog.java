@@ -62,7 +62,8 @@ public final class ErrorLog {
     public void record(String subject, Throwable error) {
         try {
             write(subject, error, false);
-        } catch (VirtualMachineError | LinkageError e) { // A full heap can leave the logging backend unusable.
+        } catch (VirtualMachineError | LinkageError e) {
+            // The callers are handlers that must complete, even if a full heap has left the logging backend unusable.
             unrecordedCount.incrementAndGet();
         }
     }
@@ -91,6 +92,16 @@ public final class ErrorLog {
             LOG.debug("node {}: {}", node, subject, error);
         } else if (first) {
             LOG.warn("node {}: {}", node, subject, error);
+        }
+    }
+
+    /** Ends the problem of a subject whose operation works again. Its failures stay counted. */
+    public void recordSuccess(String subject) {
+        long past = nanoClock.getAsLong() - ACTIVE_WINDOW.toNanos();
+        synchronized (failures) {
+            failures.replaceAll((_, each) -> each.subject().equals(subject) && each.nanos() - past > 0
+                    ? new Failure(subject, each.cause(), each.count(), past, each.isSupervised())
+                    : each);
         }
     }
 

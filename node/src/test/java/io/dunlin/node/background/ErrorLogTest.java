@@ -23,6 +23,17 @@ class ErrorLogTest {
     }
 
     @Test
+    void aSuccessEndsTheProblemOfItsSubjectAndKeepsTheCount() {
+        for (int i = 0; i < 2; i++) {
+            errors.record("disk", new IOException("full"));
+            errors.record("port", new IOException("taken"));
+        }
+        errors.recordSuccess("disk");
+        assertThat(errors.current()).containsOnlyKeys("port");
+        assertThat(errors.snapshot()).containsEntry("disk: java.io.IOException: full", 2L);
+    }
+
+    @Test
     void aConditionIsCurrentUntilItIsCleared() {
         errors.raise("disk", "full");
         now += Duration.ofDays(1).toNanos();

@@ -154,12 +154,14 @@ public final class PathProber implements ProbeStage.Prober {
         var watch = new UnderlayWatch(
                 env.dataPath(), expectedMtu, underlay, change -> LOG.warn("node {}: {}", name, change));
         agent.repeat(UnderlayWatch.POLL_INTERVAL, () -> {
+            String subject = "listing the host's interfaces";
             try {
                 if (watchesAddress) {
                     watch.poll();
                 }
+                env.errors().recordSuccess(subject);
             } catch (SocketException e) {
-                env.errors().record("listing the host's interfaces", e);
+                env.errors().record(subject, e);
             }
         });
     }
