@@ -87,6 +87,7 @@ final class HealthMonitor {
             if (Supervisor.isOutOfMemory(e)) {
                 throw e; // The loop restarts, and reports the health again.
             }
+            // The listener gets each state only once, and its failure is no fault of the node.
             LOG.error("node {}: a health listener has failed", attached.node().name(), e);
         }
     }

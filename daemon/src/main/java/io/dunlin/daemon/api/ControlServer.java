@@ -184,6 +184,7 @@ public final class ControlServer implements AutoCloseable {
                         HttpStatus.INTERNAL_SERVER_ERROR,
                         OneLine.of(e)); // If the client has disconnected, sending the error fails as well.
             } catch (RuntimeException | VirtualMachineError e) {
+                // Each request gets a reply, so that a client can tell a failure from a daemon that has stopped.
                 errors.record(activity, e);
                 client.sendError(
                         HttpStatus.INTERNAL_SERVER_ERROR,

@@ -59,7 +59,7 @@ public final class Agent<M> {
         if (inbox.offer(message) && isReading.compareAndSet(false, true)) {
             try {
                 execute(this::read);
-            } catch (OutOfMemoryError | InternalError e) {
+            } catch (Error e) {
                 isReading.set(false); // Otherwise no later message would start a read either.
                 throw e;
             }
@@ -122,8 +122,8 @@ public final class Agent<M> {
                     paced.adjust();
                 }
             }
-            // catch everything, because an uncaught exception would cancel a periodic task
         } catch (RuntimeException | Error e) {
+            // The executor would cancel a periodic task, and hide the failure in its future.
             errors.record(name, e);
         }
     }

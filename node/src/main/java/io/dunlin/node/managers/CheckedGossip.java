@@ -27,12 +27,14 @@ public final class CheckedGossip {
     private final Consumer<Allocations> onAllocations;
     private final BiConsumer<String, String> onRejected;
     private final LongSupplier nanoClock;
-    private final ErrorLog errors;
     private final AllocationFilter filter;
     private final Flag wakeup = new Flag();
     private final AtomicBoolean isUpdated = new AtomicBoolean();
     private final Runnable unwatch;
     private final Loop loop;
+
+    /** Whether a step has failed to apply new allocations, so that the next must repeat that. Confined to the loop. */
+    private boolean isApplying;
 
     private CheckedGossip(
             String self,
@@ -47,7 +49,6 @@ public final class CheckedGossip {
         this.onAllocations = onAllocations;
         this.onRejected = onRejected;
         this.nanoClock = nanoClock;
-        this.errors = errors;
         Allocations stored = managers.allocations();
         this.filter = new AllocationFilter(self, stored, new NodeRecordSigner(managers.authenticator()));
         onAllocations.accept(stored);
@@ -101,23 +102,22 @@ public final class CheckedGossip {
     }
 
     private boolean step() throws InterruptedException {
-        wakeup.awaitAndClear(hasUnreported() ? REPORT_INTERVAL.toNanos() : Long.MAX_VALUE);
+        if (!isApplying) {
+            wakeup.awaitAndClear(hasUnreported() ? REPORT_INTERVAL.toNanos() : Long.MAX_VALUE);
+        }
         recheck();
         return true;
     }
 
     private synchronized void recheck() {
-        try {
-            if (isUpdated.getAndSet(false)) {
-                Allocations latest = managers.allocations();
-                onAllocations.accept(latest);
-                deliver(filter.update(latest, nanoClock.getAsLong()));
-            }
-            filter.report(nanoClock.getAsLong(), onRejected);
-            // keep the thread alive, because otherwise later allocation changes would never be applied
-        } catch (RuntimeException | Error e) {
-            errors.record("checking gossip against the managers' allocations", e);
+        isApplying |= isUpdated.getAndSet(false);
+        if (isApplying) {
+            Allocations latest = managers.allocations();
+            onAllocations.accept(latest);
+            deliver(filter.update(latest, nanoClock.getAsLong()));
+            isApplying = false;
         }
+        filter.report(nanoClock.getAsLong(), onRejected);
     }
 
     /** Stops the thread without waiting for it. Idempotent. */

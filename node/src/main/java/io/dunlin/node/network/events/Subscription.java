@@ -47,10 +47,16 @@ final class Subscription {
     private boolean step() throws InterruptedException {
         ClusterDiff state = takeInitial();
         if (state != null) {
-            deliver(state);
-            call(ClusterListener::initialized);
+            try {
+                state.describe(this::call);
+            } finally {
+                call(ClusterListener::initialized); // The application may be waiting for it.
+            }
         }
-        deliver(take());
+        ClusterDiff diff = take();
+        if (diff != null) {
+            diff.describe(this::call);
+        }
         return !isClosed;
     }
 
@@ -68,16 +74,6 @@ final class Subscription {
         return queue.poll();
     }
 
-    private void deliver(@Nullable ClusterDiff diff) {
-        try {
-            if (diff != null) {
-                diff.describe(this::call);
-            }
-        } catch (VirtualMachineError e) {
-            errors.record("cluster events were lost", e);
-        }
-    }
-
     private void call(Consumer<ClusterListener> event) {
         if (isClosed) {
             return;
@@ -85,7 +81,9 @@ final class Subscription {
         var _ = Thread.interrupted(); // An interrupt that one call has left behind must not fail the next.
         try {
             event.accept(listener);
-        } catch (Throwable e) { // Other JVM languages throw checked exceptions without declaring them.
+        } catch (Throwable e) {
+            // The rest of the difference must still be delivered. Other JVM languages throw undeclared checked
+            // exceptions.
             errors.record("a cluster listener failed", e);
         }
     }

@@ -141,7 +141,8 @@ public final class BulkLinks implements AutoCloseable {
                 sockets = new TcpDescriptors();
                 host.watch(sockets);
             }
-        } catch (IOException | OutOfMemoryError | InternalError e) {
+        } catch (IOException | Error e) {
+            // Descriptors that the worker does not watch must not be used for the next link.
             close();
             report("cannot open a bulk link: " + e);
         }
@@ -212,7 +213,8 @@ public final class BulkLinks implements AutoCloseable {
                 if (link.socket() == socket) {
                     link.onReady(batch);
                 }
-            } catch (IOException | OutOfMemoryError | InternalError e) {
+            } catch (IOException | Error e) {
+                // A frame may be half read or half written, so the stream cannot continue.
                 link.end(e);
             }
         }

@@ -210,6 +210,7 @@ final class Worker implements AutoCloseable {
             }
             return true;
         } catch (IOException | RuntimeException | Error e) {
+            // The duty serves all sockets of the node, so its failure must not reach the application's call.
             errors.record("worker", e);
             return false;
         } finally {
@@ -340,6 +341,7 @@ final class Worker implements AutoCloseable {
         }
     }
 
+    /** Runs a duty. Failures are caught, so that a failing source cannot starve those behind it. */
     private void run(Poller.Duty duty, long now) {
         try {
             busyPolling.onPackets(duty, duty.run(now), now);

@@ -112,6 +112,7 @@ public final class WorkerLoop implements EventLoop {
                     handler.ready();
                 }
             } catch (RuntimeException | Error e) {
+                // All published ports are one source of the worker, which one connection must not fail.
                 errors.record(DESCRIPTION, e);
             }
         }

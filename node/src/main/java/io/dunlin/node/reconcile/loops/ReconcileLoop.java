@@ -84,6 +84,7 @@ public final class ReconcileLoop implements AutoCloseable {
                 progress.tried().complete(null);
                 return delay;
             } catch (RuntimeException | Error e) {
+                // Callers wait for these futures, and must learn of the failure.
                 failure = e;
                 progress.settled().completeExceptionally(e);
                 progress.tried().completeExceptionally(e);

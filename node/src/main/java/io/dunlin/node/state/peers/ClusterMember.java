@@ -232,8 +232,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Delivers a batch of gossip updates. Exceptions are logged rather than propagated, because the node would receive
-     * no further updates if the dispatcher thread died.
+     * Delivers a batch of gossip updates. A batch that fails with a bug is dropped, because the dispatcher would otherwise
+     * repeat it forever, and the node would receive no further updates.
      */
     private void deliver(Consumer<List<Update>> learn) {
         try {

@@ -108,8 +108,9 @@ public final class HealthChecks {
             do {
                 try {
                     probeOnce();
-                    // a local error, such as running out of memory, does not count as a failed probe
                 } catch (RuntimeException | Error e) {
+                    // The count of due probes must fall, or no probe would start again. A local error is no failed
+                    // probe.
                     errors.record(SUBJECT, e);
                 }
             } while (due.decrementAndGet() > 0);

@@ -118,4 +118,16 @@ class WorkerLoopTest {
         assertThat(loop.call(() -> true)).isTrue();
         assertThatThrownBy(() -> alwaysReady(() -> {})).hasMessage("the node is shutting down");
     }
+
+    @Test
+    void aTaskThatFailsDoesNotAffectTheNext() throws Exception {
+        var ran = new CountDownLatch(1);
+        loop.execute(() -> {
+            throw new IllegalStateException("a task's doing");
+        });
+        loop.execute(ran::countDown);
+        ran.await();
+        assertThat(errors.snapshot())
+                .containsOnlyKeys("published ports: java.lang.IllegalStateException: a task's doing");
+    }
 }

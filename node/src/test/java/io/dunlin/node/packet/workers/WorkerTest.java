@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.workers;
 
+import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,7 +15,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -159,5 +162,25 @@ class WorkerTest {
         worker.close();
         worker.post(() -> errors.record("after the end", new AssertionError()));
         assertThat(errors.snapshot()).hasSize(1);
+    }
+
+    @Test
+    void outlivesAFailureOfTheCycleItself() throws Exception {
+        var errors = new ErrorLog("test");
+        var failsNext = new AtomicBoolean();
+        LongSupplier clock = () -> {
+            if (failsNext.getAndSet(false)) {
+                throw new IllegalStateException("the clock's doing");
+            }
+            return System.nanoTime();
+        };
+        try (var worker = new Worker("test", new NioPoller(), clock, List.of(), errors)) {
+            worker.start();
+            worker.post(() -> failsNext.set(true));
+            await(() -> !errors.snapshot().isEmpty());
+            assertThat(errors.snapshot())
+                    .containsOnlyKeys("worker: java.lang.IllegalStateException: the clock's doing");
+            assertThat(worker.call(() -> true)).isTrue();
+        }
     }
 }

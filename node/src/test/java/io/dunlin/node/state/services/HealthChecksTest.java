@@ -29,7 +29,8 @@ class HealthChecksTest {
     private final ManualExecutor time = new ManualExecutor();
     private final ErrorLog errors = new ErrorLog("host1");
     private final Deque<Runnable> probes = new ArrayDeque<>();
-    private final HealthChecks checks = new HealthChecks(new Object(), time, probes::add, errors);
+    private boolean hasThreads = true;
+    private final HealthChecks checks = new HealthChecks(new Object(), time, this::start, errors);
     private final Scripted web = new Scripted();
 
     /** An executor that runs periodic tasks when the test advances the clock. */
@@ -84,6 +85,13 @@ class HealthChecksTest {
         }
     }
 
+    private void start(Runnable probe) {
+        if (!hasThreads) {
+            throw new OutOfMemoryError("unable to create native thread");
+        }
+        probes.add(probe);
+    }
+
     @AfterEach
     void stop() {
         checks.stop();
@@ -130,6 +138,16 @@ class HealthChecksTest {
         web.serves = true;
         advanceTo(35_000);
         assertThat(web.found).endsWith(false, true);
+    }
+
+    @Test
+    void probingContinuesAfterAProbeGotNoThread() {
+        checks.update(Map.of(web, CHECK));
+        hasThreads = false;
+        advanceTo(0);
+        hasThreads = true;
+        advanceTo(5_000);
+        assertThat(web.found).containsExactly(true);
     }
 
     @Test

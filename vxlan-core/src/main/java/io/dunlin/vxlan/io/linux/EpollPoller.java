@@ -111,7 +111,7 @@ public final class EpollPoller implements Poller {
         try {
             poller.watch(wakeUp, EpollCalls.EPOLLIN | EpollCalls.EPOLLET, WAKE_UP);
             return poller;
-        } catch (Throwable t) {
+        } catch (Throwable t) { // No descriptor may leak.
             poller.close();
             throw t;
         }

@@ -158,7 +158,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
                 sending.release();
             }
             return List.copyOf(sockets);
-        } catch (Throwable t) {
+        } catch (Throwable t) { // No descriptor may leak.
             receiving.forEach(FileCalls::close);
             sockets.forEach(LinuxUdpSocket::close);
             throw t;

@@ -90,7 +90,7 @@ public final class SctpSocket implements Pollable, AutoCloseable {
             }
             check(bound, "bind", text);
             return new SctpSocket(address, socket);
-        } catch (Throwable t) {
+        } catch (Throwable t) { // No descriptor may leak.
             FileCalls.close(socket);
             throw t;
         }

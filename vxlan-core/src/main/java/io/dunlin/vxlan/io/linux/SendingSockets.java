@@ -39,7 +39,7 @@ final class SendingSockets {
                 descriptors[opened] = UdpDescriptors.openSending(state, address, ports);
             }
             return new SendingSockets(descriptors, workers);
-        } catch (Throwable t) {
+        } catch (Throwable t) { // No descriptor may leak.
             Arrays.stream(descriptors, 0, opened).forEach(FileCalls::close);
             throw t;
         }

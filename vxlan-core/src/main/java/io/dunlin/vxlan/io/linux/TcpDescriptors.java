@@ -118,7 +118,7 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
                 throw new BindException(new LinuxException("bind", Sockaddr.text(address), -result).getMessage());
             }
             return socket;
-        } catch (Throwable t) {
+        } catch (Throwable t) { // No descriptor may leak.
             FileCalls.close(socket);
             throw t;
         }
@@ -147,7 +147,7 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
                 check(result, "connect", Sockaddr.text(to));
             }
             return socket;
-        } catch (Throwable t) {
+        } catch (Throwable t) { // No descriptor may leak.
             FileCalls.close(socket);
             throw t;
         }

@@ -295,7 +295,7 @@ public final class TunBuilder {
         try {
             step.apply(device);
             return device;
-        } catch (Throwable t) {
+        } catch (Throwable t) { // No descriptor may leak.
             if (owner != null && device.isResumed()) {
                 device.keep(); // Its workload is still using it.
             }

@@ -210,7 +210,7 @@ public final class TunDevice implements PacketDevice {
             while (all.size() < queues) {
                 all.add(openQueue(all.getFirst().createdAs, kind, name, namespace, requested));
             }
-        } catch (Throwable t) {
+        } catch (Throwable t) { // No descriptor may leak.
             all.forEach(TunDevice::closeDescriptor);
             throw t;
         }
@@ -239,7 +239,7 @@ public final class TunDevice implements PacketDevice {
                     enabled != Offloads.NONE && KernelRelease.here().isAtLeast(6, 3);
             return new TunDevice(
                     descriptor, CValues.string(request), name, namespace, headers, enabled, supportsBigTcp);
-        } catch (Throwable t) {
+        } catch (Throwable t) { // No descriptor may leak.
             FileCalls.close(descriptor);
             throw t;
         }

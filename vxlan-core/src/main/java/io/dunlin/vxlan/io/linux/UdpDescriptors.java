@@ -48,7 +48,7 @@ final class UdpDescriptors {
                 setsockopt(state, socket, IPPROTO_UDP, UDP_NO_CHECK6_RX, 1);
             }
             return socket;
-        } catch (Throwable t) {
+        } catch (Throwable t) { // No descriptor may leak.
             FileCalls.close(socket);
             throw t;
         }
@@ -74,7 +74,7 @@ final class UdpDescriptors {
             // The kernel rounds this size up to its minimum receive buffer size, which holds one or two packets.
             setsockopt(state, socket, SOL_SOCKET, SO_RCVBUF, 0);
             return socket;
-        } catch (Throwable t) {
+        } catch (Throwable t) { // No descriptor may leak.
             FileCalls.close(socket);
             throw t;
         }
@@ -181,7 +181,7 @@ final class UdpDescriptors {
             Sockaddr.putAddress(name, 0, family, address.high(), address.low());
             check(bind(state, socket, name.segment(), Sockaddr.length(family)), "bind", text);
             return socket;
-        } catch (Throwable t) {
+        } catch (Throwable t) { // No descriptor may leak.
             FileCalls.close(socket);
             throw t;
         }

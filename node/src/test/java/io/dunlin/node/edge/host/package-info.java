@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.edge.host;
+
+import org.jspecify.annotations.NullMarked;
