@@ -144,9 +144,8 @@ public final class Gossip implements AutoCloseable {
                 thread.run(() -> gossip.protocol.join(addresses(config.seeds()), gossip::logFailedSeeds));
             }
             return gossip;
-        } catch (IOException
-                | RuntimeException
-                | Error e) { // The caller gets nothing to close, so the thread must end here.
+        } catch (IOException | RuntimeException | Error e) {
+            // The caller gets nothing to close, so the thread must end here.
             thread.close();
             throw e;
         }

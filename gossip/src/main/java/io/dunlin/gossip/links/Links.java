@@ -104,9 +104,8 @@ public final class Links implements AutoCloseable {
                 started.server.listenWithTls(settings.tlsListen(), random);
             }
             return started;
-        } catch (IOException
-                | RuntimeException
-                | Error e) { // The caller gets nothing to close, so the thread must end here.
+        } catch (IOException | RuntimeException | Error e) {
+            // The caller gets nothing to close, so the thread must end here.
             loop.shutdown();
             loop.awaitTermination();
             throw e;
@@ -154,23 +153,24 @@ public final class Links implements AutoCloseable {
             return;
         }
         try {
-            Thread thread = Thread.ofPlatform()
-                    .daemon()
-                    .name("dunlin-link-dial")
-                    .unstarted(() -> {
-                        try {
-                            connect(targets, expectedName, timeout, result);
-                        } catch (IOException
-                                | RuntimeException
-                                | Error e) { // Only its result frees the place of a dial.
-                            result.completeExceptionally(failure(targets.toString(), e));
-                        }
-                    });
+            Runnable dial = () -> connectOrFail(targets, expectedName, timeout, result);
+            Thread thread =
+                    Thread.ofPlatform().daemon().name("dunlin-link-dial").unstarted(dial);
             dials.put(thread, result);
             var _ = result.whenComplete((_, _) -> dials.remove(thread));
             thread.start();
         } catch (Error e) {
             // No thread can start, and only its result frees the place of a dial.
+            result.completeExceptionally(failure(targets.toString(), e));
+        }
+    }
+
+    private void connectOrFail(
+            List<HostPort> targets, @Nullable String expectedName, Duration timeout, CompletableFuture<Link> result) {
+        try {
+            connect(targets, expectedName, timeout, result);
+        } catch (IOException | RuntimeException | Error e) {
+            // Only its result frees the place of a dial.
             result.completeExceptionally(failure(targets.toString(), e));
         }
     }

@@ -141,8 +141,8 @@ final class InboundStream implements PeerStreams.Stream, StreamMemory {
             }
         } catch (IOException e) { // caused by the peer, so not reported as a bug
             close();
-        } catch (RuntimeException
-                | Error e) { // A message may be half read, so the stream must end and return its memory.
+        } catch (RuntimeException | Error e) {
+            // A message may be half read, so the stream must end and return its memory.
             close();
             shared.faults().report("a stream", e);
         }

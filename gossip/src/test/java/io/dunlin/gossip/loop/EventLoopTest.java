@@ -159,14 +159,16 @@ class EventLoopTest {
     }
 
     @Test
-    void theLastTasksRunEvenIfOneFailsAndTheLogIsUnusable() {
+    void theLastTasksRunEvenIfOthersFailAndTheLogIsUnusable() {
         loop.reportTo((_, _) -> {
             throw new NoClassDefFoundError("as asked for by a test");
         });
         loop.execute(() -> {
-            loop.execute(() -> {
-                throw new AssertionError("as asked for by a test");
-            });
+            for (int i = 0; i < 2; i++) { // The second follows the last iteration, if the first ends that.
+                loop.execute(() -> {
+                    throw new AssertionError("as asked for by a test");
+                });
+            }
             loop.execute(() -> done.complete(true));
             loop.shutdown();
         });

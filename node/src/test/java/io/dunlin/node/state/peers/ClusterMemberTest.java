@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class ClusterMemberTest {
@@ -25,6 +26,7 @@ class ClusterMemberTest {
     @Test
     void keepsProcessingAfterAFailedBatch() throws IOException, InterruptedException {
         var wrong = new CountDownLatch(1);
+        var poison = new AtomicReference<ClusterMember.Update>();
         var heard = new CountDownLatch(1);
         var config = GossipConfig.named("n").listen("127.0.0.1:0").profile(Profile.local());
         var self = new NodeRecord(4789, List.of(IpAddress.parse("127.0.0.1")));
@@ -35,6 +37,9 @@ class ClusterMemberTest {
                 new NodeRecordSigner(PeerAuthenticator.NONE),
                 batch -> {
                     if (wrong.getCount() > 0) {
+                        poison.set(batch.getFirst());
+                    }
+                    if (batch.contains(poison.get())) {
                         wrong.countDown();
                         throw new IllegalStateException("a batch that goes wrong");
                     }
