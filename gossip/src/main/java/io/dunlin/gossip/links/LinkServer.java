@@ -10,6 +10,7 @@ import io.dunlin.gossip.links.streams.Splice;
 import io.dunlin.gossip.links.streams.TcpStream;
 import io.dunlin.gossip.links.streams.TlsEngines;
 import io.dunlin.gossip.links.streams.TlsStream;
+import io.dunlin.gossip.log.Failures;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.HostPort;
@@ -152,7 +153,7 @@ public final class LinkServer {
         } catch (IOException | Error e) {
             // No thread serves the connection, so it must give up its place among the unproven ones.
             unproven.refuse(channel, LinkCounter.NOT_ACCEPTED);
-            if (e instanceof Error error && !EventLoop.isOutOfMemory(error)) {
+            if (e instanceof Error error && !Failures.isOutOfMemory(error)) {
                 throw error;
             }
             LOG.debug("could not accept a link", e);

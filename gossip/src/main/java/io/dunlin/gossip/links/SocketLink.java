@@ -9,8 +9,8 @@ import io.dunlin.gossip.links.protocol.KeyProofs;
 import io.dunlin.gossip.links.streams.SocketStream;
 import io.dunlin.gossip.links.streams.TcpStream;
 import io.dunlin.gossip.links.streams.TlsStream;
+import io.dunlin.gossip.log.Failures;
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.HostPort;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -311,7 +311,7 @@ final class SocketLink implements Link {
             abort(Objects.requireNonNullElse(failure.getMessage(), "the connection was closed"));
         } else {
             abort("internal error: " + failure);
-            String remedy = EventLoop.isOutOfMemory(failure) ? "the heap is full" : "please report this bug";
+            String remedy = Failures.isOutOfMemory(failure) ? "the heap is full" : "please report this bug";
             LOG.error("the {} has failed: {}", this, remedy, failure);
         }
     }

@@ -1,5 +1,6 @@
 package io.dunlin.gossip.loop;
 
+import io.dunlin.gossip.log.Failures;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.Clock.Timer;
 import java.io.IOException;
@@ -74,7 +75,7 @@ public final class EventLoop implements Executor {
     static {
         // Resolving a class can need memory, so the failure path resolves its classes now.
         LockSupport.parkNanos(0);
-        var _ = isOutOfMemory(new IllegalStateException(new IllegalStateException()));
+        var _ = Failures.isOutOfMemory(new IllegalStateException(new IllegalStateException()));
     }
 
     /** Serves one channel. */
@@ -105,14 +106,6 @@ public final class EventLoop implements Executor {
             throw e;
         }
         return loop;
-    }
-
-    /**
-     * Returns whether a failure is an {@link OutOfMemoryError}, or directly wraps one. The JDK wraps it in an
-     * {@link InternalError} if the heap is full when a lambda expression is first evaluated.
-     */
-    public static boolean isOutOfMemory(Throwable failure) {
-        return failure instanceof OutOfMemoryError || failure.getCause() instanceof OutOfMemoryError;
     }
 
     /** Passes each further failure, with the name of the thread, to the owner's log instead of logging it. */
@@ -289,7 +282,7 @@ public final class EventLoop implements Executor {
             timer.run();
         } catch (Throwable e) {
             // A periodic task would end for good without a successor.
-            if (!hasScheduled && isOutOfMemory(e)) {
+            if (!hasScheduled && Failures.isOutOfMemory(e)) {
                 timers.retry(timer, elapsedNanos() + FAILURE_PAUSE_NANOS);
             }
             report(e);

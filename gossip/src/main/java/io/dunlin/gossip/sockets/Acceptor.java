@@ -1,5 +1,6 @@
 package io.dunlin.gossip.sockets;
 
+import io.dunlin.gossip.log.Failures;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.TransportCounter;
 import java.io.IOException;
@@ -61,7 +62,7 @@ final class Acceptor {
                 }
             });
             key.interestOps(0);
-            if (e instanceof Error error && !EventLoop.isOutOfMemory(error)) {
+            if (e instanceof Error error && !Failures.isOutOfMemory(error)) {
                 throw error;
             }
         }

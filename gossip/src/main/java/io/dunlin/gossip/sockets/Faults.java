@@ -1,5 +1,6 @@
 package io.dunlin.gossip.sockets;
 
+import io.dunlin.gossip.log.Failures;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.TransportCounter;
@@ -41,7 +42,7 @@ final class Faults {
         long now = loop.nanoTime();
         if (now - nextLogNanos >= 0) {
             nextLogNanos = now + LOG_INTERVAL_NANOS;
-            String remedy = EventLoop.isOutOfMemory(failure) ? "the heap is full" : "please report this bug";
+            String remedy = Failures.isOutOfMemory(failure) ? "the heap is full" : "please report this bug";
             LOG.error("gossip failed while handling {} from a peer: {}", what, remedy, failure);
         }
     }

@@ -70,7 +70,7 @@ public final class SocketHosts {
         this.nanoClock = nanoClock;
         this.random = random;
         this.budget = budget;
-        this.supervisor = new Supervisor(System::nanoTime, this::reportIfFirst);
+        this.supervisor = new Supervisor(nanoClock, this::reportIfFirst);
     }
 
     /** Creates the state for stacks whose threads belong to a node's supervisor. Not API. */

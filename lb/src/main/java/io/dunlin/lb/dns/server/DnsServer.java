@@ -53,7 +53,7 @@ public final class DnsServer implements AutoCloseable {
     private final LongSupplier nanoClock;
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isZoneFailing = new AtomicBoolean();
-    private final Supervisor supervisor = new Supervisor(System::nanoTime, DnsServer::report);
+    private final Supervisor supervisor;
     private volatile boolean isClosed;
 
     private DnsServer(
@@ -67,6 +67,7 @@ public final class DnsServer implements AutoCloseable {
         this.zone = zone;
         this.forwarder = forwarder;
         this.nanoClock = nanoClock;
+        this.supervisor = new Supervisor(nanoClock, DnsServer::report);
     }
 
     /**
