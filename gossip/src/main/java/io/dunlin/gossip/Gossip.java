@@ -145,6 +145,7 @@ public final class Gossip implements AutoCloseable {
             }
             return gossip;
         } catch (IOException | RuntimeException | Error e) {
+            // The caller gets nothing to close, so the thread must end here.
             thread.close();
             throw e;
         }

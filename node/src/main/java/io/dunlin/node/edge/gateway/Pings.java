@@ -54,6 +54,7 @@ final class Pings {
             client.onPingRefused();
             return;
         }
+        boolean isStarted = false;
         try {
             threads.execute(() -> {
                 try {
@@ -65,9 +66,13 @@ final class Pings {
                     client.pings().release();
                 }
             });
-        } catch (RejectedExecutionException e) {
+            isStarted = true;
+        } catch (RejectedExecutionException _) {
             client.onPingRefused();
-            client.pings().release();
+        } finally {
+            if (!isStarted) {
+                client.pings().release();
+            }
         }
     }
 

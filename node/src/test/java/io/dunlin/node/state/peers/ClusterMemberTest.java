@@ -19,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class ClusterMemberTest {
@@ -39,6 +40,7 @@ class ClusterMemberTest {
     @Test
     void keepsProcessingAfterAFailedBatch() throws IOException, InterruptedException {
         var wrong = new CountDownLatch(1);
+        var poison = new AtomicReference<ClusterMember.Update>();
         var heard = new CountDownLatch(1);
         var config = GossipConfig.named("n").listen("127.0.0.1:0").profile(Profile.local());
         var self = new NodeRecord(4789, List.of(IpAddress.parse("127.0.0.1")));
@@ -49,6 +51,9 @@ class ClusterMemberTest {
                 new NodeRecordSigner(PeerAuthenticator.NONE),
                 batch -> {
                     if (wrong.getCount() > 0) {
+                        poison.set(batch.getFirst());
+                    }
+                    if (batch.contains(poison.get())) {
                         wrong.countDown();
                         throw new IllegalStateException("a batch that goes wrong");
                     }
