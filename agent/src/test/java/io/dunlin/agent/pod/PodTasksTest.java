@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class PodTasksTest {
-    private final Supervisor supervisor = new Supervisor(System::nanoTime, (_, _) -> {});
+    private final Supervisor supervisor = new Supervisor(
+            System::nanoTime, (_, _) -> {}, Thread.ofPlatform().daemon().factory());
     private final Semaphore hook = new Semaphore(0);
     private final Semaphore probes = new Semaphore(0);
 

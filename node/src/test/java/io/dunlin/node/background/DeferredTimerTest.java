@@ -3,12 +3,13 @@ package io.dunlin.node.background;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.node.Problem;
-import io.dunlin.testkit.ThreadShortage;
 import io.dunlin.vxlan.threads.Supervisor;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,20 +39,26 @@ class DeferredTimerTest {
     @Test
     void aTimerWhoseThreadCannotStartIsAProblemAndRunsItsTasksLater() throws Exception {
         supervisor.include(included);
-        try (var shortage = new ThreadShortage()) {
-            tick();
-            shortage.begin();
-            Future<String> task = late.submit(() -> "ran");
-            tick();
-            assertThat(Supervision.problems(supervisor))
-                    .extracting(Problem::subject)
-                    .containsExactly("thread late");
+        var isShort = new AtomicBoolean(true);
+        ThreadFactory threads = late.getThreadFactory();
+        late.setThreadFactory(worker -> {
+            Thread thread = threads.newThread(worker);
+            if (thread != null && isShort.get()) {
+                throw new OutOfMemoryError("unable to create native thread: simulated by the test");
+            }
+            return thread;
+        });
 
-            shortage.end();
-            tick();
+        Future<String> task = late.submit(() -> "ran");
+        tick();
+        assertThat(Supervision.problems(supervisor))
+                .extracting(Problem::subject)
+                .containsExactly("thread late");
 
-            assertThat(task.get()).isEqualTo("ran");
-            assertThat(Supervision.problems(supervisor)).isEmpty();
-        }
+        isShort.set(false);
+        tick();
+
+        assertThat(task.get()).isEqualTo("ran");
+        assertThat(Supervision.problems(supervisor)).isEmpty();
     }
 }

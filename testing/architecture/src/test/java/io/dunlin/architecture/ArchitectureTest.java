@@ -327,6 +327,7 @@ class ArchitectureTest {
                                 "io.dunlin.vxlan.wire..",
                                 "io.dunlin.vxlan.packet..",
                                 "io.dunlin.vxlan.host",
+                                "io.dunlin.vxlan.threads",
                                 "org.bouncycastle.crypto..")
                         .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);

@@ -60,21 +60,14 @@ class ThreadsArchitectureTest {
 
     private static final String AWAITED = "the caller waits for the thread, and gets its failure";
     private static final String PER_REQUEST = "a thread serves one request, and its failure affects only that";
-    private static final String STANDALONE =
-            "the class is also used without a node, and its loop survives failures itself";
     private static final String WARM_UP = "the node works without a warm-up";
 
     private static final Map<String, String> EXCEPTIONS = Map.ofEntries(
             entry("vxlan.io.linux.MountNamespace", AWAITED),
             entry("vxlan.io.linux.NetworkNamespace", AWAITED),
-            entry("ipsec.endpoint.EspEndpoint", STANDALONE),
-            entry("lb.dns.server.DnsServer", STANDALONE),
             entry("lb.dns.upstream.Forwarder", PER_REQUEST),
             entry("tcp.sockets.NeighborCheck", PER_REQUEST),
-            entry("tcp.sockets.SocketCleaner", STANDALONE),
-            entry("tcp.sockets.TimerThread", STANDALONE),
             entry("nio.async.HandlerThreads", "the threads run the application's completion handlers"),
-            entry("nio.async.Poller", STANDALONE),
             entry("node.background.NodeClosing", "the thread must keep the JVM alive while it closes the node"),
             entry("node.diagnosis.explain.Explainer", AWAITED),
             entry("node.diagnosis.explain.PublishedPortCheck", AWAITED),
@@ -86,9 +79,6 @@ class ThreadsArchitectureTest {
             entry("node.packet.workers.DataPaths", AWAITED),
             entry("node.state.keys.KeyWarmUp", WARM_UP),
             entry("overlay.attach.Member", AWAITED),
-            entry(
-                    "overlay.ready.CheckLoop",
-                    "the thread runs the application's check, and a supervised loop awaits it"),
             entry("overlay.seeds.SeedSearch", AWAITED),
             entry("cluster.manager.AgentQueries", AWAITED),
             entry("cluster.manager.DialBack", AWAITED),

@@ -43,7 +43,7 @@ public final class Supervisor {
      * @param log receives each failure with the name of its thread. It may throw while the heap is full
      */
     public Supervisor(LongSupplier nanoClock, BiConsumer<String, Throwable> log) {
-        this(nanoClock, log, BlockingThreads.builder().factory());
+        this(nanoClock, log, detached(BlockingThreads.builder()));
     }
 
     /** Creates a supervisor whose threads, except the platform loops and timers, come from a simulation's factory. */
@@ -52,6 +52,11 @@ public final class Supervisor {
         this.nanoClock = nanoClock;
         this.log = log;
         var _ = now(); // Linking this call can need memory, which the failure path may not have.
+    }
+
+    /** Any thread of the application may be the first to need one of the node's, which must not retain its values. */
+    private static ThreadFactory detached(Thread.Builder builder) {
+        return builder.inheritInheritableThreadLocals(false).factory();
     }
 
     /** Returns whether a failure is an {@link OutOfMemoryError}, or directly wraps one, as the JDK's own errors may. */
@@ -66,7 +71,7 @@ public final class Supervisor {
 
     /** Returns an unstarted loop on a platform daemon thread, for work that must never wait for a carrier. */
     public Loop platformLoop(String name, Loop.OnFailure policy, Loop.Step step) {
-        return new Loop(this, Thread.ofPlatform().daemon().factory(), name, policy, step);
+        return new Loop(this, detached(Thread.ofPlatform().daemon()), name, policy, step);
     }
 
     /** Returns an executor with one platform thread, which starts with the first task and is replaced if it fails. */

@@ -44,7 +44,10 @@ final class Poller {
         this.supervisor = supervisor;
         this.timers = supervisor.timer("dunlin-nio-timer");
         ThreadFactory supervised = timers.getThreadFactory();
-        timers.setThreadFactory(worker -> HandlerThreads.withSystemLoader(supervised.newThread(worker)));
+        timers.setThreadFactory(worker -> {
+            Thread thread = supervised.newThread(worker);
+            return thread == null ? null : HandlerThreads.withSystemLoader(thread);
+        });
         timers.setKeepAliveTime(IDLE_MILLIS, TimeUnit.MILLISECONDS);
         timers.allowCoreThreadTimeOut(true);
     }

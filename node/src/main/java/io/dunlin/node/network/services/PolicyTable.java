@@ -1,6 +1,5 @@
 package io.dunlin.node.network.services;
 
-import io.dunlin.gossip.PutResult;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.Table;
 import io.dunlin.gossip.log.PrintableLog;
@@ -78,17 +77,12 @@ record PolicyTable(NodeEnvironment env, NodeMembership membership, NetworkState 
 
     @Override
     public void announce(String key, @Nullable Bytes value) {
-        Table table = table().orElse(null);
-        if (table == null) {
-            return;
-        }
-        if (value == null) {
-            var _ = table.remove(key);
-            return;
-        }
-        var _ = table.put(key, value).thenAccept(result -> {
-            if (result instanceof PutResult.Refused(String reason)) {
-                env.errors().record("cannot announce the " + subject(), new IllegalStateException(reason));
+        membership.member().ifPresent(member -> {
+            Table table = member.table(PolicyRecord.TABLE);
+            if (value == null) {
+                member.remove(table, key);
+            } else {
+                member.put(table, key, value);
             }
         });
     }

@@ -1,11 +1,9 @@
 package io.dunlin.node.state.addresses;
 
 import io.dunlin.gossip.Member;
-import io.dunlin.gossip.PutResult;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.Table;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.records.EndpointRecord;
@@ -21,8 +19,6 @@ import java.util.function.Consumer;
 
 /** An {@link AddressCluster} backed by the gossip tables of a {@link ClusterMember}. */
 public final class MemberAddresses implements AddressCluster {
-    private static final PrintableLog LOG = PrintableLog.of(MemberAddresses.class);
-
     private final ClusterMember member;
     private final Table networks;
     private final Table endpoints;
@@ -66,16 +62,12 @@ public final class MemberAddresses implements AddressCluster {
 
     @Override
     public void put(String table, String key, Bytes value) {
-        var _ = member.table(table).put(key, value).thenAccept(answer -> {
-            if (answer instanceof PutResult.Refused(var reason)) {
-                LOG.warn("node {}: cannot announce {} {}: {}", member.config().name(), table, key, reason);
-            }
-        });
+        member.put(member.table(table), key, value);
     }
 
     @Override
     public void remove(String table, String key) {
-        var _ = member.table(table).remove(key);
+        member.remove(member.table(table), key);
     }
 
     @Override
@@ -127,6 +119,6 @@ public final class MemberAddresses implements AddressCluster {
 
     @Override
     public void withdraw(String network) {
-        var _ = networks.remove(network);
+        member.remove(networks, network);
     }
 }

@@ -6,7 +6,6 @@ import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
 import io.dunlin.gossip.Member;
-import io.dunlin.gossip.PutResult;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.Table;
@@ -85,6 +84,7 @@ public final class ClusterMember implements AutoCloseable {
     private final Table services;
     private final BlockingQueue<Update> updates = new LinkedBlockingQueue<>();
     private final Loop dispatcher;
+    private final OwnRows ownRows;
 
     /**
      * The updates that the dispatcher is delivering. They stay here if it runs out of memory, and are delivered again,
@@ -131,6 +131,9 @@ public final class ClusterMember implements AutoCloseable {
         this.nodes = gossip.tables().table(NodeRecord.TABLE);
         this.endpoints = gossip.tables().table(EndpointRecord.TABLE);
         this.services = gossip.tables().table(ServiceRecord.TABLE);
+        this.ownRows = new OwnRows(
+                gossip.config().name(),
+                supervisor.timer("dunlin-refused-rows-" + gossip.config().name()));
         // An application that keeps all carrier threads busy would starve a virtual thread.
         this.dispatcher = supervisor.platformLoop(
                 "dunlin-peer-updates-" + gossip.config().name(), Loop.OnFailure.RESTART, () -> dispatch(learn));
@@ -296,18 +299,16 @@ public final class ClusterMember implements AutoCloseable {
         put(endpoints, RowKey.of(endpoint.vni(), name), endpoint.encode());
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the result only reports whether the announcement existed
     public void withdraw(Vni vni, String name) {
-        endpoints.remove(RowKey.of(vni, name));
+        remove(endpoints, RowKey.of(vni, name));
     }
 
     /** Announces that this node has members of a multicast group, or withdraws that announcement. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the result only reports whether the announcement existed
     public void announce(GroupRecord group, boolean hasMembers) {
         if (hasMembers) {
             put(table(GroupRecord.TABLE), group.key(), group.encode());
         } else {
-            table(GroupRecord.TABLE).remove(group.key());
+            remove(table(GroupRecord.TABLE), group.key());
         }
     }
 
@@ -315,23 +316,18 @@ public final class ClusterMember implements AutoCloseable {
         put(services, service.key(), service.encode());
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the result only reports whether the announcement existed
     public void withdrawService(String key) {
-        services.remove(key);
+        remove(services, key);
     }
 
-    // if gossip rejects the announcement, a warning is logged and the node keeps running
-    @SuppressWarnings("FutureReturnValueIgnored")
-    void put(Table table, String key, Bytes value) {
-        table.put(key, value).thenAccept(answer -> {
-            if (answer instanceof PutResult.Refused(var reason)) {
-                LOG.warn(
-                        "node {}: cannot announce {} to the other nodes: {}",
-                        gossip.config().name(),
-                        key,
-                        reason);
-            }
-        });
+    /** Writes one of this node's rows, now or as soon as the tables have room for it. */
+    public void put(Table table, String key, Bytes value) {
+        ownRows.put(table, key, value);
+    }
+
+    /** Removes a row that {@link #put} has written, or is still trying to write. */
+    public void remove(Table table, String key) {
+        ownRows.remove(table, key);
     }
 
     /** Returns a gossip table for direct access, bypassing the update queue. */
@@ -519,6 +515,7 @@ public final class ClusterMember implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         gossip.close();
+        ownRows.close();
         dispatcher.stop();
     }
 }

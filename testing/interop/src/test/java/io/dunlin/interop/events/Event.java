@@ -42,6 +42,7 @@ enum Event {
                 cluster.replaceFirst();
                 observer.awaitCallsOrProblem("No space left");
             });
+            forgetLostHost(cluster, observer);
         }
     },
 
@@ -82,11 +83,7 @@ enum Event {
                 observer.awaitProblem(SILENCE);
             }
             cluster.replaceFirst();
-            // The hosts of nodes and daemons may be repaired, so a missing one stays a problem for an hour.
-            if (cluster.entrance() == Entrance.NODE || cluster.entrance() == Entrance.DAEMON) {
-                observer.awaitCalls();
-                cluster.skip(Duration.ofHours(1));
-            }
+            forgetLostHost(cluster, observer);
         }
     },
     WRONG_KEY {
@@ -143,6 +140,14 @@ enum Event {
         cluster.second().restart();
         observer.watch(SHORTAGE);
         observer.awaitCallsOrProblem(cause);
+    }
+
+    /** The hosts of nodes and daemons may be repaired, so a missing one stays a problem for an hour. */
+    private static void forgetLostHost(Cluster cluster, Observer observer) {
+        if (cluster.entrance() == Entrance.NODE || cluster.entrance() == Entrance.DAEMON) {
+            observer.awaitCalls();
+            cluster.skip(Duration.ofHours(1));
+        }
     }
 
     private static void changeKey(Cluster cluster, String key) throws Exception {

@@ -142,7 +142,8 @@ final class Observer {
             Optional<List<Problem>> problems = member.problems();
             problems.ifPresentOrElse(
                     sight.problems()::addAll, () -> sight.silent().add(name));
-            if (failure.isPresent() && problems.equals(Optional.of(List.of()))) {
+            if (failure.filter(why -> !why.equals(Workload.UNKNOWN)).isPresent()
+                    && problems.equals(Optional.of(List.of()))) {
                 sight.green().add(name);
             }
             text.append("\n    " + name + ": " + failure.orElse("no failing calls") + "; "

@@ -18,7 +18,9 @@ import javax.net.SocketFactory;
 public final class Workload {
     static final int PORT = 8080;
 
-    private static final String UNKNOWN = "too few calls";
+    /** What a workload reports as its failure while it has seen none. */
+    static final String UNKNOWN = "too few calls";
+
     private static final int TIMEOUT_MILLIS = 2000;
     private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
 

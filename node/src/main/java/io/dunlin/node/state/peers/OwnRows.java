@@ -1,0 +1,81 @@
+package io.dunlin.node.state.peers;
+
+import io.dunlin.gossip.PutResult;
+import io.dunlin.gossip.Table;
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.gossip.wire.Bytes;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Writes a node's own rows, and repeats those that its full tables have refused. The limit therefore stays a problem until
+ * nothing is missing. Thread-safe.
+ */
+final class OwnRows {
+    private static final PrintableLog LOG = PrintableLog.of(OwnRows.class);
+
+    static final Duration RETRY = Duration.ofSeconds(10);
+
+    private final String node;
+    private final ScheduledExecutorService timer;
+    private final AtomicBoolean isRetryScheduled = new AtomicBoolean();
+
+    /** The latest values that have not been accepted yet. The monitor keeps a retry from overtaking a later write. */
+    private final Map<Place, Write> unaccepted = new ConcurrentHashMap<>();
+
+    private record Place(String table, String key) {}
+
+    private record Write(Table table, Bytes value) {}
+
+    /** Creates the rows of a node. The timer gets no task unless a row is refused. */
+    OwnRows(String node, ScheduledExecutorService timer) {
+        this.node = node;
+        this.timer = timer;
+    }
+
+    synchronized void put(Table table, String key, Bytes value) {
+        var place = new Place(table.name(), key);
+        var write = new Write(table, value);
+        unaccepted.put(place, write);
+        send(place, write, true);
+    }
+
+    synchronized void remove(Table table, String key) {
+        unaccepted.remove(new Place(table.name(), key));
+        var _ = table.remove(key);
+    }
+
+    private void send(Place place, Write write, boolean isFirst) {
+        var _ = write.table().put(place.key(), write.value()).thenAccept(result -> {
+            if (!(result instanceof PutResult.Refused(var reason))) {
+                // An equal value may have been written again, after a removal.
+                unaccepted.computeIfPresent(place, (_, latest) -> isSame(latest, write) ? null : latest);
+                return;
+            }
+            if (isFirst) {
+                LOG.warn("node {}: cannot announce {} {} yet: {}", node, place.table(), place.key(), reason);
+            }
+            if (!isRetryScheduled.getAndSet(true)) {
+                var _ = timer.schedule(this::retry, RETRY.toNanos(), TimeUnit.NANOSECONDS);
+            }
+        });
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private static boolean isSame(Write first, Write second) {
+        return first == second;
+    }
+
+    synchronized void retry() {
+        isRetryScheduled.set(false);
+        unaccepted.forEach((place, write) -> send(place, write, false));
+    }
+
+    void close() {
+        timer.shutdownNow();
+    }
+}
