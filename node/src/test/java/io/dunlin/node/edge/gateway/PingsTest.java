@@ -3,6 +3,7 @@ package io.dunlin.node.edge.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.node.background.Limits;
 import io.dunlin.testkit.ThreadShortage;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +13,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class PingsTest {
     private final Pings pings = new Pings((_, request) -> request);
-    private final GatewayClient client = new GatewayClient();
+    private final GatewayClient client =
+            new GatewayClient(new GatewayLimits(Limits.unreported()), IpAddress.parse("10.0.0.2"));
 
     private CompletableFuture<Object> ping() {
         var reply = new CompletableFuture<Object>();
