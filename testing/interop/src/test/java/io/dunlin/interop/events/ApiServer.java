@@ -25,10 +25,6 @@ public final class ApiServer {
     private static final String SERVICE = """
             {"metadata": {"name": "%s", "resourceVersion": "%d"}, \
             "spec": {"clusterIPs": ["%s"], "ports": [{"name": "", "port": 8080}]}}""";
-    private static final String SLICE = """
-            {"metadata": {"name": "%s", "resourceVersion": "%d", "labels": {"kubernetes.io/service-name": "%s"}}, \
-            "ports": [{"name": "", "port": 8080}], \
-            "endpoints": [{"addresses": ["%s"], "targetRef": {"uid": "%s", "name": "%s"}}]}""";
 
     private final Map<String, Entry> entries = new TreeMap<>();
     private int version;
@@ -103,12 +99,19 @@ public final class ApiServer {
                 objects.add(SERVICE.formatted(entry.service(), version, entry.clusterIp()));
             } else {
                 for (String owner : List.of(entry.service(), "dunlin-strict")) {
-                    String name = owner + "-" + entry.service();
-                    objects.add(SLICE.formatted(name, version, owner, entry.address(), entry.pod(), entry.pod()));
+                    objects.add(slice(owner, entry));
                 }
             }
         }
         return new Snapshot(version, objects);
+    }
+
+    private String slice(String owner, Entry entry) {
+        String name = owner + "-" + entry.service();
+        return """
+            {"metadata": {"name": "%s", "resourceVersion": "%d", "labels": {"kubernetes.io/service-name": "%s"}}, \
+            "ports": [{"name": "", "port": 8080}], \
+            "endpoints": [{"addresses": ["%s"], "targetRef": {"uid": "%s", "name": "%s"}}]}""".formatted(name, version, owner, entry.address(), entry.pod(), entry.pod());
     }
 
     private static void writeChunk(OutputStream out, String text) throws IOException {
