@@ -2,7 +2,6 @@ package io.dunlin.agent.pod;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.testkit.ThreadShortage;
 import io.dunlin.vxlan.threads.Supervisor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -11,10 +10,22 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class PodTasksTest {
-    private final Supervisor supervisor = new Supervisor(
-            System::nanoTime, (_, _) -> {}, Thread.ofPlatform().daemon().factory());
+    private final Supervisor supervisor = new Supervisor(System::nanoTime, (_, _) -> {}, this::newThread);
     private final Semaphore hook = new Semaphore(0);
     private final Semaphore probes = new Semaphore(0);
+    private boolean isShortOfThreads;
+
+    private Thread newThread(Runnable task) {
+        return new Thread(task) {
+            @Override
+            public void start() {
+                if (isShortOfThreads) {
+                    throw new OutOfMemoryError("unable to create native thread: simulated by the test");
+                }
+                super.start();
+            }
+        };
+    }
 
     private static void start(PodTasks tasks, Runnable task) throws InterruptedException {
         tasks.execute(task);
@@ -34,10 +45,9 @@ class PodTasksTest {
 
     @Test
     void aProbeRunsAlthoughNoFurtherThreadCanStart() throws InterruptedException {
-        try (var shortage = new ThreadShortage();
-                var tasks = new PodTasks(supervisor)) {
+        try (var tasks = new PodTasks(supervisor)) {
             start(tasks, hook::acquireUninterruptibly);
-            shortage.begin();
+            isShortOfThreads = true;
 
             assertThatThrownBy(() -> start(tasks, probes::release)).isInstanceOf(RejectedExecutionException.class);
             hook.release();

@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Test;
  * {@link NodeArchitectureTest} checks the inside of node. Each rule has been seen to fail (docs/adr/0003).
  */
 class ArchitectureTest {
-    private static final JavaClasses CLASSES = new ClassFileImporter()
+    /** Shared with {@link ThreadsArchitectureTest}, because the heap has no room for a second copy. */
+    static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("/io/dunlin/cluster/microraft/"))
             .importPackages("io.dunlin");

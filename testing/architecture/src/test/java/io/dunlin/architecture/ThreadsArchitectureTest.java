@@ -1,13 +1,12 @@
 package io.dunlin.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,25 +24,15 @@ import org.junit.jupiter.api.Test;
  * exceptions must be exact, so a class that has been converted leaves it.
  */
 class ThreadsArchitectureTest {
-    private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .withImportOption(location -> !location.contains("/io/dunlin/vxlan/threads/"))
-            .withImportOption(location -> !location.contains("/io/dunlin/cluster/microraft/"))
-            .importPackages(Stream.concat(
-                            Stream.of(
-                                    "vxlan",
-                                    "ipsec",
-                                    "ipam",
-                                    "lb",
-                                    "tcp",
-                                    "nio",
-                                    "node",
-                                    "overlay",
-                                    "kubernetes",
-                                    "daemon"),
-                            Stream.of("cluster", "swarm", "runners", "docker", "engine", "netty", "metrics"))
-                    .map("io.dunlin."::concat)
-                    .toList());
+    /** A new module is covered unless it is listed here. */
+    private static final JavaClasses CLASSES = ArchitectureTest.CLASSES.that(resideOutsideOfPackages(
+            "io.dunlin.vxlan.threads",
+            "io.dunlin.gossip..",
+            "io.dunlin.cli..",
+            "io.dunlin.agent..",
+            "io.dunlin.testkit..",
+            "io.dunlin.benchmarks..",
+            "io.dunlin.examples.."));
 
     /** The members that create a thread, or an executor that does. */
     private static final Pattern STARTS_THREADS = Pattern.compile(String.join(
