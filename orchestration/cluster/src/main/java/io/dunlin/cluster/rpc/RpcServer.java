@@ -149,8 +149,7 @@ public final class RpcServer implements Closeable {
             open.add(plain);
             if (isClosed) {
                 // close() may have missed this connection. Left open, it would keep answering for a stopped manager,
-                // and
-                // the caller would never reconnect to the manager that replaces it.
+                // and the caller would never reconnect to the manager that replaces it.
                 plain.close();
                 return;
             }

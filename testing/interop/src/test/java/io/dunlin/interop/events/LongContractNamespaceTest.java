@@ -46,7 +46,7 @@ class LongContractNamespaceTest {
 
         if (entrance == Entrance.DAEMON || entrance == Entrance.POD) {
             assertThat(member.process().awaitExit()).isEqualTo(1);
-            assertThat(member.process().output()).contains("it has ended after java.lang.AssertionError");
+            assertThat(member.process().output()).contains("has ended after java.lang.AssertionError");
         } else {
             Await.await(() -> hasFatalProblem(member));
         }
