@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -129,6 +131,21 @@ class SlowListenerTest {
     }
 
     @Test
+    void theBacklogDrainsAlthoughAWatcherFailsAndSoDoesTheReport() {
+        try (var slow = new Blocked(PLENTY, PATIENT)) {
+            TableWatcher failing = _ -> {
+                slow.clock.failsOn.set(Thread.currentThread()); // The report reads the clock to limit its rate.
+                throw new AssertionError("as asked for by a test");
+            };
+            new WatcherDispatcher(failing, slow.callbacks).changed(new Added(row("k", 1)));
+            slow.listener.message(Bytes.utf8("next"));
+
+            assertThat(slow.resume()).containsExactly("next");
+            assertThat(slow.clock.failsOn.get()).isNull();
+        }
+    }
+
+    @Test
     void closeGivesUpOnABlockedListenerAndCompletesAllFutures() throws InterruptedException {
         var slow = new Blocked(PLENTY, Duration.ofMillis(1));
         try (slow) {
@@ -160,13 +177,13 @@ class SlowListenerTest {
         final List<Object> events = new CopyOnWriteArrayList<>();
         final CompletableFuture<Thread> entered = new CompletableFuture<>();
         final CompletableFuture<Boolean> released = new CompletableFuture<>();
+        final StoppedClock clock = new StoppedClock();
         final CallbackThread thread;
         final Callbacks callbacks;
         final ListenerDispatcher listener;
         final WatcherDispatcher watcher;
 
         Blocked(long budget, Duration timeout) {
-            var clock = new StoppedClock();
             thread = new CallbackThread("listener", clock, budget, timeout);
             callbacks = new Callbacks("a", clock, thread);
             listener = new ListenerDispatcher("a", new Recorder(events), callbacks, _ -> {});
@@ -220,8 +237,14 @@ class SlowListenerTest {
     }
 
     private static final class StoppedClock implements Clock {
+        /** The thread whose next reading of the time runs out of memory. */
+        final AtomicReference<@Nullable Thread> failsOn = new AtomicReference<>();
+
         @Override
         public long nanoTime() {
+            if (failsOn.compareAndSet(Thread.currentThread(), null)) {
+                throw new OutOfMemoryError("simulated by the test");
+            }
             return 0;
         }
 

@@ -214,6 +214,18 @@ class ClosingRulesTest {
     }
 
     @Test
+    void anAbortResetsTheConnectionAlthoughItsLastMessageFindsNoMemory() {
+        TcpConnection connection = script.establish(1000);
+        script.withFullOutlet(() -> {
+            assertThat(connection.write(DATA, 0, 10)).isEqualTo(10);
+            script.failNextSegment();
+            connection.abort();
+        });
+        assertThat(script.next().flags & FLAG_RST).isNotZero();
+        assertThat(connection.state()).isEqualTo(TcpState.CLOSED);
+    }
+
+    @Test
     void aZeroWindowProbeIsNotTakenForKeepAlive() {
         TcpConnection connection = script.establish(1000);
         do {

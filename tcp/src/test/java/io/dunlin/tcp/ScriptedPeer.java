@@ -34,6 +34,7 @@ final class ScriptedPeer {
     private final SegmentWriter peer;
     private long now;
     private boolean isOutletFull;
+    private boolean failsNext;
 
     /** The peer's timestamp value, or 0 if it does not use timestamps. */
     int timestamp;
@@ -67,6 +68,10 @@ final class ScriptedPeer {
     ScriptedPeer(BufferBudget budget) {
         var outlet =
                 new SingleOutlet((packet, bytes) -> {
+                    if (failsNext) {
+                        failsNext = false;
+                        throw new OutOfMemoryError("simulated by the test");
+                    }
                     var segment = new Segment();
                     assertThat(segment.read(Memory.of(packet.toArray(0, bytes)), 20, bytes - 20))
                             .isTrue();
@@ -163,6 +168,12 @@ final class ScriptedPeer {
         events.run();
         isOutletFull = false;
         tcp.resume(now);
+    }
+
+    /** Lets the output device accept data again without telling the host, and run out of memory at the next segment. */
+    void failNextSegment() {
+        isOutletFull = false;
+        failsNext = true;
     }
 
     /** Returns the next segment that the host sent. */

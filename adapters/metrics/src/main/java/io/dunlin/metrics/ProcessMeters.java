@@ -93,11 +93,11 @@ final class ProcessMeters {
         }
     }
 
-    private interface ValueReader {
+    interface ValueReader {
         double of(UnixOperatingSystemMXBean system);
     }
 
-    private static Meter<Object> system(String name, Meter.Kind kind, String unit, String help, ValueReader reader) {
+    static Meter<Object> system(String name, Meter.Kind kind, String unit, String help, ValueReader reader) {
         return new Meter<>(name, kind, unit, help, NONE, (_, series) -> {
             if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
                 try {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelFuture;
@@ -14,6 +15,7 @@ import io.netty.channel.socket.ChannelInputShutdownReadComplete;
 import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -180,6 +182,21 @@ class StreamTest {
         overlay.app().close();
         assertThat(written.await().cause()).isInstanceOf(IOException.class);
         client.closeFuture().sync();
+    }
+
+    @Test
+    void anErrorOfTheAllocatorIsReportedAndClosesTheChannel() throws Exception {
+        var failure = new OutOfMemoryError("simulated by the test");
+        SocketChannel client = connect();
+        var exhausted = (ByteBufAllocator) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ByteBufAllocator.class}, (_, _, _) -> {
+                    throw failure;
+                });
+        served.channel.get().config().setAllocator(exhausted);
+        var _ = client.writeAndFlush(text("unread"));
+
+        assertThat(served.events.take()).isSameAs(failure);
+        assertThat(served.all.get()).isEmpty();
     }
 
     @Test

@@ -46,6 +46,9 @@ final class LinkedMember implements LinkListener, AutoCloseable {
     /** Runs on the event loop after each message. */
     volatile Runnable onMessage = () -> {};
 
+    /** Runs on the event loop after a link has opened. */
+    volatile Runnable onOpened = () -> {};
+
     private final AtomicLong skewNanos = new AtomicLong();
     private final ServerSocketChannel port = ServerSocketChannel.open().bind(new InetSocketAddress(loopback(), 0), 256);
 
@@ -131,6 +134,7 @@ final class LinkedMember implements LinkListener, AutoCloseable {
     @Override
     public void opened(Link link) {
         opened.add(link);
+        onOpened.run();
     }
 
     @Override

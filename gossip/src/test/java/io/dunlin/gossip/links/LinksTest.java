@@ -265,6 +265,29 @@ class LinksTest {
     }
 
     @Test
+    void aLinkThatFailsWhileItOpensIsClosed() throws Exception {
+        LinkedMember b = member("b");
+        b.onOpened = () -> {
+            throw new OutOfMemoryError("simulated by the test");
+        };
+        var _ = member("a").dial(b.plainPort);
+        assertThat(next(b.closed)).contains("simulated by the test");
+    }
+
+    @Test
+    void aFailedStartLeavesNoThread() throws Exception {
+        LinkedMember owner = member("a");
+        var identity = new Links.Identity("unstarted", "", KeyRing.of(key(1)));
+        var settings = new LinkSettings(owner.tlsPort, null);
+        assertThatThrownBy(() -> Links.start(identity, settings, owner, () -> 0, new SecureRandom(), LIMITS))
+                .hasMessageContaining("cannot listen for TLS links");
+        assertThat(Thread.getAllStackTraces().keySet())
+                .extracting(Thread::getName)
+                .contains("dunlin-links-a")
+                .doesNotContain("dunlin-links-unstarted");
+    }
+
+    @Test
     void closingEndsLinksDialsAndPorts() throws Exception {
         LinkedMember a = member("a");
         LinkedMember b = member("b");

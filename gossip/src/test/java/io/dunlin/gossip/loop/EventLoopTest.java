@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -250,6 +251,28 @@ class EventLoopTest {
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(pipe.source().isOpen()).isFalse();
+    }
+
+    @Test
+    void aFailureOfTheLoopItselfIsReportedAndTheLoopContinues() throws Exception {
+        var failure = new OutOfMemoryError("simulated by the test");
+        var isFailing = new AtomicBoolean();
+        var reported = new CompletableFuture<Throwable>();
+        EventLoop failing = EventLoop.start("failing", () -> {
+            if (isFailing.getAndSet(false)) {
+                throw failure;
+            }
+            return 0;
+        });
+        try {
+            failing.reportTo((_, e) -> reported.complete(e));
+            failing.execute(() -> isFailing.set(true));
+            assertThat(reported.get()).isSameAs(failure);
+            assertThat(failing.submit(() -> "running").get()).isEqualTo("running");
+        } finally {
+            failing.shutdown();
+            failing.awaitTermination();
+        }
     }
 
     @Test

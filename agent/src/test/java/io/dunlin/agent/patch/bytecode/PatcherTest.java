@@ -20,7 +20,8 @@ class PatcherTest {
     private enum Jvm {
         TRANSFORMS,
         IGNORES,
-        REFUSES
+        REFUSES,
+        FAILS
     }
 
     @Test
@@ -60,6 +61,7 @@ class PatcherTest {
     void aJvmThatDoesNotChangeTheClassIsRefused() {
         assertRefused(() -> apply(Jvm.IGNORES, List.of(VALID)), "java.net.InetAddress");
         assertRefused(() -> apply(Jvm.REFUSES, List.of(VALID)), "java.net.InetAddress");
+        assertRefused(() -> apply(Jvm.FAILS, List.of(VALID)), "InternalError");
     }
 
     @Test
@@ -91,6 +93,9 @@ class PatcherTest {
                     } else if (method.getName().equals("retransformClasses") && jvm != Jvm.IGNORES) {
                         if (jvm == Jvm.REFUSES) {
                             throw new UnmodifiableClassException();
+                        }
+                        if (jvm == Jvm.FAILS) {
+                            throw new InternalError("class redefinition failed: invalid class");
                         }
                         for (Class<?> type : (Class<?>[]) arguments[0]) {
                             String name = type.getName().replace('.', '/');

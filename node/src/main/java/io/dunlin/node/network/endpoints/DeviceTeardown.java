@@ -21,7 +21,12 @@ public final class DeviceTeardown {
         long slow = detached.stream()
                 .filter(endpoint -> !endpoint.isKept() && !(endpoint.device() instanceof MemoryDevice))
                 .count();
-        Queue<Attachment> pending = new ConcurrentLinkedQueue<>(detached);
+        run(detached.stream().<Runnable>map(endpoint -> endpoint::closeDevice).toList(), slow);
+    }
+
+    /** Runs the actions, of which {@code slow} need a thread of their own. */
+    static void run(List<Runnable> closings, long slow) {
+        Queue<Runnable> pending = new ConcurrentLinkedQueue<>(closings);
         var threads = new ArrayList<Thread>();
         try {
             while (threads.size() < Math.min(slow, MAX_THREADS)) {
@@ -38,9 +43,9 @@ public final class DeviceTeardown {
         }
     }
 
-    private static void drain(Queue<Attachment> pending) {
-        for (Attachment next = pending.poll(); next != null; next = pending.poll()) {
-            next.closeDevice();
+    private static void drain(Queue<Runnable> pending) {
+        for (Runnable next = pending.poll(); next != null; next = pending.poll()) {
+            next.run();
         }
     }
 

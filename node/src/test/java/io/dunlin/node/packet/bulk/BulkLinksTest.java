@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -41,6 +42,7 @@ class BulkLinksTest {
         final List<Invitation> invitations = new ArrayList<>();
         final List<byte[]> packets = new ArrayList<>();
         long now;
+        Runnable onWatch = () -> {};
 
         End(String text) {
             address = IpAddress.parse(text);
@@ -53,7 +55,9 @@ class BulkLinksTest {
         }
 
         @Override
-        public void watch(Pollable source) {}
+        public void watch(Pollable source) {
+            onWatch.run();
+        }
 
         @Override
         public IpAddress addressOf(IpAddress vtep) {
@@ -274,6 +278,20 @@ class BulkLinksTest {
         }
         assertThat(receiver.invitations).hasSize(10);
         assertThat(receiver.lastEnd()).contains("from 127.0.91.1", "has not accepted the invitation to TCP port");
+    }
+
+    @Test
+    void socketsThatTheWorkerCouldNotWatchAreNotUsedForTheNextLink() {
+        var attempts = new AtomicInteger();
+        sender.onWatch = () -> {
+            if (attempts.incrementAndGet() == 1) {
+                throw new OutOfMemoryError("simulated by the test");
+            }
+        };
+        sender.links.onInvitation(receiver.address, invite());
+        assertThat(sender.links.isEmpty()).isTrue();
+        assertThat(open().endReason()).isNull();
+        assertThat(attempts).hasValue(2);
     }
 
     @Test

@@ -15,6 +15,17 @@ class ManagerStoreTest {
     }
 
     @Test
+    void aFailedWriteIsRememberedAndNoOtherFollowsIt() {
+        var files = new SimulatedDisk(new Random(1));
+        var store = new ManagerStore(files, "s1", 0);
+        files.isFull = true;
+        assertThatThrownBy(() -> store.bootstrap(new Peer("m1", 1), 3, 7, new byte[] {1}))
+                .hasMessage("No space left on device");
+        files.isFull = false;
+        assertThatThrownBy(store::flush).hasMessage("an earlier write has failed");
+    }
+
+    @Test
     void aSnapshotWithoutPartsIsDamage() throws Exception {
         var files = new SimulatedDisk(new Random(1));
         new ManagerStore(files, "s1", 0).bootstrap(new Peer("m1", 1), 3, 7, new byte[] {1});

@@ -78,6 +78,38 @@ class RpcClientTest {
     }
 
     @Test
+    void anErrorOnThePlatformThreadEndsTheConnection() throws Exception {
+        RootCa root = RootCa.create("swarm", Instant.now(), random);
+        SSLContext tls = issue(root, List.of(root.certificatePem()));
+        byte[] raft = new ByteWriter().constant(RpcMethod.AGREE).toBytes();
+        var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        var calls = new AtomicLong();
+        var connection = new AtomicReference<Thread>();
+        var recorder = new ThreadRecorder(connection);
+        var failing = new RpcServer.Handler() {
+            @Override
+            public Optional<RpcServer.Client> identify(Optional<X509Certificate> presented) {
+                return recorder.identify(presented);
+            }
+
+            @Override
+            public byte[] handle(Optional<X509Certificate> presented, byte[] request) {
+                if (calls.incrementAndGet() > 1) {
+                    throw new OutOfMemoryError("simulated by the test");
+                }
+                return recorder.handle(presented, request);
+            }
+        };
+        try (RpcServer server = RpcServer.open(supervisor, anyPort, () -> tls, () -> failing, Tunnels.NONE);
+                var client = new RpcClient(() -> tls, () -> 0)) {
+            var _ = client.call(server.address(), raft, TIMEOUT);
+            assertThatThrownBy(() -> client.call(server.address(), raft, TIMEOUT))
+                    .isInstanceOf(IOException.class);
+            assertThat(Objects.requireNonNull(connection.get()).join(TIMEOUT)).isTrue();
+        }
+    }
+
+    @Test
     void aConnectionToAManagerThatIsNoLongerCalledIsClosed() throws Exception {
         RootCa root = RootCa.create("swarm", Instant.now(), random);
         SSLContext tls = issue(root, List.of(root.certificatePem()));

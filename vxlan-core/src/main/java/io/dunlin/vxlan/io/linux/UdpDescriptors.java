@@ -8,6 +8,7 @@ import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.Arena;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.function.IntConsumer;
 
 /** Opens the kernel UDP sockets of a {@link LinuxUdpSocket} and sets the options required for the outer header. */
 final class UdpDescriptors {
@@ -35,22 +36,19 @@ final class UdpDescriptors {
      *     is an error
      */
     static int openReceiving(CallState state, IpAddress address, int port, boolean reusePort) throws LinuxException {
-        int socket = open(state, address, port, reusePort);
-        try {
-            enlargeBuffer(state, socket, SO_RCVBUFFORCE, SO_RCVBUF);
-            enlargeBuffer(state, socket, SO_SNDBUFFORCE, SO_SNDBUF);
-            if (address.isIpv4()) {
-                setsockopt(state, socket, IPPROTO_IP, IP_RECVTOS, 1);
-            } else {
-                setsockopt(state, socket, IPPROTO_IPV6, IPV6_RECVTCLASS, 1);
-                // RFC 7348 section 5 requires accepting VXLAN datagrams without a UDP checksum. Over IPv6 that is
-                // opt-in (RFC 6935). Kernels before 3.16 lack the option and drop such datagrams.
-                setsockopt(state, socket, IPPROTO_UDP, UDP_NO_CHECK6_RX, 1);
-            }
-            return socket;
-        } catch (Throwable t) { // No descriptor may leak.
-            FileCalls.close(socket);
-            throw t;
+        return open(state, address, port, reusePort, socket -> configureReceiving(state, socket, address));
+    }
+
+    private static void configureReceiving(CallState state, int socket, IpAddress address) {
+        enlargeBuffer(state, socket, SO_RCVBUFFORCE, SO_RCVBUF);
+        enlargeBuffer(state, socket, SO_SNDBUFFORCE, SO_SNDBUF);
+        if (address.isIpv4()) {
+            setsockopt(state, socket, IPPROTO_IP, IP_RECVTOS, 1);
+        } else {
+            setsockopt(state, socket, IPPROTO_IPV6, IPV6_RECVTCLASS, 1);
+            // RFC 7348 section 5 requires accepting VXLAN datagrams without a UDP checksum. Over IPv6 that is
+            // opt-in (RFC 6935). Kernels before 3.16 lack the option and drop such datagrams.
+            setsockopt(state, socket, IPPROTO_UDP, UDP_NO_CHECK6_RX, 1);
         }
     }
 
@@ -63,21 +61,18 @@ final class UdpDescriptors {
      * fail once; {@link LibcFunction#callOnHotPath} then retries.
      */
     static int openSending(CallState state, IpAddress address, SourcePorts ports) throws LinuxException {
-        int socket = openOnFreePort(state, address, ports);
-        try {
-            enlargeBuffer(state, socket, SO_SNDBUFFORCE, SO_SNDBUF);
-            if (address.isIpv4()) {
-                setsockopt(state, socket, IPPROTO_IP, IP_RECVERR, 1);
-            } else {
-                setsockopt(state, socket, IPPROTO_IPV6, IPV6_RECVERR, 1);
-            }
-            // The kernel rounds this size up to its minimum receive buffer size, which holds one or two packets.
-            setsockopt(state, socket, SOL_SOCKET, SO_RCVBUF, 0);
-            return socket;
-        } catch (Throwable t) { // No descriptor may leak.
-            FileCalls.close(socket);
-            throw t;
+        return openOnFreePort(state, address, ports);
+    }
+
+    private static void configureSending(CallState state, int socket, IpAddress address) {
+        enlargeBuffer(state, socket, SO_SNDBUFFORCE, SO_SNDBUF);
+        if (address.isIpv4()) {
+            setsockopt(state, socket, IPPROTO_IP, IP_RECVERR, 1);
+        } else {
+            setsockopt(state, socket, IPPROTO_IPV6, IPV6_RECVERR, 1);
         }
+        // The kernel rounds this size up to its minimum receive buffer size, which holds one or two packets.
+        setsockopt(state, socket, SOL_SOCKET, SO_RCVBUF, 0);
     }
 
     /** Enables coalescing of received datagrams (UDP_GRO), and returns false if the kernel does not support it. */
@@ -123,7 +118,7 @@ final class UdpDescriptors {
      * needs a connected socket.
      */
     static int pathMtu(CallState state, IpAddress from, IpAddress to) throws LinuxException {
-        int socket = open(state, from, 0, false);
+        int socket = open(state, from, 0, false, _ -> {});
         try (var arena = Arena.ofConfined()) {
             int family = Sockaddr.family(to);
             var name = Memory.of(arena.allocate(Sockaddr.MAX_SIZE, 8));
@@ -152,7 +147,7 @@ final class UdpDescriptors {
         while (true) {
             int port = ports.next();
             try {
-                return open(state, address, port, false);
+                return open(state, address, port, false, socket -> configureSending(state, socket, address));
             } catch (LinuxException e) {
                 if (port == 0 || e.errno() != Errno.EADDRINUSE) {
                     throw e;
@@ -161,7 +156,8 @@ final class UdpDescriptors {
         }
     }
 
-    private static int open(CallState state, IpAddress address, int port, boolean reusePort) throws LinuxException {
+    private static int open(CallState state, IpAddress address, int port, boolean reusePort, IntConsumer configure)
+            throws LinuxException {
         var text = Sockaddr.text(new InetSocketAddress(address.toInetAddress(), port));
         int family = Sockaddr.family(address);
         int socket = check(socket(state, family, SOCK_DGRAM | SOCK_CLOEXEC, IPPROTO_UDP), "socket", text);
@@ -180,6 +176,7 @@ final class UdpDescriptors {
             Sockaddr.put(name, 0, family, port);
             Sockaddr.putAddress(name, 0, family, address.high(), address.low());
             check(bind(state, socket, name.segment(), Sockaddr.length(family)), "bind", text);
+            configure.accept(socket);
             return socket;
         } catch (Throwable t) { // No descriptor may leak.
             FileCalls.close(socket);

@@ -149,6 +149,18 @@ class NativeMisuseTest {
     }
 
     @Test
+    void anSctpSocketThatCannotBeBoundIsClosed() throws Exception {
+        IpAddress unscoped = IpAddress.parse("fe80::1");
+        assumeFalse(Files.exists(Path.of("/proc/net/sctp")), "needs a kernel without SCTP");
+        try (var namespace = TestNamespace.create()) {
+            long before = Packets.openDescriptors();
+            assertThatThrownBy(() -> namespace.namespace().call(() -> SctpSocket.open(unscoped, 9) != null))
+                    .isInstanceOf(LinuxException.class);
+            assertThat(Packets.openDescriptors()).isLessThanOrEqualTo(before); // A cleaner may close another test's.
+        }
+    }
+
+    @Test
     void aSecondThreadIsDetected() throws Exception {
         List<TunDevice> cable = TunDevice.cable();
         try (var linux = LinuxUdpSocket.open(HOST, 0, 1, true);

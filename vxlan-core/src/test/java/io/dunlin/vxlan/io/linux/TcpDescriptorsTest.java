@@ -6,6 +6,7 @@ import static java.nio.channels.SelectionKey.OP_WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -121,6 +122,18 @@ class TcpDescriptorsTest {
     void resetsTheClient() throws IOException {
         descriptors.reset(accepted.socket());
         assertThatThrownBy(() -> client.getInputStream().read()).isInstanceOf(SocketException.class);
+    }
+
+    @Test
+    void aSocketThatCannotBeBoundIsClosed() throws IOException {
+        InetSocketAddress taken = descriptors.localAddress(listener);
+        IpAddress unscoped = IpAddress.parse("fe80::1");
+        var loopback = new InetSocketAddress(IpAddress.parse("::1").toInetAddress(), taken.getPort());
+        long before = Packets.openDescriptors();
+        assertThatThrownBy(() -> descriptors.listen(taken, 1)).isInstanceOf(BindException.class);
+        assertThatThrownBy(() -> descriptors.connect(unscoped, loopback)).isInstanceOf(LinuxException.class);
+        assertThat(Packets.openDescriptors()).isLessThanOrEqualTo(before); // A cleaner may close another test's.
+        descriptors.close(accepted.socket());
     }
 
     @Test

@@ -139,9 +139,11 @@ class TunDeviceTest {
         }
         namespace.ip("tuntap", "add", "mode", "tun", "name", "eth0");
         assertThatThrownBy(() -> eth0().open()).hasMessageContaining("EEXIST");
+        long before = Packets.openDescriptors();
         assertThatThrownBy(() ->
                         namespace.namespace().call(() -> TunDevice.named("eth0").open()))
                 .hasMessageStartingWith("TUNSETIFF eth0: EBUSY (in use): a device of that name is in use");
+        assertThat(Packets.openDescriptors()).isLessThanOrEqualTo(before); // A cleaner may close another test's.
     }
 
     @Test
