@@ -58,6 +58,9 @@ public final class EndpointReconciler implements ResourceReconciler {
     @Override
     public Duration reconcile() {
         Optional<Object> current = workload.identity();
+        if (attached != null && current.isEmpty() && workload.mayExist()) {
+            return POLL_INTERVAL;
+        }
         if (attached != null && !current.equals(namespace)) {
             LOG.info(
                     log,

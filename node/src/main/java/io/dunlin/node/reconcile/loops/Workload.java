@@ -17,6 +17,11 @@ interface Workload {
      */
     Optional<Object> identity();
 
+    /** Returns whether the workload may exist although it has no {@link #identity}, because that cannot be read now. */
+    default boolean mayExist() {
+        return false;
+    }
+
     /** Returns a message that explains why the namespace is missing and how to create it. */
     String missingReason();
 
@@ -76,6 +81,12 @@ interface Workload {
             return namespace.flatMap(inode -> ProcessHandle.of(pid)
                     .flatMap(process -> process.info().startInstant())
                     .map(started -> List.of(inode, started)));
+        }
+
+        /** The start time cannot be read without a file descriptor, whereas the namespace needs none. */
+        @Override
+        public boolean mayExist() {
+            return Files.exists(Path.of("/proc/" + pid + "/ns/net"));
         }
 
         @Override

@@ -174,7 +174,7 @@ record Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, Add
             }
         }
         throw new RejectedException(
-                "a valid join token is necessary to join this swarm: this token belongs to another swarm, or has been rotated");
+                "a valid join token is necessary to join this swarm: this token belongs to another swarm, has been rotated, or was not copied exactly");
     }
 
     /**

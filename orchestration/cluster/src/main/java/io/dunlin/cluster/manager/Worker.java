@@ -375,6 +375,9 @@ public final class Worker implements Closeable {
             return true;
         } catch (RuntimeException e) {
             contact.failed(e); // The assignments are unreadable, or a listener has thrown an exception.
+        } catch (OutOfMemoryError e) {
+            contact.failed(e); // The node must not claim to be in contact while it has no memory or thread for a poll.
+            throw e;
         }
         setup.host().pause(ERROR_BACKOFF);
         return true;

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -86,6 +87,25 @@ class WorkerRecoveryTest {
         for (String file : FILES) {
             Files.delete(obstacle(file));
         }
+    }
+
+    @Test
+    void aWorkerWithoutMemoryForItsAssignmentsSaysSo() throws IOException {
+        Membership worker = join("w", 2, Role.WORKER);
+        var isShort = new AtomicBoolean();
+        worker.addListener(_ -> {
+            if (isShort.get()) {
+                throw new OutOfMemoryError("simulated by the test");
+            }
+        });
+
+        isShort.set(true);
+        assertThat(worker.change(new Command.Attach("n", worker.node(), "web", List.of())))
+                .isEqualTo(Outcome.DONE);
+        await(() -> worker.problem().contains("simulated by the test"));
+
+        isShort.set(false);
+        await(worker::problem, () -> worker.problem().isEmpty());
     }
 
     @Test

@@ -135,7 +135,7 @@ final class ProgramTask implements RunningTask {
     @Override
     public void end(Duration grace) throws IOException {
         try {
-            if (!leader.ended().isDone() && leader.process().isAlive()) {
+            if (!leader.ended().isDone() && Processes.mayBeAlive(leader.process())) {
                 TaskProcesses.signalGroup(leader.pid(), signal);
                 if (!awaitExit(grace)) {
                     TaskProcesses.signalGroup(leader.pid(), "KILL");

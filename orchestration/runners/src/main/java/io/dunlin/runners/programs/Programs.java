@@ -132,7 +132,7 @@ public record Programs(Path directory) implements TaskRunner {
                     task.networks(),
                     EndpointSpec.named(task.name()).pid(process.get().pid()));
             // If the process is still alive, the PID was its own while the namespace was opened.
-            if (process.get().isAlive()) {
+            if (Processes.mayBeAlive(process.get())) {
                 return Optional.of(
                         running(task, SessionLeader.adopted(Supervision.of(task), process.get(), files), endpoints));
             }

@@ -70,24 +70,23 @@ record SessionLeader(ProcessHandle process, ProcessIdentity identity, Completabl
 
     /** The status file also reveals the exit if the orphaned shell is never reaped. */
     private static boolean isRunning(ProcessHandle process, TaskFiles files) {
-        return !Files.exists(files.status()) && process.isAlive();
+        return !Files.exists(files.status()) && Processes.mayBeAlive(process);
     }
 
     /**
      * Returns a leader that is not a child of this JVM. Its exit is polled for, because {@link ProcessHandle#onExit}
-     * alone would take up to five seconds to notice it. The polling ends with the node, whose successor adopts the
+     * is slow and can be {@linkplain Processes#mayBeAlive wrong}. The polling ends with the node, whose successor adopts the
      * program again.
      */
     static SessionLeader adopted(Supervisor supervisor, ProcessHandle process, TaskFiles files) throws IOException {
         ProcessIdentity identity = ProcessIdentity.of(process);
         var ended = new CompletableFuture<Integer>();
-        CompletableFuture<ProcessHandle> exit = process.onExit();
         supervisor
                 .loop("dunlin-adopted-program", Loop.OnFailure.RESTART, () -> {
-                    if (!isRunning(process, files) || completesWithin(exit, EXIT_POLL_INTERVAL)) {
+                    if (!isRunning(process, files)) {
                         ended.complete(files.exitCode(KILLED_EXIT_CODE));
                     }
-                    return !ended.isDone() && !supervisor.isClosed();
+                    return !completesWithin(ended, EXIT_POLL_INTERVAL) && !supervisor.isClosed();
                 })
                 .start();
         return new SessionLeader(process, identity, ended);

@@ -1,5 +1,6 @@
 package io.dunlin.runners.containers.engine;
 
+import io.dunlin.runners.programs.Processes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -55,7 +56,7 @@ public final class ContainerProcess {
 
     /** Returns whether the process runs. A zombie does not. */
     public boolean isAlive() {
-        return process.isAlive() && !stat(process, STATE).equals("Z");
+        return Processes.mayBeAlive(process) && !stat(process, STATE).equals("Z");
     }
 
     /** Sends SIGTERM, and SIGKILL after the grace period. Returns whether the process has exited. */
