@@ -251,7 +251,11 @@ class SupervisorTest {
             var _ = timer.scheduleWithFixedDelay(steps::release, 0, 1, TimeUnit.MILLISECONDS);
             steps.acquire();
             var factory = timer.getThreadFactory();
+            Thread test = Thread.currentThread();
             timer.setThreadFactory(_ -> {
+                if (Thread.currentThread().equals(test)) {
+                    return null; // The timer can fail before inject() wakes it, which then asks for a thread too.
+                }
                 throw new OutOfMemoryError();
             });
             supervisor.loops().getFirst().inject(new AssertionError());
