@@ -12,7 +12,7 @@
   <properties>
     <pit.skip>false</pit.skip>
     <pit.classes>
-      BackendChoice | BackendHistory | BackendSelector | Balancer | Candidates | Readiness | Redispatcher
+      BackendChoice | BackendHistory | BackendSelector | Balancer | Candidates | PortTurns | Readiness | Redispatcher
     </pit.classes>
     <pit.tests>
       Backend.* | Balancer | FlowSweep | Fragments | Handshake | Misuse | QuotedPackets | Readiness | Redispatcher |

@@ -240,8 +240,9 @@ final class DockerHost implements AutoCloseable {
     }
 
     /** Starts Debian's Docker daemon without live restore, so that it can enter swarm mode. */
-    void startSwarmDaemon() {
-        startDaemon(List.of("/usr/sbin/dockerd"));
+    void startSwarmDaemon(String... options) {
+        startDaemon(Stream.concat(Stream.of("/usr/sbin/dockerd"), Stream.of(options))
+                .toList());
     }
 
     private void startDaemon(List<String> program) {

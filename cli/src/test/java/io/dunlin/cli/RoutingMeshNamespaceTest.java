@@ -301,6 +301,19 @@ class RoutingMeshNamespaceTest {
         }
     }
 
+    /** This happens when a floating address moves. The first node is the backend's own. */
+    @Test
+    void aUdpClientKeepsItsPortWhenItMovesToAnotherNode() throws Exception {
+        swarm.createNetwork();
+        host(1).command("service", "create", "--network", "backend", "--publish", "514:7/udp", "log");
+        lab.start(host(1).workload(), "socat", "UDP4-RECVFROM:7,fork", "SYSTEM:echo logged");
+        swarm.attach(1, "log.1", "log");
+
+        for (int i = 1; i <= 3; i++) {
+            awaitAnswer("UDP:" + Machine.address(i) + ":514,sourceport=5140", "logged");
+        }
+    }
+
     private void awaitEcho(String to, int bytes) {
         String sent = directory.resolve("sent").toString();
         String command = "head -c " + bytes + " /dev/urandom > " + sent + "; socat -b 65536 -t 2 - " + to + " < " + sent

@@ -39,7 +39,7 @@ final class BackendChoice {
             VirtualService service, FlowKey client, int backendPort, boolean mayTry, ServiceTable services, long now) {
         set(client, backendPort, null, services, now);
         Candidates candidates = service.candidates(key.isIpv4());
-        Member member = candidates.select(key);
+        Member member = candidates.select(key, backendPort);
         boolean takesTurn = member != null
                 && isUsable(member)
                 && (!isAvoided(member) || mayTry && member.history().claimTrial(target, now));

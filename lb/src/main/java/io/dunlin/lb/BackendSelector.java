@@ -14,8 +14,8 @@ sealed interface BackendSelector {
 
     Predicate<Member> ALL = _ -> true;
 
-    /** Selects a backend for the given client address, and returns its index among the eligible backends. */
-    default int select(long clientHigh, long clientLow) {
+    /** Selects a backend for a client's flow to a port, and returns its index among the eligible backends. */
+    default int select(long clientHigh, long clientLow, int protocol, int port) {
         return substitute(clientHigh, clientLow, ALL);
     }
 
@@ -43,19 +43,19 @@ sealed interface BackendSelector {
     final class RoundRobin implements BackendSelector {
         private final Member[] candidates;
         private final int[] schedule;
-        private final AtomicLong cursor;
+        private final PortTurns turns;
         private final AtomicLong overflow;
 
         private RoundRobin(Member[] candidates, Candidates.Cursors cursors) {
             this.candidates = candidates;
             this.schedule = schedule(candidates);
-            this.cursor = cursors.next();
+            this.turns = cursors.next();
             this.overflow = cursors.overflow();
         }
 
         @Override
-        public int select(long clientHigh, long clientLow) {
-            return schedule[(int) (cursor.getAndIncrement() % schedule.length)];
+        public int select(long clientHigh, long clientLow, int protocol, int port) {
+            return schedule[(int) (turns.next(protocol, port) % schedule.length)];
         }
 
         /**
@@ -97,17 +97,17 @@ sealed interface BackendSelector {
         }
 
         @Override
-        public int select(long clientHigh, long clientLow) {
-            return least(cursors.next(), ALL);
+        public int select(long clientHigh, long clientLow, int protocol, int port) {
+            return least(cursors.next().next(protocol, port), ALL);
         }
 
         @Override
         public int substitute(long clientHigh, long clientLow, Predicate<Member> filter) {
-            return least(cursors.overflow(), filter);
+            return least(cursors.overflow().getAndIncrement(), filter);
         }
 
-        private int least(AtomicLong cursor, Predicate<Member> filter) {
-            int start = (int) (cursor.getAndIncrement() % candidates.length);
+        private int least(long turn, Predicate<Member> filter) {
+            int start = (int) (turn % candidates.length);
             int best = NONE;
             for (int k = 0; k < candidates.length; k++) {
                 int other = (start + k) % candidates.length;

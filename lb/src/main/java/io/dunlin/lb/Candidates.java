@@ -17,10 +17,10 @@ final class Candidates {
     /**
      * The round-robin positions, which all snapshots of a service share.
      *
-     * @param next advances with each new flow
+     * @param next advances with each new flow to a port
      * @param overflow advances with each new flow whose turn fell on a backend that it cannot use
      */
-    record Cursors(AtomicLong next, AtomicLong overflow) {}
+    record Cursors(PortTurns next, AtomicLong overflow) {}
 
     private final Cursors cursors;
     private final Member[] members;
@@ -43,7 +43,7 @@ final class Candidates {
      * @param before the candidates of the service's previous snapshot, or null if the service is new
      */
     static Candidates of(Service service, List<Member> all, boolean ipv4, String node, @Nullable Candidates before) {
-        Cursors cursors = before == null ? new Cursors(new AtomicLong(), new AtomicLong()) : before.cursors;
+        Cursors cursors = before == null ? new Cursors(new PortTurns(), new AtomicLong()) : before.cursors;
         List<Member> reachable = all.stream()
                 .filter(member -> member.backend().address(ipv4) != null)
                 .toList();
@@ -63,8 +63,10 @@ final class Candidates {
 
     /** Returns the backend whose turn it is, or null if there is none. */
     @Nullable
-    Member select(FlowKey client) {
-        return selector == null ? null : members[selector.select(client.clientHigh, client.clientLow)];
+    Member select(FlowKey client, int port) {
+        return selector == null
+                ? null
+                : members[selector.select(client.clientHigh, client.clientLow, client.protocol, port)];
     }
 
     /** Returns a backend that passes the filter, from the best rank that has one, or else null. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * that workloads may reach. Immutable; each setter returns a modified copy. This class is not a record, so that rules
  * can be added without breaking compatibility.
  *
- * <p>Some destinations are blocked regardless of the rules: the host's loopback addresses, the node's overlay subnets,
+ * <p>Some destinations are blocked regardless of the rules: the host's loopback addresses, the subnets of the overlay networks in which the host itself has an endpoint,
  * and the inter-node ports on any host. Those ports are blocked because a proxied datagram has this node's source
  * address, which other nodes trust on their data path.
  */

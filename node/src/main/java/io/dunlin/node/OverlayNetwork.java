@@ -81,7 +81,7 @@ public final class OverlayNetwork implements AutoCloseable {
 
     /**
      * Declares whether an endpoint uses external name servers of its own. If it does, the node answers its UDP queries
-     * to those servers for overlay names, and lets all other queries pass. This overrides {@link
+     * to those servers for overlay names, and lets all other queries pass, unless the {@link GatewayRules} block the server. This overrides {@link
      * EndpointOptions#answeredAnywhere}. The endpoint need not be attached, and the setting lasts until it is cleared.
      */
     public void useOwnDnsServers(String endpoint, boolean hasOwnServers) {

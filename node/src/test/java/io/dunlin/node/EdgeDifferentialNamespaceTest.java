@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
@@ -89,6 +90,22 @@ class EdgeDifferentialNamespaceTest {
             }
         }
         return tests;
+    }
+
+    @TestFactory
+    Stream<DynamicTest> hazardsEndAsBehindTheKernelsNat() {
+        return Stream.of(EdgeHazard.values())
+                .map(hazard -> dynamicTest(hazard.name(), () -> {
+                    int port = nextPort;
+                    nextPort += 4;
+                    // The node keeps the networks apart, because the host would lead the connection into the other one.
+                    String expected = hazard == EdgeHazard.THE_HOST_HAS_AN_ENDPOINT_IN_THE_SUBNET
+                            ? "is refused"
+                            : hazard.expected;
+
+                    assertThat(hazard.run(lab, EdgeLab.LINUX, port)).as("Linux").isEqualTo(hazard.expected);
+                    assertThat(hazard.run(lab, EdgeLab.NODE, port + 2)).isEqualTo(expected);
+                }));
     }
 
     @ParameterizedTest

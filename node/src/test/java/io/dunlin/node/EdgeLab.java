@@ -21,7 +21,16 @@ final class EdgeLab implements AutoCloseable {
     static final String LINUX = "linux";
     static final int FIRST_PORT = 9000;
 
-    private static final String OUT = "out";
+    static final String OUT = "out";
+
+    /** The subnets of two further networks of the node. The second has an endpoint on the host. Both are also used outside. */
+    static final String OTHER_STACK = "10.0.8.";
+
+    static final String ON_HOST = "10.0.10.";
+
+    /** A UDP port that the node publishes through an internal network, which does not have the backend's default route. */
+    static final int INTERNAL_PORT = 8999;
+
     private static final String PORTS = FIRST_PORT + "-" + (FIRST_PORT + 299);
     private static final String READY = "ready";
 
@@ -64,7 +73,11 @@ final class EdgeLab implements AutoCloseable {
                     .orFail();
             addKernelWorkload("linux-client", 1);
             addKernelWorkload("linux-backend", 2);
-            lab.run(NODE, "sysctl", "-w", "net.ipv4.ping_group_range=0 0").orFail();
+            for (String subnet : List.of(OTHER_STACK, ON_HOST)) {
+                lab.ip(OUT, "address", "add", subnet + "50/32", "dev", "lo");
+                lab.ip(NODE, "route", "add", subnet + "0/23", "via", "203.0.113.10");
+                lab.ip(LINUX, "route", "add", subnet + "0/23", "via", "203.0.113.10");
+            }
             lab.run(LINUX, "nft", RULES).orFail();
             node = startNode();
         } catch (RuntimeException | Error e) {
@@ -122,9 +135,39 @@ final class EdgeLab implements AutoCloseable {
                     network.ports().open("web", port);
                 }
             }
+            OverlayNetwork data = node.network(NetworkSpec.named("data")
+                    .vni(4097)
+                    .subnet(OTHER_STACK + "0/24")
+                    .subnet("fd08::/64")
+                    .internal());
+            data.service(ServiceSpec.named("web").vip(OTHER_STACK + 100).vip("fd08::100"));
+            data.attach(EndpointSpec.named("backend")
+                    .namespace(arguments[1])
+                    .device("data0")
+                    .service("web"));
+            data.ports()
+                    .open(
+                            "web",
+                            PublishedPort.parse(INTERNAL_PORT + ":" + INTERNAL_PORT + "/udp")
+                                    .getFirst());
+            node.network(NetworkSpec.named("admin").vni(4098).subnet(ON_HOST + "0/24"))
+                    .attach(EndpointSpec.named("host").address(ON_HOST + 2));
             System.out.println(READY);
             System.in.readAllBytes();
         }
+    }
+
+    NamespaceLab namespaces() {
+        return lab;
+    }
+
+    /** Returns a path from a host's client to any address. Its server is outside. */
+    EdgePath pathTo(String host, String address, int port) {
+        return new EdgePath(
+                lab,
+                host + "-client",
+                OUT,
+                new InetSocketAddress(IpAddress.parse(address).toInetAddress(), port));
     }
 
     /** Returns a path through {@link #NODE} or {@link #LINUX}. Paths with different ports do not affect each other. */

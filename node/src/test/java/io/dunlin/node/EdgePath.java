@@ -8,6 +8,7 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,30 @@ final class EdgePath implements Closeable {
         return socket;
     }
 
+    /** Starts connection attempts, and abandons each at once. */
+    void abandon(int attempts) throws IOException {
+        var _ = NetworkNamespace.of(lab.path(client)).call(() -> {
+            for (int i = 0; i < attempts; i++) {
+                try (var channel = SocketChannel.open()) {
+                    channel.configureBlocking(false);
+                    var _ = channel.connect(target);
+                }
+            }
+            return true;
+        });
+    }
+
+    /** Returns a socket of the server that is bound to the path's port. */
+    DatagramSocket receiver() throws IOException {
+        DatagramSocket receiver = open(
+                server,
+                () -> DatagramChannel.open()
+                        .bind(new InetSocketAddress(target.getPort()))
+                        .socket());
+        receiver.setSoTimeout(TIMEOUT_MILLIS);
+        return receiver;
+    }
+
     Ends<Socket> connect() throws IOException {
         ServerSocket listener = open(server, () -> new ServerSocket(target.getPort()));
         listener.setSoTimeout(TIMEOUT_MILLIS);
@@ -64,9 +89,7 @@ final class EdgePath implements Closeable {
     }
 
     Ends<DatagramSocket> datagrams() throws IOException {
-        DatagramSocket receiver = open(server, () -> new DatagramSocket(target.getPort()));
-        receiver.setSoTimeout(TIMEOUT_MILLIS);
-        return new Ends<>(sender(), receiver);
+        return new Ends<>(sender(), receiver());
     }
 
     boolean ping(int bytes) {
@@ -79,6 +102,11 @@ final class EdgePath implements Closeable {
         String rule = "table inet wall { chain arriving { type filter hook input priority 0; tcp %s %d drop; }; }"
                 .formatted(isClient ? "sport" : "dport", target.getPort());
         lab.run(isClient ? client : server, "nft", rule).orFail();
+    }
+
+    /** Lets the server's host receive all segments again. */
+    void endSilence() {
+        lab.run(server, "nft", "flush table inet wall").orFail();
     }
 
     @Override

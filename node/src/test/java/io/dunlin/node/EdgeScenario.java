@@ -61,7 +61,7 @@ enum EdgeScenario {
         return new Ends<>(ends.server(), ends.client());
     }
 
-    private static String observe(Callable<String> action) throws Exception {
+    static String observe(Callable<String> action) throws Exception {
         try {
             return action.call();
         } catch (SocketTimeoutException _) {
@@ -135,7 +135,7 @@ enum EdgeScenario {
         return read(socket);
     }
 
-    private static DatagramPacket receive(DatagramSocket socket) throws IOException {
+    static DatagramPacket receive(DatagramSocket socket) throws IOException {
         var packet = new DatagramPacket(new byte[1 << 16], 1 << 16);
         socket.receive(packet);
         return packet;
@@ -154,7 +154,7 @@ enum EdgeScenario {
         return observe(() -> "receives " + receive(ends.server()).getLength() + " bytes");
     }
 
-    private static String echoAllSizes(Ends<DatagramSocket> ends) throws Exception {
+    static String echoAllSizes(Ends<DatagramSocket> ends) throws Exception {
         for (int size : new int[] {1, 1402, 1403, 1422, 1423, 1472, 1473, 8000, 65_487}) {
             String result = observe(() -> {
                 ends.client().send(new DatagramPacket(noise(size), size));

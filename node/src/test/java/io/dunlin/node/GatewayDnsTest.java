@@ -162,6 +162,16 @@ class GatewayDnsTest {
         assertThat(addresses(receive(container, beyond))).containsExactly("192.0.2.7");
     }
 
+    @Test
+    void theNodeAnswersForAServerThatTheGatewayBlocks() throws IOException, InterruptedException {
+        backend.useOwnDnsServers("web", true);
+
+        Message query = send(web, "169.254.0.53", "example.org");
+        answerUpstream(takeUpstream());
+
+        assertThat(addresses(receive(web, query))).containsExactly("192.0.2.7");
+    }
+
     /** Receives the node's next upstream query. */
     private DatagramPacket takeUpstream() throws IOException {
         var packet = new DatagramPacket(new byte[1500], 1500);

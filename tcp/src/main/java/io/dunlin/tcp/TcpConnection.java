@@ -31,6 +31,8 @@ public final class TcpConnection {
     private final @Nullable TcpListener listener;
 
     private Runnable changed;
+    private boolean isMuted;
+    private int probesReceived;
 
     /** The connection's index in the heap of {@link Timers}, or -1 if it has no timer. */
     int timer = -1;
@@ -118,6 +120,25 @@ public final class TcpConnection {
         keepAlive.setIdleTime(idle.toNanos());
         keepAlive.probes(interval.toNanos(), probes);
         updateBookkeeping();
+    }
+
+    /**
+     * Returns how many keep-alive probes the peer has sent. The number may wrap around.
+     *
+     * @since 0.7.0
+     */
+    public int probesReceived() {
+        return probesReceived;
+    }
+
+    /**
+     * Starts or stops ignoring the peer's data and keep-alive probes, as if they were lost. A relay does this while its other
+     * peer is silent, so that this peer's own timeouts apply.
+     *
+     * @since 0.7.0
+     */
+    public void mute(boolean isMuted) {
+        this.isMuted = isMuted;
     }
 
     /** Returns the seconds of silence after which the peer sends a keep-alive probe, or 0 if it is not known to. */
@@ -435,7 +456,15 @@ public final class TcpConnection {
     }
 
     void onSegment(Segment segment) {
-        if (isConnected() && receiver.isKeepAliveProbe(segment)) {
+        boolean isProbe = isConnected() && receiver.isKeepAliveProbe(segment);
+        if (isProbe) {
+            probesReceived++;
+        }
+        if (isMuted && (isProbe || segment.length() > 0) && !segment.has(TcpHeader.FLAG_RST)) {
+            changed.run();
+            return;
+        }
+        if (isProbe) {
             keepAlive.onPeerProbe(stack.now());
         } else {
             keepAlive.onSegment(segment.length() == 0, stack.now());

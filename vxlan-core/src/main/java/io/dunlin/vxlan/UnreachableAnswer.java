@@ -8,11 +8,13 @@ import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
- * Rewrites an undeliverable packet into an ICMP "port unreachable" error (RFC 792, RFC 4443 section 3.1), in place. The
+ * Rewrites an undeliverable packet into an ICMP "destination unreachable" error (RFC 792, RFC 4443 section 3.1), in place. The
  * error's source is the packet's original destination.
  */
 public final class UnreachableAnswer {
     private static final int UNUSED = 0;
+    private static final int HOST_UNREACHABLE = 1;
+    private static final int V6_ADDRESS_UNREACHABLE = 3;
     /**
      * The MTU value that imposes no limit. No limit is needed, because an ICMP error fits in the MTU of any network.
      */
@@ -27,6 +29,19 @@ public final class UnreachableAnswer {
      *     unchanged, if an error is forbidden (RFC 1122 section 3.2.2, RFC 4443 section 2.4)
      */
     public static boolean answer(PacketBatch batch, int index) {
+        return answer(batch, index, IcmpHeader.PORT_UNREACHABLE, IcmpHeader.V6_PORT_UNREACHABLE);
+    }
+
+    /**
+     * Like {@link #answer}, but the error is "host unreachable", or "address unreachable" for IPv6.
+     *
+     * @since 0.7.0
+     */
+    public static boolean answerHostUnreachable(PacketBatch batch, int index) {
+        return answer(batch, index, HOST_UNREACHABLE, V6_ADDRESS_UNREACHABLE);
+    }
+
+    private static boolean answer(PacketBatch batch, int index, int ipv4Code, int ipv6Code) {
         if (IcmpError.isForbidden(batch, index)) {
             return false;
         }
@@ -39,7 +54,7 @@ public final class UnreachableAnswer {
                     ANY_MTU,
                     Ipv4Header.destination(memory, ip),
                     IcmpHeader.UNREACHABLE,
-                    IcmpHeader.PORT_UNREACHABLE,
+                    ipv4Code,
                     UNUSED);
         } else {
             IcmpError.replaceIpv6(
@@ -49,7 +64,7 @@ public final class UnreachableAnswer {
                     Ipv6Header.destinationHigh(memory, ip),
                     Ipv6Header.destinationLow(memory, ip),
                     IcmpHeader.V6_UNREACHABLE,
-                    IcmpHeader.V6_PORT_UNREACHABLE,
+                    ipv6Code,
                     UNUSED);
         }
         return true;

@@ -46,6 +46,9 @@ final class Containers {
     /** The attached endpoints, keyed by address reservation name. */
     private final Map<String, Endpoint> attached = new ConcurrentHashMap<>();
 
+    /** The actions that clear the DNS setting of each attached endpoint, which would outlast it. */
+    private final Map<String, Runnable> dnsResets = new ConcurrentHashMap<>();
+
     /** The containers whose aliases or ports could not be set up, keyed by address reservation name. */
     private final Map<String, IncompleteSetup> incomplete = new ConcurrentHashMap<>();
 
@@ -82,14 +85,25 @@ final class Containers {
         Attachment joined = created.joined(nameInNetwork(container, created, known), sandbox, "")
                 .isolated(overlay.isIsolated(container));
         String device = "dln" + shortId(created);
-        attached.put(
-                joined.reservation(),
+        register(
+                joined,
+                overlay,
                 overlay.attach(spec(joined), options(joined, overlay).looseDevice(device)));
         state.put(joined);
         state.save();
         dns.join(joined.reservation(), member(joined, overlay));
         supervisor.complete("docker-container-setup", () -> finishSetup(container, joined));
         return device;
+    }
+
+    /**
+     * Records an attached endpoint. Outside an internal network, the container's DNS queries go where they are addressed. The
+     * node still answers those for overlay names, which Docker forwards while the container's DNS proxy is not running.
+     */
+    private void register(Attachment joined, OverlayNetwork overlay, Endpoint endpoint) {
+        overlay.useOwnDnsServers(joined.name(), !overlay.spec().isInternal());
+        dnsResets.put(joined.reservation(), () -> overlay.useOwnDnsServers(joined.name(), false));
+        attached.put(joined.reservation(), endpoint);
     }
 
     private Map<String, Engine.Attached> endpoints(String network) throws IOException {
@@ -285,6 +299,7 @@ final class Containers {
     void detach(Attachment attachment) throws IOException {
         Endpoint before = attached.remove(attachment.reservation());
         dns.leave(attachment.reservation());
+        Optional.ofNullable(dnsResets.remove(attachment.reservation())).ifPresent(Runnable::run);
         if (before != null) {
             try {
                 services.remove(attachment.reservation());
@@ -314,7 +329,7 @@ final class Containers {
      */
     void reattach(Attachment joined, EndpointSpec place) throws IOException {
         OverlayNetwork overlay = networks.overlay(joined.network());
-        attached.put(joined.reservation(), overlay.attach(place, options(joined, overlay)));
+        register(joined, overlay, overlay.attach(place, options(joined, overlay)));
         dns.join(joined.reservation(), member(joined, overlay));
         if (!state.attachments().contains(joined)) { // Docker removed the container in the meantime
             detach(joined);

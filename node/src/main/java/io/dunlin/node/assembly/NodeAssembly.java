@@ -26,6 +26,7 @@ import io.dunlin.node.diagnosis.NodeProblems;
 import io.dunlin.node.diagnosis.explain.LocalCauses;
 import io.dunlin.node.edge.dns.NodeDns;
 import io.dunlin.node.edge.gateway.NodeGateway;
+import io.dunlin.node.edge.mesh.PublishedSenders;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.nat.NodeProbeAdapter;
 import io.dunlin.node.nat.NodeTraversal;
@@ -212,14 +213,15 @@ public final class NodeAssembly {
                             membership.managers().flatMap(Managers::gracePeriod).orElse(options.gracePeriod()));
             AtomicReference<ServiceDirectory> directory = services.directory();
             String owner = NodeOwner.of(config, options);
-            var names = new NodeDns(config, owner, directory::getAcquire, entropy, nanoClock, errors, limits);
+            var names = new NodeDns(
+                    config, options.gateway(), owner, directory::getAcquire, entropy, nanoClock, errors, limits);
             this.names = names;
             this.hasOtherNetworks = names::hasOtherNetworks;
             shutdown.add(Component.NAMES, names::close);
             var flowTable = new FlowTable(config.maxFlows(), entropy);
             CoreLimits.watch(flowTable, config.maxFlows(), limits);
             CoreLimits.watch(bufferBudget, limits);
-            this.clients = new ExternalClients(entropy.nextLong());
+            this.clients = new ExternalClients(entropy.nextLong(), names.workloads());
             this.guards = new Guards(identities, entropy.nextLong(), limits);
             var recent = new RecentFlows();
             var shared = new ServiceFlows(
@@ -242,7 +244,12 @@ public final class NodeAssembly {
             var captures = new Captures(dataPaths.all(), nanoClock, env.wallClock());
             this.devices = new Devices(platform, dataPaths.all(), config.offloads(), captures, owner);
             var gateway = new NodeGateway(
-                    gatewayRules(config, options), this::isFreePortInUse, platform::ping, nanoClock, entropy, limits);
+                    gatewayRules(config, options),
+                    this::isFreePortInUse,
+                    host -> platform.openEcho(host, entropy.nextInt()),
+                    nanoClock,
+                    entropy,
+                    limits);
             this.gateway = gateway;
             this.hostLoops = new HostLoops(env, dataPaths);
             shutdown.add(Component.HOST_SOCKETS, hostLoops::close);
@@ -264,7 +271,17 @@ public final class NodeAssembly {
                     errors);
             shutdown.add(Component.HEALTH, health::stop);
             var registry = new NetworkRegistry(
-                    peers, identityUpdates, services, names, gateway, multicast, routes, captures, recent, callers);
+                    peers,
+                    identityUpdates,
+                    services,
+                    names,
+                    gateway,
+                    clients,
+                    multicast,
+                    routes,
+                    captures,
+                    recent,
+                    callers);
             this.networks = new NodeNetworks(
                     name, lock, shutdown, membership, encryption, sockets, registry, health, this::assemble);
 
@@ -393,8 +410,9 @@ public final class NodeAssembly {
             var own = new LocalServices(env, lock, membership, state, policies, assignment, services);
             var backends =
                     new LocalBackends(env, lock, membership, state, policies, services, clients, hasOtherNetworks);
-            var egress =
-                    new NetworkEgress(env.platform(), lock, state, gateway, routes, devices, hostLoops, bufferBudget);
+            var senders = new PublishedSenders();
+            var egress = new NetworkEgress(
+                    env.platform(), lock, state, gateway, routes, devices, hostLoops, bufferBudget, senders);
             var causes = new LocalCauses(explainer, spec);
             var dialed = new DialedNames(state, catalog, services.holders(), env.nanoClock());
             var stacks = new NetworkSockets(
@@ -418,7 +436,7 @@ public final class NodeAssembly {
                     services,
                     routes);
             var ports = new PublishedPorts(
-                    env, lock, state, endpoints, reservations, catalog, dataPaths, hostLoops, replyPaths);
+                    env, lock, state, endpoints, reservations, catalog, dataPaths, hostLoops, replyPaths, senders);
             return new AttachedNetwork(
                     state,
                     endpoints,

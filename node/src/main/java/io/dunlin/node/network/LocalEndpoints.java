@@ -280,11 +280,7 @@ public final class LocalEndpoints {
         EndpointRecord record = endpoint.record();
         network.assign(
                 spec.name(), spec.addresses(), address -> new Route.Local(endpoint.device(), record.macOf(address)));
-        clients.serve(
-                network.vni(),
-                record.services(),
-                spec.addresses(),
-                network.spec().subnets());
+        clients.serve(network.vni(), record.services(), spec.addresses());
         List<IpAddress> gateways = network.plan().gatewaysOf(spec);
         if (endpoint.options().isPersistent()) {
             names.persist(spec);
@@ -346,7 +342,7 @@ public final class LocalEndpoints {
         names.detached(network.vni(), network.spec(), before);
         services.detached(env.name(), before.name(), endpoint.record());
         network.release(before.name(), before.addresses());
-        clients.serve(network.vni(), List.of(), before.addresses(), List.of());
+        clients.serve(network.vni(), List.of(), before.addresses());
         isolated.detached(network, endpoint);
 
         endpoint.setAddresses(addresses);

@@ -5,7 +5,9 @@ import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.edge.gateway.DefaultRoutes;
 import io.dunlin.node.edge.gateway.NetworkGateway;
+import io.dunlin.node.edge.gateway.NextHops;
 import io.dunlin.node.edge.gateway.NodeGateway;
+import io.dunlin.node.edge.mesh.PublishedSenders;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.packet.NodeRoutes;
 import io.dunlin.node.packet.workers.Devices;
@@ -36,6 +38,7 @@ public final class NetworkEgress {
     private final Devices devices;
     private final HostLoops hostLoops;
     private final BufferBudget bufferBudget;
+    private final PublishedSenders senders;
 
     @GuardedBy("lock")
     private final NodeGateway gateways;
@@ -45,6 +48,10 @@ public final class NetworkEgress {
 
     @GuardedBy("lock")
     private final Set<String> egressEndpoints = new HashSet<>();
+
+    /** The endpoints in the node's own namespace, which give the host a route into the network. */
+    @GuardedBy("lock")
+    private final Set<String> hostEndpoints = new HashSet<>();
 
     @GuardedBy("lock")
     private @Nullable NetworkGateway gateway;
@@ -57,7 +64,8 @@ public final class NetworkEgress {
             NodeRoutes routes,
             Devices devices,
             HostLoops hostLoops,
-            BufferBudget bufferBudget) {
+            BufferBudget bufferBudget,
+            PublishedSenders senders) {
         this.platform = platform;
         this.lock = lock;
         this.network = network;
@@ -66,6 +74,7 @@ public final class NetworkEgress {
         this.devices = devices;
         this.hostLoops = hostLoops;
         this.bufferBudget = bufferBudget;
+        this.senders = senders;
     }
 
     /**
@@ -76,26 +85,31 @@ public final class NetworkEgress {
      * @throws IllegalArgumentException if the network is internal, or the workload shares the node's network namespace
      */
     EndpointSpec setUp(EndpointSpec endpoint, EndpointOptions options) throws IOException {
-        if (!options.hasGateway()) {
-            return options.isAnsweredAnywhere() ? withDnsRoutes(endpoint, options) : endpoint;
-        }
         String subject = "endpoint \"" + endpoint.name() + "\"";
-        if (network.spec().isInternal()) {
+        if (options.hasGateway() && network.spec().isInternal()) {
             throw new IllegalArgumentException(
                     subject + ": network \"" + network.name() + "\" is internal and has no gateway");
         }
         NamespaceInfo namespaceInfo = namespaceOf(endpoint, options);
         if (namespaceInfo.equals(NamespaceInfo.NONE)) { // there is no routing table to configure
-            open(endpoint);
+            if (options.hasGateway()) {
+                open(endpoint);
+            }
+            setOnHost(endpoint, endpoint.place() instanceof EndpointSpec.Place.OwnNamespace);
             return endpoint;
         }
         if (devices.isOwnNamespace(namespaceInfo.namespace())) {
-            if (options.yieldsToRoutes()) {
-                return endpoint; // the workload uses the node's own default route
+            if (options.hasGateway() && !options.yieldsToRoutes()) {
+                throw new IllegalArgumentException(
+                        subject
+                                + " is in the node's own network namespace, where a gateway would create a routing loop: disable its gateway");
             }
-            throw new IllegalArgumentException(
-                    subject
-                            + " is in the node's own network namespace, where a gateway would create a routing loop: disable its gateway");
+            setOnHost(endpoint, true);
+            return endpoint; // the workload uses the node's own default route
+        }
+        if (!options.hasGateway()) {
+            // With a default route, the workload's DNS queries to any server reach the node.
+            return options.isAnsweredAnywhere() ? withDefaultRoutes(endpoint, true, namespaceInfo) : endpoint;
         }
         if (namespaceInfo.hasIpv4Route() || namespaceInfo.hasIpv6Route()) {
             // The route may lead to the device of another network, which an earlier node has left and none may resume.
@@ -105,12 +119,12 @@ public final class NetworkEgress {
         return withDefaultRoutes(endpoint, options.yieldsToRoutes(), namespaceInfo);
     }
 
-    /** Adds a default route, if the workload has none, so that its DNS queries to any server reach the node. */
-    private EndpointSpec withDnsRoutes(EndpointSpec endpoint, EndpointOptions options) throws IOException {
-        NamespaceInfo namespaceInfo = namespaceOf(endpoint, options);
-        boolean isUnmanaged =
-                namespaceInfo.equals(NamespaceInfo.NONE) || devices.isOwnNamespace(namespaceInfo.namespace());
-        return isUnmanaged ? endpoint : withDefaultRoutes(endpoint, true, namespaceInfo);
+    private void setOnHost(EndpointSpec endpoint, boolean isOnHost) {
+        synchronized (lock) {
+            if (isOnHost ? hostEndpoints.add(endpoint.name()) : hostEndpoints.remove(endpoint.name())) {
+                gateways.setRoutedOnHost(network.vni(), !hostEndpoints.isEmpty());
+            }
+        }
     }
 
     /** Disregards the routes of a device that an earlier node has left, because that device may be replaced. */
@@ -136,14 +150,23 @@ public final class NetworkEgress {
                 NetworkGateway current = gateway == null ? open() : gateway;
                 gateway = current;
                 egressEndpoints.add(endpoint.name());
-                current.admit(endpoint.addresses());
+                current.admit(
+                        endpoint.addresses(),
+                        new NextHops(
+                                endpoint.name(), () -> platform.routes(endpoint.place()), this::isEndpointAddress));
             }
         }
     }
 
+    private boolean isEndpointAddress(IpAddress address) {
+        return network.spec().subnetOf(address).isPresent()
+                && !network.plan().gateways().contains(address);
+    }
+
     @GuardedBy("lock")
     private NetworkGateway open() throws IOException {
-        NetworkGateway opened = gateways.open(network.name(), network.mtu(), hostLoops.hostSockets(), bufferBudget);
+        NetworkGateway opened =
+                gateways.open(network.name(), network.mtu(), hostLoops.hostSockets(), bufferBudget, senders);
         try {
             devices.serve(opened.device(), opened.device().name(), network.vni().value());
         } catch (IOException | RuntimeException e) {
@@ -161,6 +184,7 @@ public final class NetworkEgress {
     void remove(EndpointSpec endpoint) throws IOException {
         synchronized (lock) {
             try (var _ = lock.change()) {
+                setOnHost(endpoint, false);
                 NetworkGateway current = gateway;
                 if (current == null || !egressEndpoints.remove(endpoint.name())) {
                     return;

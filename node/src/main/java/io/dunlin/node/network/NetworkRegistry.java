@@ -7,6 +7,7 @@ import io.dunlin.node.network.endpoints.NodeMulticast;
 import io.dunlin.node.packet.NodeRoutes;
 import io.dunlin.node.packet.capture.Captures;
 import io.dunlin.node.packet.flows.RecentFlows;
+import io.dunlin.node.packet.path.ExternalClients;
 import io.dunlin.node.state.identity.CallerFactory;
 import io.dunlin.node.state.identity.Identities;
 import io.dunlin.node.state.peers.GossipedPeers;
@@ -20,6 +21,7 @@ public record NetworkRegistry(
         KnownServices services,
         NodeDns names,
         NodeGateway gateway,
+        ExternalClients clients,
         NodeMulticast multicast,
         NodeRoutes routes,
         Captures captures,
@@ -32,6 +34,7 @@ public record NetworkRegistry(
         identities.opened(network.spec(), network.addresses(), callers);
         names.opened(vni, network.plan().gateways());
         gateway.opened(vni, network.spec().subnets());
+        clients.opened(vni, network.spec().subnets());
         multicast.opened(network);
         routes.edit(network.plan()::writeRoutes);
         services.opened(vni, network.zone(), network.addresses());
@@ -42,6 +45,7 @@ public record NetworkRegistry(
         captures.closed(vni.value());
         names.closed(vni);
         gateway.closed(vni);
+        clients.closed(vni);
         multicast.directory().close(vni);
         services.closed(vni);
         identities.closed(vni);

@@ -11,6 +11,7 @@ import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.node.edge.mesh.HostPort;
 import io.dunlin.node.edge.mesh.IngressEndpoint;
 import io.dunlin.node.edge.mesh.PortLimits;
+import io.dunlin.node.edge.mesh.PublishedSenders;
 import io.dunlin.node.edge.mesh.ServedPort;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.EndpointRequest;
@@ -49,6 +50,7 @@ public final class PublishedPorts {
     private final DataPaths dataPaths;
     private final HostLoops hostLoops;
     private final ReplyPathQueries replyPaths;
+    private final PublishedSenders senders;
     private final List<OpenPort> open = new CopyOnWriteArrayList<>();
 
     @GuardedBy("this")
@@ -66,7 +68,8 @@ public final class PublishedPorts {
             ServiceCatalog services,
             DataPaths dataPaths,
             HostLoops hostLoops,
-            ReplyPathQueries replyPaths) {
+            ReplyPathQueries replyPaths,
+            PublishedSenders senders) {
         this.node = env.name();
         this.limits = env.limits();
         this.lock = lock;
@@ -77,6 +80,7 @@ public final class PublishedPorts {
         this.dataPaths = dataPaths;
         this.hostLoops = hostLoops;
         this.replyPaths = replyPaths;
+        this.senders = senders;
     }
 
     public OpenPort open(String service, PublishedPort port) throws IOException {
@@ -90,7 +94,7 @@ public final class PublishedPorts {
             opened = create(service, port, loop, from -> HostPort.tcp(loop, from, port));
         } else {
             HostSockets sockets = hostLoops.hostSockets();
-            opened = create(service, port, sockets, from -> HostPort.datagram(sockets, from, port));
+            opened = create(service, port, sockets, from -> HostPort.datagram(sockets, from, port, senders));
         }
         open.add(opened);
         try {

@@ -6,10 +6,6 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
-import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,13 +13,8 @@ import java.util.Optional;
 
 /** Lists the destinations that the host has specific routes to. An overlay subnet would hide them from its endpoints. */
 public final class HostRoutes {
-    private static final Path IPV4_ROUTES = Path.of("/proc/net/route");
-
     /** Shorter prefixes stand for a default route, such as the two halves of the address space that a VPN installs. */
     private static final int MIN_PREFIX = 8;
-
-    private static final int DESTINATION_COLUMN = 1;
-    private static final int MASK_COLUMN = 7;
 
     private HostRoutes() {}
 
@@ -39,15 +30,9 @@ public final class HostRoutes {
                 }
             }
         }
-        if (Files.isReadable(IPV4_ROUTES)) {
-            for (String line : Files.readAllLines(IPV4_ROUTES, StandardCharsets.ISO_8859_1)) {
-                String[] columns = line.split("\t", -1);
-                if (columns.length > MASK_COLUMN && !columns[0].equals("Iface")) {
-                    int prefix = Integer.bitCount(address(columns[MASK_COLUMN]));
-                    if (prefix >= MIN_PREFIX) {
-                        routes.put(subnet(IpAddress.ofIpv4(address(columns[DESTINATION_COLUMN])), prefix), columns[0]);
-                    }
-                }
+        for (KernelRoute route : KernelRoute.read()) {
+            if (route.destination().base().isIpv4() && route.destination().prefix() >= MIN_PREFIX) {
+                routes.put(route.destination(), route.device());
             }
         }
         return routes;
@@ -62,12 +47,6 @@ public final class HostRoutes {
                 .findFirst()
                 .map(route -> "subnet " + subnet + " overlaps the host's route to " + route.getKey() + " on "
                         + route.getValue());
-    }
-
-    /** The kernel prints an address as a hexadecimal number in the machine's byte order. */
-    private static int address(String hex) {
-        int bits = Integer.parseUnsignedInt(hex.strip(), 16);
-        return ByteOrder.nativeOrder().equals(ByteOrder.LITTLE_ENDIAN) ? Integer.reverseBytes(bits) : bits;
     }
 
     private static Cidr subnet(IpAddress address, int prefix) {

@@ -6,11 +6,11 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.EspRoom;
 import io.dunlin.vxlan.VxlanEncap;
 import io.dunlin.vxlan.io.PacketDevice;
+import io.dunlin.vxlan.io.linux.EchoSocket;
 import io.dunlin.vxlan.io.linux.InterfaceRoutes;
 import io.dunlin.vxlan.io.linux.LeftoverTuns;
 import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
-import io.dunlin.vxlan.io.linux.Ping;
 import io.dunlin.vxlan.io.linux.ReplyRoutes;
 import io.dunlin.vxlan.io.linux.TunBuilder;
 import io.dunlin.vxlan.io.linux.TunDevice;
@@ -21,15 +21,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 
 /** The Linux platform, with TUN devices, batched socket calls and epoll. */
 final class LinuxPlatform extends NativeUnderlayPlatform {
     private static final PrintableLog LOG = PrintableLog.of(LinuxPlatform.class);
     private static final int MAX_WORKERS = 4;
 
-    /** The ping timeout in seconds. Typical ping clients wait between one and a few seconds for a reply. */
-    private static final int PING_SECONDS = 5;
+    /** The packets that a workload's device queues. The kernel's default of 1,000 loses part of a burst of short datagrams. */
+    private static final int DEVICE_QUEUE = 4096;
+
+    /** A workload may have any number of routes, and must not stall the gateway with them. These are some 2,000. */
+    private static final int MAX_ROUTE_BYTES = 256 << 10;
 
     private static final List<Cidr> MULTICAST_ROUTES =
             List.of(Cidr.parse("224.0.0.0/4"), Cidr.parse("255.255.255.255/32"));
@@ -154,6 +156,7 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
                 .mtu(mtu)
                 .encapsulation(encapsulation(network, mtu))
                 .queues(workers)
+                .txQueueLength(DEVICE_QUEUE)
                 .offloads(offloads ? TunDevice.Offloads.TCP_AND_UDP : TunDevice.Offloads.NONE);
     }
 
@@ -234,8 +237,15 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
     }
 
     @Override
-    public byte @Nullable [] ping(IpAddress host, byte[] request) throws IOException {
-        return Ping.ask(host, request, PING_SECONDS);
+    public EchoSocket openEcho(IpAddress host, int identifier) throws IOException {
+        return EchoSocket.open(host, identifier);
+    }
+
+    @Override
+    public List<KernelRoute> routes(EndpointSpec.Place place) throws IOException {
+        return place instanceof EndpointSpec.Place.InMemory
+                ? List.of()
+                : callBrieflyInNamespace(place, () -> KernelRoute.read(MAX_ROUTE_BYTES));
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.dunlin.vxlan.host.NativeCalls;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.UdpBatchSocket;
+import io.dunlin.vxlan.io.linux.EchoSocket;
 import io.dunlin.vxlan.io.linux.Linux;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -223,14 +224,18 @@ public interface Platform {
     }
 
     /**
-     * Sends an echo request from the network namespace of the calling thread, and waits a few seconds for the reply.
+     * Opens a socket for pings in the network namespace of the calling thread.
      *
-     * @param request the request, starting with its ICMP header
-     * @return the reply, starting with its ICMP header, or null on timeout
+     * @param identifier a random number
      * @throws IOException if this host cannot send echo requests, or has no route to the destination
      */
-    default byte @Nullable [] ping(IpAddress host, byte[] request) throws IOException {
+    default EchoSocket openEcho(IpAddress host, int identifier) throws IOException {
         throw new IOException("ping " + host + ": this platform has no ICMP sockets");
+    }
+
+    /** Returns the routes of a workload's network namespace, or none for an in-memory endpoint. */
+    default List<KernelRoute> routes(EndpointSpec.Place place) throws IOException {
+        return List.of();
     }
 
     /**

@@ -61,7 +61,6 @@ class ThreadsArchitectureTest {
             entry("node.diagnosis.explain.Explainer", AWAITED),
             entry("node.diagnosis.explain.PublishedPortCheck", AWAITED),
             entry("node.diagnosis.explain.ServiceCheck", AWAITED),
-            entry("node.edge.gateway.Pings", PER_REQUEST),
             entry(
                     "node.network.endpoints.DeviceTeardown",
                     "the caller waits for the threads, and does what they leave"),

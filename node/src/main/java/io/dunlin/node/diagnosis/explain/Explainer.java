@@ -253,6 +253,10 @@ public record Explainer(NodeView node) {
             report.doubt(cause, "overlay-node explain --network " + other + " " + target);
         } else {
             String client = source.spec().name();
+            String outside = target.literal().isEmpty() || source.network().isInternal()
+                    ? ""
+                    : "if an outside host is meant, the client reaches it through its gateway, unless this host has an endpoint in "
+                            + other + "; otherwise, ";
             report.add(
                     Stage.NETWORK,
                     Status.FAILED,
@@ -260,8 +264,8 @@ public record Explainer(NodeView node) {
             report.conclude(
                     Verdict.UNREACHABLE,
                     cause,
-                    "attach the client to it: overlay-node endpoint attach --network " + other + " --name " + client
-                            + " --netns NAMESPACE, or create its service with --network " + other);
+                    outside + "attach the client to it: overlay-node endpoint attach --network " + other + " --name "
+                            + client + " --netns NAMESPACE, or create its service with --network " + other);
         }
     }
 

@@ -2,11 +2,13 @@ package io.dunlin.node.edge.dns;
 
 import io.dunlin.lb.dns.NameAnswer;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.GatewayRules;
 import io.dunlin.vxlan.AddressMap;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
+import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.HashMap;
@@ -17,9 +19,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tracks the workloads whose DNS queries to external servers the node intercepts. A workload behind a container
- * engine's resolver gets all its answers from the node. A workload with its own name servers gets only those for overlay
- * names. Modified under the node's lock, and read by the worker threads.
+ * Tracks the workloads whose DNS queries to external servers the node intercepts. A workload that is {@linkplain
+ * io.dunlin.node.EndpointOptions#answeredAnywhere answered anywhere} gets all its answers from the node. A workload with its own
+ * name servers gets only those for overlay names, unless the gateway's rules block the server. Modified under the node's lock, and read by the worker threads.
  */
 public final class DnsInterception {
     /** The queries that the node answers. */
@@ -45,6 +47,12 @@ public final class DnsInterception {
 
     /** The scope of each intercepted address. The map is an immutable snapshot that is replaced on each change. */
     private volatile AddressMap<Scope> workloads = AddressMap.empty();
+
+    private final GatewayRules rules;
+
+    public DnsInterception(GatewayRules rules) {
+        this.rules = rules;
+    }
 
     void add(String network, Vni vni, EndpointSpec endpoint, boolean isAnsweredAnywhere) {
         var key = new Key(network, endpoint.name());
@@ -103,6 +111,15 @@ public final class DnsInterception {
         }
         int ip = batch.start(index);
         Scope scope = current.get(vni, IpHeader.sourceHigh(batch.memory(), ip), IpHeader.sourceLow(batch.memory(), ip));
+        if (scope == Scope.OVERLAY_NAMES && isBlocked(batch.memory(), ip)) {
+            return Scope.ALL;
+        }
         return scope == null ? Scope.NONE : scope;
+    }
+
+    /** A container inherits the host's name server, which in many clouds has the address of the metadata service. */
+    private boolean isBlocked(Memory memory, int ip) {
+        return rules.isClosed(NameAnswer.PORT)
+                || !rules.allows(IpHeader.destinationHigh(memory, ip), IpHeader.destinationLow(memory, ip));
     }
 }

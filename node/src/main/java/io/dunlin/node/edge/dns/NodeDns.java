@@ -8,6 +8,7 @@ import io.dunlin.lb.dns.upstream.SocketExchange;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.lb.dns.upstream.Upstreams;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.GatewayRules;
 import io.dunlin.node.NamesConfig;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
@@ -45,7 +46,7 @@ public final class NodeDns implements AutoCloseable {
 
     private final @Nullable NamespaceFiles files;
     private final WorkloadNetworks workloads = new WorkloadNetworks();
-    private final DnsInterception interception = new DnsInterception();
+    private final DnsInterception interception;
 
     /**
      * The gateway addresses of all networks. These addresses must never be used as upstream DNS servers. The threads
@@ -63,12 +64,14 @@ public final class NodeDns implements AutoCloseable {
      */
     public NodeDns(
             NodeConfig node,
+            GatewayRules rules,
             String owner,
             Supplier<ServiceDirectory> directory,
             RandomGenerator random,
             LongSupplier nanoClock,
             ErrorLog errors,
             Limits limits) {
+        this.interception = new DnsInterception(rules);
         this.directory = directory;
         this.random = random;
         NamesConfig config = node.names();
@@ -161,6 +164,10 @@ public final class NodeDns implements AutoCloseable {
     /** Hides the names of an attached endpoint's network from its workload, until the endpoint is detached. */
     public void isolate(Vni vni, EndpointSpec endpoint) {
         workloads.isolate(vni, endpoint);
+    }
+
+    public WorkloadNetworks workloads() {
+        return workloads;
     }
 
     /** Returns whether the workload with the given address is attached to further networks. Thread-safe. */

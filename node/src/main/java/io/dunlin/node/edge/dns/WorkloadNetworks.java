@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the workloads that are attached to several networks, so that the DNS server of one network can resolve names
- * in all of those networks. All endpoints in one network namespace belong to the same workload. A workload resolves no
+ * in all of those networks, and a UDP reply can be moved to its request's network. All endpoints in one network namespace belong to the same workload. A workload resolves no
  * names of a network in which it is isolated. Modified under the node's lock, and read by the worker threads.
  */
 public final class WorkloadNetworks {
@@ -38,6 +38,8 @@ public final class WorkloadNetworks {
         private final Vni own;
         private final List<Vni> networks;
 
+        private final List<Sibling> siblings;
+
         /** The networks in which the workload is isolated. */
         private final List<Vni> hidden;
 
@@ -45,7 +47,8 @@ public final class WorkloadNetworks {
 
         private record CachedZone(ServiceDirectory directory, Zone zone) {}
 
-        OtherNetworks(Vni own, List<Vni> networks, List<Vni> hidden) {
+        OtherNetworks(Vni own, List<Vni> networks, List<Vni> hidden, List<Sibling> siblings) {
+            this.siblings = siblings;
             this.own = own;
             this.hidden = hidden;
             this.networks = networks;
@@ -66,6 +69,9 @@ public final class WorkloadNetworks {
             return last.zone;
         }
     }
+
+    /** An address of a workload in another of its networks. */
+    public record Sibling(Vni network, IpAddress address) {}
 
     private record Attached(Vni network, String name, List<IpAddress> addresses) {
         static Attached of(Vni network, EndpointSpec endpoint) {
@@ -120,11 +126,26 @@ public final class WorkloadNetworks {
                             each.network().value(),
                             address.high(),
                             address.low(),
-                            new OtherNetworks(each.network(), additional, hidden));
+                            new OtherNetworks(
+                                    each.network(), additional, hidden, siblings(attachments, each, address)));
                 }
             }
         }
         others = edit.commit();
+    }
+
+    private static List<Sibling> siblings(List<Attached> attachments, Attached own, IpAddress address) {
+        return attachments.stream()
+                .filter(other -> !other.network().equals(own.network()))
+                .flatMap(other -> other.addresses().stream().map(each -> new Sibling(other.network(), each)))
+                .filter(sibling -> sibling.address().isIpv4() == address.isIpv4())
+                .toList();
+    }
+
+    /** Returns a workload's addresses of the same IP version in its other networks. Thread-safe and allocation-free. */
+    public List<Sibling> siblings(int vni, long high, long low) {
+        OtherNetworks additional = others.get(vni, high, low);
+        return additional == null ? List.of() : additional.siblings;
     }
 
     /** Returns whether every workload on this node resolves exactly the names of one network. Thread-safe. */

@@ -9,8 +9,10 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +32,16 @@ final class EgressPolicy {
     private final GatewayRules rules;
     private final Map<Vni, List<Cidr>> networks = new HashMap<>();
 
-    /**
-     * The subnets of the node's overlay networks. Egress to them is blocked, because the host may have a route into
-     * each subnet, which would bypass network isolation. The array is an immutable snapshot that is replaced on each
-     * change.
-     */
+    private final Set<Vni> routedOnHost = new HashSet<>();
+
+    /** The subnets of the node's overlay networks. The array is an immutable snapshot that is replaced on each change. */
     private volatile Cidr[] overlays = {};
+
+    /**
+     * Those of the {@link #overlays} into which the host has a route. Egress to them would bypass network isolation. The
+     * addresses of the others mean outside hosts to a workload that is not in their network.
+     */
+    private volatile Cidr[] reachedByHost = {};
 
     private volatile IntPredicate isClusterPort = _ -> false;
 
@@ -92,11 +98,21 @@ final class EgressPolicy {
 
     void closed(Vni network) {
         networks.remove(network);
+        routedOnHost.remove(network);
         publish();
+    }
+
+    void setRoutedOnHost(Vni network, boolean isRouted) {
+        if (isRouted ? routedOnHost.add(network) : routedOnHost.remove(network)) {
+            publish();
+        }
     }
 
     private void publish() {
         overlays = networks.values().stream().flatMap(Collection::stream).toArray(Cidr[]::new);
+        reachedByHost = routedOnHost.stream()
+                .flatMap(network -> networks.getOrDefault(network, List.of()).stream())
+                .toArray(Cidr[]::new);
     }
 
     /** Returns whether the address is in an overlay subnet, whether or not it is assigned. */
@@ -115,7 +131,7 @@ final class EgressPolicy {
 
     /** Returns whether the policy allows egress to the given external address. */
     boolean allows(long high, long low) {
-        return !isIn(ALWAYS_DENIED, high, low) && rules.allows(high, low);
+        return !isIn(ALWAYS_DENIED, high, low) && !isIn(reachedByHost, high, low) && rules.allows(high, low);
     }
 
     /** Returns whether the policy allows egress to the given external address and TCP or UDP port. */

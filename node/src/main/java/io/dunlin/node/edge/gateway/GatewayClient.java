@@ -1,79 +1,98 @@
 package io.dunlin.node.edge.gateway;
 
+import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Tracks the open connections and flows of one endpoint that may use the egress gateway, within its
- * {@link GatewayLimits}.
+ * {@link GatewayLimits}. Confined to the {@link HostSockets} thread, unless a method says otherwise.
+ *
+ * <p>Connection attempts are limited apart from connections. Nothing tells the gateway that a workload has given up an
+ * attempt, so those to a silent host would otherwise use up the connections to all others.
  */
 final class GatewayClient {
     private final GatewayLimits limits;
     private final IpAddress address;
-    private final AtomicInteger connections = new AtomicInteger();
-    private final Semaphore pings;
+    private final NextHops nextHops;
+    private final AtomicInteger queuedAttempts = new AtomicInteger();
+    private final AtomicInteger queuedBytes = new AtomicInteger();
+    private volatile boolean isDetached;
 
-    // Confined to the HostSockets thread.
-    private final Set<TcpRelay> relays = new HashSet<>();
-    private final Map<Flow, UdpFlow> flows = new LinkedHashMap<>(16, 0.75f, true);
-    private boolean isDetached;
+    /** The relays that are still connecting, oldest first. */
+    private final Set<TcpRelay> attempts = new LinkedHashSet<>();
+
+    private final Set<TcpRelay> connections = new HashSet<>();
+    private final DatagramFlows flows;
 
     /** Creates a client, which problems name by the given address. */
-    GatewayClient(GatewayLimits limits, IpAddress address) {
+    GatewayClient(GatewayLimits limits, IpAddress address, NextHops nextHops) {
         this.limits = limits;
         this.address = address;
-        this.pings = new Semaphore(limits.maxPings);
+        this.nextHops = nextHops;
+        this.flows = new DatagramFlows(limits, () -> limits.flows.refusedAt(address));
     }
 
-    /**
-     * Reserves one TCP connection from the endpoint's quota. Returns false if the connection limit is reached.
-     * Thread-safe.
-     */
-    boolean tryAcquireConnection() {
-        boolean hasCapacity = connections.incrementAndGet() <= limits.maxConnections;
-        if (!hasCapacity) {
-            connections.decrementAndGet();
+    /** Counts an attempt that waits for the event loop, or returns false if too many do. Thread-safe. */
+    boolean tryQueueAttempt() {
+        boolean hasRoom = queuedAttempts.incrementAndGet() <= limits.maxConnections;
+        if (!hasRoom) {
+            dequeueAttempt();
+        }
+        return hasRoom;
+    }
+
+    /** Undoes {@link #tryQueueAttempt}. Thread-safe. */
+    void dequeueAttempt() {
+        queuedAttempts.decrementAndGet();
+    }
+
+    /** Returns the counter of the endpoint's datagrams that wait for the event loop. Thread-safe. */
+    AtomicInteger queuedBytes() {
+        return queuedBytes;
+    }
+
+    /** Returns whether the endpoint may have another connection, and otherwise records the refusal. */
+    boolean admitsConnection() {
+        boolean hasRoom = connections.size() < limits.maxConnections;
+        if (!hasRoom) {
             limits.connections.refusedAt(address);
         }
-        return hasCapacity;
+        return hasRoom;
     }
 
-    void releaseConnection() {
-        connections.decrementAndGet();
-    }
-
-    /** Returns the semaphore that limits the endpoint's outstanding echo requests. Thread-safe. */
-    Semaphore pings() {
-        return pings;
-    }
-
-    void onPingRefused() {
-        limits.pings.refusedAt(address);
-    }
-
-    /** Evicts the least recently used UDP flow, if there is no room for another. */
-    void makeRoomForFlow() {
-        if (flows.size() >= limits.maxFlows) {
-            UdpFlow oldest = flows.values().iterator().next();
-            if (oldest.isInUse()) {
-                limits.flows.refusedAt(address);
-            }
-            oldest.end();
+    /** Adds an attempt, and drops the oldest if there are too many. A workload that still waits for it repeats its SYN. */
+    void onConnecting(TcpRelay relay) {
+        if (attempts.size() >= limits.maxAttempts) {
+            attempts.iterator().next().end();
         }
+        attempts.add(relay);
     }
 
-    Set<TcpRelay> relays() {
-        return relays;
+    void onConnected(TcpRelay relay) {
+        attempts.remove(relay);
+        connections.add(relay);
     }
 
-    /** Returns the endpoint's UDP flows, least recently used first. */
-    Map<Flow, UdpFlow> flows() {
+    void onClosed(TcpRelay relay) {
+        attempts.remove(relay);
+        connections.remove(relay);
+    }
+
+    /** Returns whether the workload routes a destination through another endpoint, and if so records the refusal. */
+    boolean isRoutedElsewhere(IpAddress destination, long nowNanos) {
+        IpAddress nextHop = nextHops.endpointFor(destination, nowNanos);
+        if (nextHop != null) {
+            limits.nextHops.refusedAt(address + " to " + destination + " via " + nextHop);
+        }
+        return nextHop != null;
+    }
+
+    DatagramFlows flows() {
         return flows;
     }
 
@@ -82,10 +101,13 @@ final class GatewayClient {
         return isDetached;
     }
 
-    /** Marks the endpoint as detached, and closes its connections and flows. */
-    void detach() {
+    /** Marks the endpoint as detached, and lets the event loop close its connections and flows. Thread-safe. */
+    void detach(EventLoop loop) {
         isDetached = true;
-        List.copyOf(relays).forEach(TcpRelay::end);
-        List.copyOf(flows.values()).forEach(UdpFlow::end);
+        loop.execute(() -> {
+            List.copyOf(attempts).forEach(TcpRelay::end);
+            List.copyOf(connections).forEach(TcpRelay::end);
+            flows.endAll();
+        });
     }
 }

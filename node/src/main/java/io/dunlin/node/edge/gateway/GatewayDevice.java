@@ -74,8 +74,7 @@ final class GatewayDevice implements PacketDevice {
         Memory memory = batch.memory();
         int ip = batch.start(i);
         GatewayClient client = gateway.gatewayClient(IpHeader.sourceHigh(memory, ip), IpHeader.sourceLow(memory, ip));
-        if (client == null
-                || policy.isOverlay(IpHeader.destinationHigh(memory, ip), IpHeader.destinationLow(memory, ip))) {
+        if (client == null) {
             return DropReason.UNKNOWN_DESTINATION;
         }
         int transport = batch.transport(i);

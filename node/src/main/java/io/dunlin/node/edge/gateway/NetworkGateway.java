@@ -1,6 +1,7 @@
 package io.dunlin.node.edge.gateway;
 
 import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.node.edge.mesh.PublishedSenders;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.TcpRequest;
 import io.dunlin.tcp.fragments.Reassembly;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * workload on behalf of an external host only after reaching that host through {@link HostSockets}.
  * <pre>
  * workload ── device ── OutboundPath ── GatewayDevice ─┬─ SocketHost ── TcpRelay ──┬── the host's sockets ── outside
- *                                                      └─ UdpFlow, Pings ──────────┘
+ *                                                      └─ UdpFlow, PingFlow ───────┘
  * </pre>
  */
 public final class NetworkGateway {
@@ -33,7 +34,8 @@ public final class NetworkGateway {
     private final HostSockets sockets;
     private final BufferBudget budget;
     private final GatewayLimits limits;
-    private final Pings pings;
+    private final Echo echo;
+    private final PublishedSenders published;
     private final MemoryDevice queue;
     private final Fragmenter fragmenter;
     private final SocketHost host;
@@ -52,7 +54,8 @@ public final class NetworkGateway {
             HostSockets sockets,
             BufferBudget budget,
             GatewayLimits limits,
-            Pings pings,
+            Echo echo,
+            PublishedSenders published,
             Reassembly fragments,
             LongSupplier nanoClock,
             RandomGenerator random) {
@@ -60,7 +63,8 @@ public final class NetworkGateway {
         this.sockets = sockets;
         this.budget = budget;
         this.limits = limits;
-        this.pings = pings;
+        this.echo = echo;
+        this.published = published;
         this.queue = new MemoryDevice("gateway of " + network, mtu);
         this.fragmenter = new Fragmenter(mtu, random.nextInt());
         this.host = new SocketHosts(nanoClock, random, budget, sockets.errors().supervisor())
@@ -81,8 +85,8 @@ public final class NetworkGateway {
     }
 
     /** Allows an endpoint to use the gateway. The caller must hold the node's lock. */
-    public void admit(List<IpAddress> addresses) {
-        var gatewayClient = new GatewayClient(limits, addresses.getFirst());
+    public void admit(List<IpAddress> addresses, NextHops nextHops) {
+        var gatewayClient = new GatewayClient(limits, addresses.getFirst(), nextHops);
         AddressMap.Edit<GatewayClient> edit = clients.edit();
         addresses.forEach(address -> edit.put(SCOPE, address.high(), address.low(), gatewayClient));
         clients = edit.commit();
@@ -95,7 +99,7 @@ public final class NetworkGateway {
             GatewayClient gatewayClient = edit.get(SCOPE, address.high(), address.low());
             if (gatewayClient != null) {
                 edit.remove(SCOPE, address.high(), address.low());
-                sockets.execute(gatewayClient::detach);
+                gatewayClient.detach(sockets);
             }
         }
         clients = edit.commit();
@@ -112,12 +116,12 @@ public final class NetworkGateway {
         IpAddress client = request.client();
         IpAddress target = request.target();
         GatewayClient gatewayClient = gatewayClient(client.high(), client.low());
-        if (gatewayClient == null
-                || !policy.allows(target.high(), target.low(), request.targetPort())
-                || !gatewayClient.tryAcquireConnection()) {
+        if (gatewayClient == null || !policy.allows(target.high(), target.low(), request.targetPort())) {
             request.refuse();
+        } else if (!gatewayClient.tryQueueAttempt()) {
+            request.ignore(); // The event loop is behind, and the workload will repeat its SYN.
         } else if (!budget.tryReserve(TcpRelay.CONNECTING_MEMORY)) {
-            gatewayClient.releaseConnection();
+            gatewayClient.dequeueAttempt();
             request.refuse();
         } else {
             sockets.execute(new TcpRelay(sockets, host, budget, gatewayClient, request, this::sendToWorkload)::connect);
@@ -127,13 +131,18 @@ public final class NetworkGateway {
     /** Queues a workload's datagram. Returns false if the queue is full. */
     boolean send(GatewayClient gatewayClient, Flow flow, byte[] data) {
         return sockets.execute(
-                data.length, () -> UdpFlow.send(sockets, budget, gatewayClient, flow, data, this::sendToWorkload));
+                gatewayClient.queuedBytes(),
+                data.length,
+                () -> UdpFlow.send(sockets, budget, published, gatewayClient, flow, data, this::sendToWorkload));
     }
 
     /** Queues a workload's echo request, which starts with its ICMP header. Returns false if the queue is full. */
     boolean ping(GatewayClient gatewayClient, IpAddress workload, IpAddress host, byte[] request) {
+        Flow flow = PingFlow.flowOf(workload, host, request);
         return sockets.execute(
-                request.length, () -> pings.forward(gatewayClient, workload, host, request, this::sendToWorkload));
+                gatewayClient.queuedBytes(),
+                request.length,
+                () -> PingFlow.send(sockets, budget, echo, gatewayClient, flow, request, this::sendToWorkload));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.dunlin.node.edge.gateway;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.background.Limits;
 import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.node.edge.mesh.PublishedSenders;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.vxlan.wire.Cidr;
@@ -14,16 +15,16 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Holds the state shared by all of a node's egress gateways: the egress rules, the ping threads and the fragments. Guarded by the
+ * Holds the state shared by all of a node's egress gateways: the egress rules and the fragments. Guarded by the
  * node's lock.
  */
 public final class NodeGateway {
     private final EgressPolicy policy;
-    private final Pings pings;
+    private final Echo echo;
     private final Reassembly fragments = new Reassembly();
     private final LongSupplier nanoClock;
     private final RandomGenerator random;
-    private final Limits limits;
+    private final GatewayLimits limits;
 
     /**
      * Creates the shared state, without opening any socket.
@@ -43,15 +44,20 @@ public final class NodeGateway {
             Limits limits) {
         this.policy = new EgressPolicy(rules, nanoClock);
         policy.closePorts(isClusterPort);
-        this.pings = new Pings(echo);
+        this.echo = echo;
         this.nanoClock = nanoClock;
         this.random = random;
-        this.limits = limits;
+        this.limits = new GatewayLimits(limits);
     }
 
-    /** Registers an overlay network of the node, and blocks egress to its subnets through all gateways. */
+    /** Registers an overlay network of the node. */
     public void opened(Vni network, List<Cidr> subnets) {
         policy.opened(network, subnets);
+    }
+
+    /** Records whether the host has a route into a network, because one of its endpoints is in the node's own namespace. */
+    public void setRoutedOnHost(Vni network, boolean isRouted) {
+        policy.setRoutedOnHost(network, isRouted);
     }
 
     /** Returns whether an address is in a subnet of one of the node's networks. The caller need not hold the lock. */
@@ -69,9 +75,11 @@ public final class NodeGateway {
      * @param mtu the network's MTU
      * @param sockets the event loop for host sockets, shared by all gateways
      * @param budget the memory limit for all connections of the node
+     * @param published the network's published UDP ports
      */
-    public NetworkGateway open(String network, int mtu, HostSockets sockets, BufferBudget budget) {
+    public NetworkGateway open(
+            String network, int mtu, HostSockets sockets, BufferBudget budget, PublishedSenders published) {
         return new NetworkGateway(
-                network, mtu, policy, sockets, budget, new GatewayLimits(limits), pings, fragments, nanoClock, random);
+                network, mtu, policy, sockets, budget, limits, echo, published, fragments, nanoClock, random);
     }
 }

@@ -18,6 +18,8 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -36,6 +38,12 @@ final class TcpRelay implements EventLoop.Handler {
      * request. Once the external host accepts the connection, the memory is charged to the TCP connection instead.
      */
     static final int CONNECTING_MEMORY = 1500;
+
+    /**
+     * How long the host tries to connect. The workload is not told, because its own timeout applies: each SYN that it repeats
+     * later starts another attempt.
+     */
+    private static final long CONNECT_TIMEOUT = Duration.ofSeconds(10).toNanos();
 
     private final HostSockets sockets;
     private final SocketHost host;
@@ -57,11 +65,13 @@ final class TcpRelay implements EventLoop.Handler {
     /** Copies data between the two connections. Null until the external host has accepted the outgoing connection. */
     private volatile @Nullable SocketRelay relay;
 
+    private volatile @Nullable SilenceMirror mirror;
+    private long began;
     private boolean isClosed;
 
     /**
-     * Creates a relay for a workload that has already {@linkplain GatewayClient#tryAcquireConnection reserved a
-     * connection}.
+     * Creates a relay for a workload that has already {@linkplain GatewayClient#tryQueueAttempt queued an
+     * attempt}.
      *
      * @param host the user-space socket stack that received the connection request
      * @param budget the memory budget in which {@link #CONNECTING_MEMORY} has been reserved; the relay releases the
@@ -85,11 +95,17 @@ final class TcpRelay implements EventLoop.Handler {
 
     /** Starts a non-blocking connect to the external host. */
     void connect() {
-        client.relays().add(this);
+        client.dequeueAttempt();
+        began = sockets.now();
         if (client.isDetached()) {
             end();
             return;
         }
+        if (!client.admitsConnection() || client.isRoutedElsewhere(flow.target(), began)) {
+            refuse();
+            return;
+        }
+        client.onConnecting(this);
         try {
             SocketChannel channel = SocketChannel.open();
             externalChannel = channel;
@@ -115,7 +131,7 @@ final class TcpRelay implements EventLoop.Handler {
             if (currentRelay != null) {
                 currentRelay.ready();
             }
-            relay();
+            relay(/* isFromOutside= */ true);
             return;
         }
         try {
@@ -139,17 +155,35 @@ final class TcpRelay implements EventLoop.Handler {
         }
         boolean isRefusalOrTimeout = reason instanceof ConnectException;
         if (isRefusalOrTimeout && SocketError.ECONNREFUSED.isCauseOf(reason)) {
-            host.withTcp(_ -> {
-                pending.refuse();
-                return true;
-            });
+            refuse();
         } else if (!isRefusalOrTimeout) {
             toWorkload.accept(Unreachable.HOST.error(flow, IpProtocol.TCP, pending.sequence()));
         }
         end();
     }
 
+    private void refuse() {
+        TcpRequest pending = Objects.requireNonNull(request);
+        host.withTcp(_ -> {
+            pending.refuse();
+            return true;
+        });
+        end();
+    }
+
+    @Override
+    public void sweep(long nowNanos) {
+        if (request != null && nowNanos - began >= CONNECT_TIMEOUT) {
+            end();
+        }
+    }
+
     private void established() {
+        if (!client.admitsConnection()) {
+            refuse();
+            return;
+        }
+        client.onConnected(this);
         TcpRequest pending = request;
         request = null;
         if (pending != null) {
@@ -160,9 +194,11 @@ final class TcpRelay implements EventLoop.Handler {
             workloadConnection = host.withTcp(_ -> accept(pending)).orElse(null);
             relay = new SocketRelay(host, channel);
         }
-        if (workloadConnection == null) {
+        TcpConnection workload = workloadConnection;
+        if (workload == null || channel == null) {
             end();
         } else {
+            mirror = new SilenceMirror(sockets, host, workload, () -> SilenceMirror.unanswered(channel));
             relay();
         }
     }
@@ -184,7 +220,12 @@ final class TcpRelay implements EventLoop.Handler {
     private void onWorkloadChanged() {
         SocketRelay currentRelay = relay;
         TcpConnection workload = workloadConnection;
-        if (currentRelay == null || workload == null || currentRelay.isConcerned(workload)) {
+        SilenceMirror currentMirror = mirror;
+        if (currentRelay == null
+                || workload == null
+                || currentMirror == null
+                || currentRelay.isConcerned(workload)
+                || currentMirror.hasNewProbe()) {
             schedule();
         }
     }
@@ -196,6 +237,10 @@ final class TcpRelay implements EventLoop.Handler {
     }
 
     private void relay() {
+        relay(/* isFromOutside= */ false);
+    }
+
+    private void relay(boolean isFromOutside) {
         isScheduled.set(false); // Clear the flag first, so that any later state change schedules this method again.
         TcpConnection workload = workloadConnection;
         SocketChannel channel = externalChannel;
@@ -210,6 +255,7 @@ final class TcpRelay implements EventLoop.Handler {
                 finishIfClosed(workload);
             } else if (key != null) {
                 key.interestOps(currentRelay.operations());
+                Objects.requireNonNull(mirror).onEvent(isFromOutside);
             }
             if (hasMore) {
                 schedule();
@@ -240,8 +286,7 @@ final class TcpRelay implements EventLoop.Handler {
             return;
         }
         isClosed = true;
-        client.relays().remove(this);
-        client.releaseConnection();
+        client.onClosed(this);
         host.withTcp(_ -> {
             if (request != null) {
                 request.ignore();

@@ -1,8 +1,10 @@
 package io.dunlin.node.edge.gateway;
 
-import io.dunlin.node.edge.host.EventLoop;
+import io.dunlin.lb.dns.NameAnswer;
 import io.dunlin.node.edge.host.Evictions;
 import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.node.edge.host.ReceiveBuffers;
+import io.dunlin.node.edge.mesh.PublishedSenders;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpPacket;
 import io.dunlin.vxlan.wire.IpProtocol;
@@ -23,7 +25,7 @@ import java.util.function.Consumer;
  * Proxies a UDP flow between a workload and an external host. The host socket is connected to the target, so the kernel
  * filters out other senders and reports closed ports. Confined to the {@link HostSockets} thread.
  */
-final class UdpFlow implements EventLoop.Handler {
+final class UdpFlow implements DatagramFlows.Entry {
     // These idle timeouts match Linux conntrack: nf_conntrack_udp_timeout for unreplied flows, and
     // nf_conntrack_udp_timeout_stream once a reply has been seen.
     private static final long UNREPLIED_TIMEOUT = Duration.ofSeconds(30).toNanos();
@@ -52,6 +54,7 @@ final class UdpFlow implements EventLoop.Handler {
     private final DatagramChannel channel;
     private final long opened;
     private boolean hasReply;
+    private boolean hasSeenBurst;
     private long lastUsed;
 
     private UdpFlow(
@@ -70,10 +73,11 @@ final class UdpFlow implements EventLoop.Handler {
         this.opened = sockets.now();
     }
 
-    /** Sends a datagram from the flow's host socket, which is opened on first use. */
+    /** Sends a datagram from the workload's published port, or else from the flow's host socket, which is opened on first use. */
     static void send(
             HostSockets sockets,
             BufferBudget budget,
+            PublishedSenders published,
             GatewayClient client,
             Flow flow,
             byte[] data,
@@ -81,9 +85,13 @@ final class UdpFlow implements EventLoop.Handler {
         if (client.isDetached()) {
             return;
         }
-        UdpFlow known = client.flows().get(flow);
+        DatagramFlows.Entry known = client.flows().use(flow);
         try {
-            (known == null ? open(sockets, budget, client, flow, toWorkload) : known).send(data);
+            if (known == null && client.isRoutedElsewhere(flow.target(), sockets.now())) {
+                toWorkload.accept(Unreachable.PROHIBITED.error(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
+            } else if (!published.send(flow.client(), flow.clientPort(), flow.target(), flow.targetPort(), data)) {
+                (known instanceof UdpFlow open ? open : open(sockets, budget, client, flow, toWorkload)).send(data);
+            }
             // a RuntimeException means that the host does not support this IP version
         } catch (IOException | RuntimeException e) {
             toWorkload.accept(Unreachable.HOST.error(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
@@ -93,7 +101,7 @@ final class UdpFlow implements EventLoop.Handler {
     private static UdpFlow open(
             HostSockets sockets, BufferBudget budget, GatewayClient client, Flow flow, Consumer<IpPacket> toWorkload)
             throws IOException {
-        client.makeRoomForFlow();
+        client.flows().makeRoom();
         DatagramChannel channel = DatagramChannel.open(
                 flow.target().isIpv4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
         try {
@@ -104,7 +112,7 @@ final class UdpFlow implements EventLoop.Handler {
             if (!budget.tryReserveFlow(MEMORY)) {
                 throw new IOException("cannot open another UDP flow: memory limit reached");
             }
-            client.flows().put(flow, opened);
+            client.flows().add(flow, opened);
             return opened;
         } catch (IOException | RuntimeException e) {
             channel.close();
@@ -164,6 +172,7 @@ final class UdpFlow implements EventLoop.Handler {
                     return;
                 }
                 hasReply = true;
+                client.flows().onReply(flow);
                 lastUsed = sockets.now();
                 toWorkload.accept(IpPacket.udp(
                         flow.target(),
@@ -171,6 +180,10 @@ final class UdpFlow implements EventLoop.Handler {
                         flow.client(),
                         flow.clientPort(),
                         Arrays.copyOf(buffer, into.position())));
+            }
+            if (!hasSeenBurst) { // Most flows carry one request, and need no larger buffer.
+                hasSeenBurst = true;
+                ReceiveBuffers.enlarge(channel);
             }
         } catch (PortUnreachableException e) {
             sendPortUnreachable();
@@ -183,14 +196,17 @@ final class UdpFlow implements EventLoop.Handler {
         toWorkload.accept(Unreachable.PORT.error(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
     }
 
-    boolean isInUse() {
+    @Override
+    public boolean isInUse() {
         long idle = sockets.now() - lastUsed;
         return (!hasReply && idle < REPLY_TIME) || Evictions.isInUse(lastUsed - opened, idle);
     }
 
     @Override
     public void sweep(long nowNanos) {
-        if (nowNanos - lastUsed > (hasReply ? REPLIED_TIMEOUT : UNREPLIED_TIMEOUT)) {
+        // A resolver uses a new port for each query, so a flow to a name server is soon finished.
+        boolean isConversation = hasReply && flow.targetPort() != NameAnswer.PORT;
+        if (nowNanos - lastUsed > (isConversation ? REPLIED_TIMEOUT : UNREPLIED_TIMEOUT)) {
             end();
         }
     }

@@ -47,8 +47,16 @@ final class DescriptorWatch {
 
     static DescriptorWatch start(HostSockets sockets, ErrorLog errors) throws IOException {
         var started = new DescriptorWatch(sockets, errors, EpollPoller.open());
-        started.loop.start();
-        return started;
+        boolean isStarted = false;
+        try {
+            started.loop.start();
+            isStarted = true;
+            return started;
+        } finally {
+            if (!isStarted) {
+                started.poller.close();
+            }
+        }
     }
 
     void add(Pollable socket, EventLoop.Handler handler) {

@@ -41,6 +41,9 @@ public final class HostSockets implements EventLoop {
     /** The maximum number of bytes of queued datagrams. Further datagrams are dropped. */
     private static final int MAX_QUEUED_BYTES = 4 << 20;
 
+    /** A sender may queue this multiple of the free space, so that a flood leaves room for the others. */
+    private static final int SHARE_PER_FREE_BYTE = 7;
+
     /** The per-datagram overhead that counts toward the queue's byte limit, in bytes. */
     private static final int DATAGRAM_OVERHEAD = 64;
 
@@ -134,16 +137,20 @@ public final class HostSockets implements EventLoop {
      * Submits a task that processes a datagram. The datagram's size counts toward the queue's byte limit until the task
      * runs. Thread-safe.
      *
+     * @param share the sender's counter of queued bytes
      * @return false if too many bytes are already queued
      */
-    public boolean execute(int bytes, Runnable task) {
+    public boolean execute(AtomicInteger share, int bytes, Runnable task) {
         int cost = bytes + DATAGRAM_OVERHEAD;
-        if (queuedBytes.addAndGet(cost) > MAX_QUEUED_BYTES) {
+        int free = MAX_QUEUED_BYTES - queuedBytes.addAndGet(cost);
+        if (share.addAndGet(cost) > SHARE_PER_FREE_BYTE * free) {
             queuedBytes.addAndGet(-cost);
+            share.addAndGet(-cost);
             return false;
         }
         execute(() -> {
             queuedBytes.addAndGet(-cost);
+            share.addAndGet(-cost);
             task.run();
         });
         return true;

@@ -58,8 +58,9 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
     }
 
     /** Creates a UDP or SCTP port that is not yet open. */
-    public static HostPort datagram(HostSockets sockets, IngressEndpoint ingress, PublishedPort port) {
-        return new UdpPort(sockets, ingress, port);
+    public static HostPort datagram(
+            HostSockets sockets, IngressEndpoint ingress, PublishedPort port, PublishedSenders senders) {
+        return new UdpPort(sockets, ingress, port, senders);
     }
 
     /**
@@ -108,6 +109,9 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
         targets = new Targets(List.copyOf(newTargets), Set.copyOf(all));
         loop.execute(this::reconcile);
     }
+
+    /** Sets the backends on this node, which may {@linkplain PublishedSenders send from a UDP port}. Thread-safe. */
+    void setLocalBackends(List<Target> backends) {}
 
     /** Returns the error that requires the port to be reopened, or empty if no such error has occurred. Thread-safe. */
     public final Optional<String> error() {

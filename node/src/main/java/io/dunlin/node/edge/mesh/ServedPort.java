@@ -138,6 +138,13 @@ public final class ServedPort implements OpenPort, Drainable {
         } else {
             updatePerBackend(service, healthy);
         }
+        if (port.protocol() == IpProtocol.UDP) {
+            ports.forEach((name, each) -> each.setLocalBackends(healthy.stream()
+                    .filter(this::isLocal)
+                    .filter(backend -> name.equals(ALL) || name.equals(backend.name()))
+                    .flatMap(backend -> targets(service, backend).stream())
+                    .toList()));
+        }
     }
 
     private SctpTargets sctpTargets(Optional<ServiceStatus> service) {

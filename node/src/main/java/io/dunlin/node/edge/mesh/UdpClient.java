@@ -41,9 +41,11 @@ final class UdpClient {
      */
     static @Nullable UdpClient create(UdpPort port, InetSocketAddress client, UdpListener listener) {
         Target target = port.next(IpAddress.of(client.getAddress()).isIpv4());
-        if (target == null) {
-            return null;
-        }
+        return target == null ? null : create(port, client, target, listener);
+    }
+
+    /** Opens a flow between a client and a given target. Returns null if there is no free local port. */
+    static @Nullable UdpClient create(UdpPort port, InetSocketAddress client, Target target, UdpListener listener) {
         var created = new UdpClient(port, client, target, listener);
         boolean preservesSource = port.ingress.canPreserveSource(client, target);
         SocketHost overlay = port.ingress.overlay();
@@ -68,7 +70,11 @@ final class UdpClient {
 
     /** Returns whether the published port still forwards to this client's backend. */
     boolean hasValidTarget() {
-        return port.hasTarget(target);
+        return port.hasTarget(target) || port.isLocalBackend(target);
+    }
+
+    Target target() {
+        return target;
     }
 
     long idleNanos(long nowNanos) {
@@ -102,13 +108,18 @@ final class UdpClient {
             if (data == null) {
                 return;
             }
-            lastUsed = port.sockets.now();
-            if (listener.reply(client, data) && !hasReply) {
-                hasReply = true;
-                listener.markEstablished(client, this);
-            }
+            reply(data);
         }
         schedule();
+    }
+
+    /** Sends a datagram of the backend to the client. */
+    void reply(byte[] data) {
+        lastUsed = port.sockets.now();
+        if (listener.reply(client, data) && !hasReply) {
+            hasReply = true;
+            listener.markEstablished(client, this);
+        }
     }
 
     void close() {

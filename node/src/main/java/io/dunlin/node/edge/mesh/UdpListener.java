@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
  * {@link HostSockets} thread.
  */
 final class UdpListener implements EventLoop.Handler {
-    // These idle timeouts match Linux conntrack: nf_conntrack_udp_timeout for unreplied flows, and
-    // nf_conntrack_udp_timeout_stream after a reply.
-    private static final long UNREPLIED_TIMEOUT = Duration.ofSeconds(30).toNanos();
-    private static final long REPLIED_TIMEOUT = Duration.ofMinutes(2).toNanos();
+    // These idle timeouts are a little longer than those of the backend's node (ClientFlows). Otherwise that node would
+    // keep
+    // routing a backend's datagrams to a flow that no longer exists.
+    private static final long UNREPLIED_TIMEOUT = Duration.ofSeconds(32).toNanos();
+    private static final long REPLIED_TIMEOUT = Duration.ofSeconds(122).toNanos();
 
     /**
      * The idle timeout of SCTP associations. SCTP sends a heartbeat every 30 seconds (RFC 9260 section 16) and gives up
@@ -93,15 +94,36 @@ final class UdpListener implements EventLoop.Handler {
 
     /** Returns the flow of the given client, creating it if necessary, or null if it cannot be forwarded. */
     private @Nullable UdpClient client(InetSocketAddress from) {
+        UdpClient known = find(from);
+        return known != null ? known : add(from, UdpClient.create(port, from, this));
+    }
+
+    boolean knows(InetSocketAddress client) {
+        return find(client) != null;
+    }
+
+    /** Sends a datagram that answers no request. Returns false if the peer is already a client of another target. */
+    boolean sendFrom(Target backend, InetSocketAddress to, byte[] data) {
+        UdpClient known = find(to);
+        UdpClient client = known != null ? known : add(to, UdpClient.create(port, to, backend, this));
+        if (client == null || !client.target().equals(backend)) {
+            return false;
+        }
+        client.reply(data);
+        return true;
+    }
+
+    private @Nullable UdpClient find(InetSocketAddress from) {
         UdpClient known = replied.get(from);
         known = known == null ? unreplied.get(from) : known;
-        if (known != null && known.hasValidTarget()) {
-            return known;
-        }
-        if (known != null) {
+        if (known != null && !known.hasValidTarget()) {
             known.close(); // The flow's backend has been removed.
+            return null;
         }
-        UdpClient created = UdpClient.create(port, from, this);
+        return known;
+    }
+
+    private @Nullable UdpClient add(InetSocketAddress from, @Nullable UdpClient created) {
         if (created != null) {
             var _ = evictIfFull(unreplied); // Anyone can cause this, with forged source addresses.
             unreplied.put(from, created);

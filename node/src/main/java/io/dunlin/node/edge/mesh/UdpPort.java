@@ -6,9 +6,12 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -28,6 +31,8 @@ final class UdpPort extends HostPort {
 
     final HostSockets sockets;
     private final Map<InetAddress, UdpListener> listeners = new HashMap<>();
+    private final PublishedSenders senders;
+    private Set<Target> localBackends = Set.of();
     private boolean isPolling;
 
     /**
@@ -36,9 +41,46 @@ final class UdpPort extends HostPort {
      */
     private boolean isListening;
 
-    UdpPort(HostSockets sockets, IngressEndpoint ingress, PublishedPort port) {
+    UdpPort(HostSockets sockets, IngressEndpoint ingress, PublishedPort port, PublishedSenders senders) {
         super(sockets, ingress, port);
         this.sockets = sockets;
+        this.senders = senders;
+    }
+
+    @Override
+    void setLocalBackends(List<Target> backends) {
+        sockets.execute(() -> replaceLocalBackends(Set.copyOf(backends)));
+    }
+
+    private void replaceLocalBackends(Set<Target> backends) {
+        localBackends.forEach(backend -> senders.remove(backend, this));
+        localBackends = backends;
+        localBackends.forEach(backend -> senders.add(backend, this));
+    }
+
+    boolean isLocalBackend(Target target) {
+        return localBackends.contains(target);
+    }
+
+    /** Sends a local backend's datagram, and returns false if the replies would not reach that backend. */
+    boolean sendFrom(Target backend, InetSocketAddress to, byte[] data) throws IOException {
+        if (!ingress.canPreserveSource(to, backend)) {
+            return false;
+        }
+        for (UdpListener listener : listeners.values()) {
+            if (listener.knows(to)) {
+                return listener.sendFrom(backend, to, data);
+            }
+        }
+        UdpListener listener = listeners.get(sourceAddressFor(to));
+        return listener != null && listener.sendFrom(backend, to, data);
+    }
+
+    /** Returns the address from which the host reaches another. Connecting a UDP socket sends nothing. */
+    private static InetAddress sourceAddressFor(InetSocketAddress to) throws IOException {
+        try (var probe = DatagramChannel.open()) {
+            return ((InetSocketAddress) probe.connect(to).getLocalAddress()).getAddress();
+        }
     }
 
     @Override
@@ -108,6 +150,6 @@ final class UdpPort extends HostPort {
 
     @Override
     void closeClients() {
-        // Nothing to do: the client flows are closed together with their listening sockets.
+        replaceLocalBackends(Set.of()); // The client flows are closed together with their listening sockets.
     }
 }

@@ -2,6 +2,7 @@ package io.dunlin.node.edge.mesh;
 
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.node.edge.host.ReceiveBuffers;
 import io.dunlin.vxlan.errors.SocketError;
 import java.io.IOException;
 import java.net.BindException;
@@ -22,6 +23,7 @@ record UdpPortSocket(DatagramChannel channel, int number) implements PortSocket 
                 address instanceof Inet4Address ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
         try {
             channel.bind(new InetSocketAddress(address, number));
+            ReceiveBuffers.enlarge(channel);
             int chosen = ((InetSocketAddress) channel.getLocalAddress()).getPort();
             var _ = sockets.register(channel, SelectionKey.OP_READ, owner);
             return new UdpPortSocket(channel, chosen);

@@ -145,7 +145,7 @@ public final class LocalBackends {
                 }
                 reannounce(assigned, withServices(assigned, all));
                 List<IpAddress> addresses = assigned.spec().addresses();
-                clients.serve(network.vni(), all, addresses, network.spec().subnets());
+                clients.serve(network.vni(), all, addresses);
             }
         }
     }

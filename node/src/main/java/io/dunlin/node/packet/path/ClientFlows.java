@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks flows from external clients to backends on this node. Each flow records its ingress VTEP, so that replies
  * return through the same VTEP. A flow stays bound to its VTEP until it ends, even if another VTEP sends packets with
- * the same addresses and ports.
+ * the same addresses and ports. Nothing marks the end of a UDP flow, so another VTEP may take it over once its own has
+ * been silent for {@value #SILENCE} seconds.
  *
  * <p>The table is bounded, and allocates nothing before the first flow. Each slot takes 56 bytes, and at least a
  * quarter of the slots stay free. Thread-safe: the table has {@value #SHARDS} shards, and a lookup locks one of them.
@@ -37,11 +38,21 @@ final class ClientFlows {
     private static final int BACKEND_FIN = 4;
     private static final int RESET = 8;
 
+    /** Marks a UDP flow from this node's own ingress endpoint through a virtual IP. */
+    private static final int BALANCED = 16;
+
+    /** The remaining state bits hold the low bits of the time at which the client's last packet arrived. */
+    private static final int CLIENT_TIME_SHIFT = 8;
+
+    private static final int SILENCE = 5;
+
     // Idle timeouts in seconds, the same as in the load balancer's flow table.
     private static final int UNREPLIED_TIMEOUT = 30;
     private static final int ESTABLISHED_TIMEOUT = 7500;
     private static final int CLOSED_TIMEOUT = 10;
-    private static final int UDP_TIMEOUT = 300;
+
+    /** The idle timeout of a UDP flow with a reply, as in Linux's conntrack. The ingress node keeps the flow a little longer. */
+    private static final int UDP_TIMEOUT = 120;
 
     /**
      * The idle timeout of SCTP flows, in seconds. SCTP peers send a heartbeat every 30 seconds (RFC 9260 section 16).
@@ -93,10 +104,34 @@ final class ClientFlows {
             } else if ((flags & TcpHeader.FLAG_SYN) != 0 && shard.mayReopen(slot, route)) {
                 shard.begin(slot, route); // the client has reused the port
             } else if (!route.equals(shard.routes[slot])) {
-                return false;
+                if (!ClientKey.isUdp(key.ports) || !shard.isClientSilent(slot, now)) {
+                    return shard.isBalanced(slot); // Such a flow keeps only its replies.
+                }
+                shard.begin(slot, route);
             }
             shard.update(slot, flags, CLIENT_FIN, 0, now);
+            shard.setClientTime(slot, now);
             return true;
+        }
+    }
+
+    /**
+     * Records a UDP datagram that the load balancer has passed from this node's own ingress endpoint to a backend. Its replies
+     * return through that endpoint, even if the flow was bound to a VTEP.
+     */
+    void fromBalancer(ClientKey key, Route.Remote route, int now) {
+        int hash = key.hash(seed);
+        Shard shard = shards[hash >>> 28];
+        synchronized (shard) {
+            int known = shard.find(key, hash);
+            int slot = known == NONE ? shard.allocate(key, hash, now, seed) : known;
+            if (slot != NONE) {
+                if (known == NONE || shard.isExpired(slot, now) || !route.equals(shard.routes[slot])) {
+                    shard.begin(slot, route);
+                }
+                shard.update(slot, 0, CLIENT_FIN, BALANCED, now);
+                shard.setClientTime(slot, now);
+            }
         }
     }
 
@@ -232,7 +267,23 @@ final class ClientFlows {
             // Any later packet clears the RESET bit again, because continued traffic shows that the peer ignored the
             // RST.
             state |= (flags & TcpHeader.FLAG_RST) != 0 ? RESET : 0;
-            words[slot * WORDS + STATE_WORD] = (long) now << 32 | state;
+            words[slot * WORDS + STATE_WORD] = (long) now << 32 | Integer.toUnsignedLong(state);
+        }
+
+        void setClientTime(int slot, int now) {
+            long time = Integer.toUnsignedLong(-1 << CLIENT_TIME_SHIFT);
+            int at = slot * WORDS + STATE_WORD;
+            words[at] = (words[at] & ~time) | Integer.toUnsignedLong(now << CLIENT_TIME_SHIFT);
+        }
+
+        boolean isClientSilent(int slot, int now) {
+            int last = (int) words[slot * WORDS + STATE_WORD] >>> CLIENT_TIME_SHIFT;
+            // The shifts discard the bits that were not stored, and keep the sign: another worker's clock may be ahead.
+            return ((now - last) << CLIENT_TIME_SHIFT >> CLIENT_TIME_SHIFT) > SILENCE;
+        }
+
+        boolean isBalanced(int slot) {
+            return (words[slot * WORDS + STATE_WORD] & BALANCED) != 0;
         }
 
         /**
@@ -255,7 +306,7 @@ final class ClientFlows {
         private boolean isStale(long[] records, int record, int now) {
             long use = records[record + STATE_WORD];
             int timeout = switch (ClientKey.protocol(records[record + PORTS_WORD])) {
-                case IpProtocol.UDP -> udpTimeout;
+                case IpProtocol.UDP -> (use & REPLIED) == 0 ? UNREPLIED_TIMEOUT : udpTimeout;
                 case IpProtocol.SCTP -> Math.min(timeout((int) use), SCTP_TIMEOUT);
                 default -> timeout((int) use);
             };

@@ -1,6 +1,7 @@
 package io.dunlin.node.packet.path;
 
 import io.dunlin.lb.ServiceTable;
+import io.dunlin.node.edge.dns.WorkloadNetworks;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.FragmentId;
 import io.dunlin.vxlan.Route;
@@ -12,6 +13,7 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.SctpPacket;
 import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.UdpHeader;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +67,7 @@ final class ClientStage {
      * Returns whether the local ingress endpoint may send a client's packet to a local backend, and records its flow.
      *
      * @param isBalanced whether the load balancer has rewritten the packet, and will therefore recognize the replies.
-     *     A TCP connection is recorded even then, because a client can use one port for connections to two nodes, which
+     *     The flow is recorded even then, because a client can use one port through two nodes, which
      *     the backend could not distinguish
      */
     boolean isFromIngress(PacketBatch batch, int index, int vni, boolean isBalanced, long nowNanos) {
@@ -73,17 +75,18 @@ final class ClientStage {
         if (!isBalanced) {
             return isFromClient(batch, index, vni, LOCAL_INGRESS, nowNanos);
         }
-        if (!isTcp(batch, index)) {
+        int protocol = batch.protocol(index);
+        int transport = batch.transport(index);
+        if (!isTcpOrUdp(protocol) || transport == PacketBatch.NO_TRANSPORT) {
             return true;
         }
         Memory memory = batch.memory();
-        int transport = batch.transport(index);
         readAddressesToBackend(batch, index);
-        key.ports(
-                UdpHeader.sourcePort(memory, transport),
-                UdpHeader.destinationPort(memory, transport),
-                IpProtocol.TCP,
-                vni);
+        key.ports(UdpHeader.sourcePort(memory, transport), UdpHeader.destinationPort(memory, transport), protocol, vni);
+        if (protocol == IpProtocol.UDP) {
+            clients.flows().fromBalancer(key, LOCAL_INGRESS, seconds(nowNanos));
+            return true;
+        }
         return track(LOCAL_INGRESS, TcpHeader.flags(memory, transport), seconds(nowNanos));
     }
 
@@ -104,12 +107,12 @@ final class ClientStage {
     }
 
     /**
-     * Returns whether a local backend's packet belongs to a TCP connection that entered through another node. Such a
+     * Returns whether a local backend's packet belongs to a TCP or UDP flow that entered through another node. Such a
      * packet must bypass the load balancer, which may have a flow with the same ports from a connection that entered
      * through this node and was refused or has ended. Also records the progress of connections that entered here.
      */
     boolean isToRemoteIngress(PacketBatch batch, int index, int vni, long nowNanos) {
-        if (!isTcp(batch, index) || clients.ingress(vni) == null) {
+        if (!isTcpOrUdp(batch.protocol(index)) || clients.ingress(vni) == null) {
             return false;
         }
         readAddressesToClient(batch, index);
@@ -120,8 +123,36 @@ final class ClientStage {
         return route != null && !LOCAL_INGRESS.equals(route);
     }
 
-    private static boolean isTcp(PacketBatch batch, int index) {
-        return batch.protocol(index) == IpProtocol.TCP && batch.transport(index) != PacketBatch.NO_TRANSPORT;
+    /** Returns whether a packet's destination is in a subnet of its network. */
+    boolean isToSubnet(PacketBatch batch, int index, int vni) {
+        Memory memory = batch.memory();
+        int ip = batch.start(index);
+        return clients.isInside(vni, IpHeader.destinationHigh(memory, ip), IpHeader.destinationLow(memory, ip));
+    }
+
+    /**
+     * Returns the address that a client has called, if a UDP packet answers that client from another network of the workload,
+     * and otherwise null. A socket on the wildcard address replies through the default route, whichever device the request came from.
+     */
+    WorkloadNetworks.@Nullable Sibling calledAddress(PacketBatch batch, int index, int vni, long nowNanos) {
+        if (batch.protocol(index) != IpProtocol.UDP) {
+            return null;
+        }
+        readAddressesToClient(batch, index);
+        List<WorkloadNetworks.Sibling> siblings = clients.workloads().siblings(vni, key.backendHigh, key.backendLow);
+        for (int i = 0; i < siblings.size(); i++) {
+            WorkloadNetworks.Sibling sibling = siblings.get(i);
+            key.backendHigh = sibling.address().high();
+            key.backendLow = sibling.address().low();
+            if (routeToClient(batch, index, sibling.network().value(), seconds(nowNanos)) != null) {
+                return sibling;
+            }
+        }
+        return null;
+    }
+
+    private static boolean isTcpOrUdp(int protocol) {
+        return protocol == IpProtocol.TCP || protocol == IpProtocol.UDP;
     }
 
     private void readAddressesToBackend(PacketBatch batch, int index) {

@@ -2,6 +2,7 @@ package io.dunlin.node.packet.path;
 
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServiceTable;
+import io.dunlin.node.edge.dns.WorkloadNetworks;
 import io.dunlin.vxlan.AddressMap;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.io.PacketDevice;
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class ExternalClients {
     private final ClientFlows flows;
     private final ClientFragments fragments;
+    private final WorkloadNetworks workloads;
+
+    /** The subnets of each network. Their addresses are never external, even if they are unassigned. */
+    private volatile AddressMap<List<Cidr>> subnets = AddressMap.empty();
 
     /** The local ingress endpoint of each network. */
     private volatile AddressMap<Route.Local> ingresses = AddressMap.empty();
@@ -34,6 +39,12 @@ public final class ExternalClients {
      * @param seed a secret hash seed
      */
     public ExternalClients(long seed) {
+        this(seed, new WorkloadNetworks());
+    }
+
+    /** Creates an instance whose backends may be in several networks. */
+    public ExternalClients(long seed, WorkloadNetworks workloads) {
+        this.workloads = workloads;
         this.flows = new ClientFlows(seed);
         this.fragments = new ClientFragments(seed);
     }
@@ -42,7 +53,6 @@ public final class ExternalClients {
     private static final class Backend {
         private final int vni;
         private final List<String> services;
-        private final Cidr[] subnets;
 
         /**
          * A cache of the backend's services, looked up in the most recently used service table. Any worker may replace
@@ -52,23 +62,9 @@ public final class ExternalClients {
 
         private record CachedServices(@Nullable ServiceTable table, List<Service> services) {}
 
-        Backend(int vni, List<String> services, List<Cidr> subnets) {
+        Backend(int vni, List<String> services) {
             this.vni = vni;
             this.services = List.copyOf(services);
-            this.subnets = subnets.toArray(Cidr[]::new);
-        }
-
-        /**
-         * Returns whether the address is in one of the network's subnets. Such an address cannot belong to an external
-         * client.
-         */
-        boolean isInside(long high, long low) {
-            for (Cidr subnet : subnets) {
-                if (subnet.contains(high, low)) {
-                    return true;
-                }
-            }
-            return false;
         }
 
         /** Returns whether one of the backend's services has the given UDP target port. */
@@ -109,6 +105,33 @@ public final class ExternalClients {
         return fragments;
     }
 
+    WorkloadNetworks workloads() {
+        return workloads;
+    }
+
+    public void opened(Vni vni, List<Cidr> ofNetwork) {
+        AddressMap.Edit<List<Cidr>> edit = subnets.edit();
+        edit.put(vni.value(), 0, 0, List.copyOf(ofNetwork));
+        subnets = edit.commit();
+    }
+
+    public void closed(Vni vni) {
+        AddressMap.Edit<List<Cidr>> edit = subnets.edit();
+        edit.remove(vni.value(), 0, 0);
+        subnets = edit.commit();
+    }
+
+    /** Returns whether an address is in one of a network's subnets. */
+    boolean isInside(int vni, long high, long low) {
+        List<Cidr> ofNetwork = subnets.get(vni, 0, 0);
+        for (int i = 0; ofNetwork != null && i < ofNetwork.size(); i++) {
+            if (ofNetwork.get(i).contains(high, low)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Sets the local ingress endpoint of a network. */
     public void setIngress(Vni vni, Route.Local endpoint) {
         AddressMap.Edit<Route.Local> edit = ingresses.edit();
@@ -133,10 +156,9 @@ public final class ExternalClients {
      * Allows external clients to reach an endpoint that is a backend of services.
      *
      * @param services the names of the services; if empty, clients cannot reach the endpoint
-     * @param subnets the subnets of the endpoint's network
      */
-    public void serve(Vni vni, List<String> services, List<IpAddress> addresses, List<Cidr> subnets) {
-        var backend = new Backend(vni.value(), services, subnets);
+    public void serve(Vni vni, List<String> services, List<IpAddress> addresses) {
+        var backend = new Backend(vni.value(), services);
         AddressMap.Edit<Backend> edit = backends.edit();
         for (IpAddress address : addresses) {
             if (services.isEmpty()) {
@@ -156,14 +178,14 @@ public final class ExternalClients {
     /** Returns whether the flow is between a local backend and an address outside its network. */
     boolean isExternal(ClientKey key, int vni) {
         Backend backend = backends.get(vni, key.backendHigh, key.backendLow);
-        return backend != null && !backend.isInside(key.clientHigh, key.clientLow);
+        return backend != null && !isInside(vni, key.clientHigh, key.clientLow);
     }
 
     /** Returns whether a local backend may receive packets of the given external flow. */
     boolean mayReach(ClientKey key, ServiceTable services) {
         Backend backend = backends.get(key.vni(), key.backendHigh, key.backendLow);
         return backend != null
-                && !backend.isInside(key.clientHigh, key.clientLow)
+                && !isInside(key.vni(), key.clientHigh, key.clientLow)
                 && (!ClientKey.isUdp(key.ports) || backend.offersUdp(key.backendPort(), services));
     }
 }

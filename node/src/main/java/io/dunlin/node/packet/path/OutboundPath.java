@@ -3,6 +3,7 @@ package io.dunlin.node.packet.path;
 import io.dunlin.lb.FlowSweep;
 import io.dunlin.lb.Redispatcher;
 import io.dunlin.node.edge.dns.GatewayDns;
+import io.dunlin.node.edge.dns.WorkloadNetworks;
 import io.dunlin.node.packet.bulk.BulkLinks;
 import io.dunlin.node.packet.bulk.Invitation;
 import io.dunlin.node.packet.capture.Tap;
@@ -17,6 +18,7 @@ import io.dunlin.vxlan.ProbeFrame;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.Segmenter;
 import io.dunlin.vxlan.TooBigAnswer;
+import io.dunlin.vxlan.UnreachableAnswer;
 import io.dunlin.vxlan.VxlanEncap;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.UdpBatchSocket;
@@ -41,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link ServiceStage}, in networks with services, rewrites the addresses of packets to a virtual IP and of
  *       replies from backends.
  *   <li>The {@link ForwardingTable} routes the destination. Addresses outside the network go to its egress gateway, if
- *       it has one.
+ *       it has one. A flow that stays without a route gets an ICMP error ({@link UnroutedFlows}).
  *   <li>{@link PolicyFilter}, in networks with access rules, tracks flows and refuses what the rules do not allow.
  *   <li>{@link MssClamp} and {@link TooBigAnswer} enforce the MTU, which {@link PeerMtus} computes for remote VTEPs.
  *   <li>{@link GatewayStage} responds to pings and DNS queries for the gateway address; other
@@ -85,6 +87,7 @@ public final class OutboundPath {
     private final PeerMtus peerMtus;
     private final Ipv6Fragments fragments = new Ipv6Fragments();
     private final GatewayStage gateway;
+    private final UnroutedFlows unrouted = new UnroutedFlows();
 
     /** Null until the node has a multicast network. */
     private @Nullable MulticastStage multicast;
@@ -103,6 +106,9 @@ public final class OutboundPath {
 
     /** Whether the load balancer has rewritten the current packet's addresses. */
     private boolean isRewritten;
+
+    /** Whether the current packet has been moved to another network of its workload. */
+    private boolean isMoved;
 
     /**
      * Creates the outbound path of one worker.
@@ -427,16 +433,18 @@ public final class OutboundPath {
             route = toClient(i, vni, table, nowNanos);
         }
         if (route == null) {
-            if (gateway.interceptsDns(i, own, network, nowNanos)) {
+            if (moveReply(i, vni, table, trace, nowNanos) || gateway.interceptsDns(i, own, network, nowNanos)) {
                 return;
             }
-            route = PacketRoute.defaultRoute(batch, i, vni, table);
+            route = services.clients().isToSubnet(batch, i, vni)
+                    ? null
+                    : PacketRoute.defaultRoute(batch, i, vni, table);
         }
         if (trace != null) {
             trace.routed(i, vni, route);
         }
         switch (route) {
-            case null -> batch.drop(i, DropReason.UNKNOWN_DESTINATION);
+            case null -> dropUnrouted(i, own, vni, nowNanos);
             case Route.Drop drop -> batch.drop(i, drop.reason());
             case Route.Gateway _ -> {
                 if (fits(i, own, network, nowNanos)) {
@@ -461,6 +469,48 @@ public final class OutboundPath {
                     forwardToRemote(i, own, remote, network, nowNanos);
                 }
             }
+        }
+    }
+
+    /** Sends a UDP reply through the network that its request came from, if that is another one, and returns whether it is. */
+    private boolean moveReply(int i, int vni, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
+        WorkloadNetworks.Sibling called = isMoved ? null : services.clients().calledAddress(batch, i, vni, nowNanos);
+        ForwardingTable.Network other =
+                called == null ? null : table.network(called.network().value());
+        if (called == null
+                || other == null
+                || !(table.route(
+                                other.vni().value(),
+                                called.address().high(),
+                                called.address().low())
+                        instanceof Route.Local own)) {
+            return false;
+        }
+        UdpSource.rewrite(batch, i, called.address());
+        FlowHash.renew(batch, i);
+        selectStages(other.vni().value());
+        isMoved = true;
+        try {
+            forward(i, own.device().queue(worker), other, table, trace, nowNanos);
+        } finally {
+            isMoved = false;
+            selectStages(vni);
+        }
+        return true;
+    }
+
+    /** Drops a packet without a route, or replaces it with an ICMP error. The sockets of an in-memory endpoint time out themselves. */
+    private void dropUnrouted(int i, Route.Local own, int vni, long nowNanos) {
+        if (own.device().descriptor() != PacketDevice.NO_DESCRIPTOR
+                && !(hasServices && isRewritten)
+                && unrouted.isOverdue(vni, batch.flow(i), nowNanos)
+                && icmpErrors.allows(nowNanos)
+                && UnreachableAnswer.answerHostUnreachable(batch, i)) {
+            counters.drop(DropReason.UNKNOWN_DESTINATION); // The packet's buffer now holds the error.
+            recorder.refused(DropReason.UNKNOWN_DESTINATION);
+            egress.toDevice(i, own);
+        } else {
+            batch.drop(i, DropReason.UNKNOWN_DESTINATION);
         }
     }
 

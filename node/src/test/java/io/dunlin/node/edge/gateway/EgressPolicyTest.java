@@ -132,6 +132,11 @@ class EgressPolicyTest {
         policy.opened(new Vni(4096), List.of(Cidr.parse("10.0.0.0/24")));
         assertThat(isOverlay("10.0.0.77")).isTrue();
         assertThat(isOverlay("10.0.1.1")).isFalse();
+        assertThat(allows(policy, "10.0.0.77", 80))
+                .as("an outside host with that address")
+                .isTrue();
+        policy.setRoutedOnHost(new Vni(4096), true);
+        assertThat(allows(policy, "10.0.0.77", 80)).isFalse();
         policy.closed(new Vni(4096));
         assertThat(isOverlay("10.0.0.77")).isFalse();
     }

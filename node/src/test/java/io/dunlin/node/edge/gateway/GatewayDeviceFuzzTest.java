@@ -7,6 +7,7 @@ import io.dunlin.node.GatewayRules;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.Limits;
 import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.node.edge.mesh.PublishedSenders;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.vxlan.IpCheck;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Sends arbitrary egress packets from a workload. Nothing may fail, and each packet gets at most one reply, addressed
- * to its sender. The host socket thread is never started, so no socket is opened.
+ * to its sender. The workload is detached before the event loop runs, so no socket is opened.
  *
  * <p>An input is a sequence of packets, each a byte that selects the fields to repair, a two-byte length, and the data.
  */
@@ -46,7 +47,9 @@ class GatewayDeviceFuzzTest {
     private static final int LEAST = 3;
     private static final int NO_REPAIRS = 3;
     private static final GatewayLimits LIMITS = new GatewayLimits(Limits.unreported());
-    private static final Pings NO_PINGS = new Pings((_, _) -> null);
+    private static final Echo NO_PINGS = _ -> {
+        throw new IOException("no pings");
+    };
 
     @FuzzTest
     void survivesAnyPackets(byte[] data) throws IOException {
@@ -82,10 +85,11 @@ class GatewayDeviceFuzzTest {
                 BufferBudget.ofHeap(),
                 LIMITS,
                 NO_PINGS,
+                new PublishedSenders(),
                 new Reassembly(),
                 () -> 0,
                 new Random(1));
-        gateway.admit(List.of(WORKLOAD, WORKLOAD_IPV6));
+        gateway.admit(List.of(WORKLOAD, WORKLOAD_IPV6), NextHops.none());
         try (var batch = new PacketBatch(1, 65_535)) {
             for (int port : List.of(4789, 7)) {
                 IpPacket datagram =
@@ -111,8 +115,18 @@ class GatewayDeviceFuzzTest {
         var sockets = new HostSockets(() -> 0, errors);
         try (var batch = new PacketBatch(1, 65_535)) {
             var gateway = new NetworkGateway(
-                    "backend", MTU, reach, sockets, budget, LIMITS, NO_PINGS, new Reassembly(), () -> 0, new Random(1));
-            gateway.admit(List.of(WORKLOAD, WORKLOAD_IPV6));
+                    "backend",
+                    MTU,
+                    reach,
+                    sockets,
+                    budget,
+                    LIMITS,
+                    NO_PINGS,
+                    new PublishedSenders(),
+                    new Reassembly(),
+                    () -> 0,
+                    new Random(1));
+            gateway.admit(List.of(WORKLOAD, WORKLOAD_IPV6), NextHops.none());
             var in = ByteBuffer.wrap(data);
             while (in.remaining() > LEAST) {
                 int how = in.get();
@@ -121,6 +135,7 @@ class GatewayDeviceFuzzTest {
                 send(gateway, batch, how, packet);
                 checkAnswers(gateway, batch);
             }
+            gateway.remove(List.of(WORKLOAD, WORKLOAD_IPV6)); // The queued tasks run below, and must open no socket.
             gateway.device().close();
         }
         sockets.close();

@@ -6,13 +6,21 @@ import io.dunlin.node.Problem;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.Limits;
 import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.node.edge.mesh.PublishedSenders;
+import io.dunlin.node.platform.KernelRoute;
 import io.dunlin.tcp.BufferBudget;
+import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GatewayLimitsTest {
     private static final IpAddress WORKLOAD = IpAddress.parse("10.0.0.2");
@@ -20,7 +28,6 @@ class GatewayLimitsTest {
 
     private long now;
     private final Limits limits = new Limits(() -> now);
-    private final GatewayClient client = new GatewayClient(new GatewayLimits(limits, 1, 1, 0), WORKLOAD);
 
     private void repeat(IntConsumer round) {
         for (int i = 1; i <= 20; i++) {
@@ -29,34 +36,53 @@ class GatewayLimitsTest {
         }
     }
 
+    private GatewayClient client(int maxConnections, NextHops nextHops) {
+        return new GatewayClient(new GatewayLimits(limits, maxConnections, 1, 1), WORKLOAD, nextHops);
+    }
+
     @Test
     void refusedConnectionsAreAProblemThatNamesTheEndpoint() {
-        repeat(_ -> {
-            assertThat(client.tryAcquireConnection()).isTrue();
-            client.releaseConnection();
-        });
+        repeat(_ -> assertThat(client(1, NextHops.none()).admitsConnection()).isTrue());
         assertThat(limits.problems()).isEmpty();
 
-        repeat(round -> assertThat(client.tryAcquireConnection()).isEqualTo(round == 1));
+        repeat(_ -> assertThat(client(0, NextHops.none()).admitsConnection()).isFalse());
+
         assertThat(limits.problems()).extracting(Problem::subject).containsExactly("gateway connections");
         assertThat(limits.problems().getFirst().detail()).contains("10.0.0.2");
     }
 
     @Test
-    void droppedPingsAreAProblem() {
-        var pings = new Pings((_, _) -> null);
-        repeat(_ -> pings.forward(client, WORKLOAD, LOOPBACK, new byte[8], _ -> {}));
-        assertThat(limits.problems()).extracting(Problem::subject).containsExactly("gateway pings");
+    void onlyWhatAWorkloadRoutesThroughAnEndpointIsRefusedAndAProblem() {
+        IpAddress vpn = IpAddress.parse("10.0.0.5");
+        IpAddress gateway = IpAddress.parse("10.0.0.1");
+        var routes = new ArrayList<>(List.of(
+                new KernelRoute(Cidr.parse("0.0.0.0/0"), gateway, 0, "eth0"),
+                new KernelRoute(Cidr.parse("::/0"), vpn, 0, "eth0"),
+                new KernelRoute(Cidr.parse("172.30.0.0/16"), vpn, 5, "eth0"),
+                new KernelRoute(Cidr.parse("172.30.0.0/16"), gateway, 6, "eth0"),
+                new KernelRoute(Cidr.parse("172.30.1.0/24"), gateway, 9, "eth0")));
+        GatewayClient client = client(1, new NextHops("app", () -> List.copyOf(routes), vpn::equals));
+        IpAddress remote = IpAddress.parse("172.30.0.1");
+
+        assertThat(client.isRoutedElsewhere(IpAddress.parse("192.0.2.1"), now)).isFalse();
+        assertThat(client.isRoutedElsewhere(IpAddress.parse("172.30.1.1"), now)).isFalse();
+        repeat(_ -> assertThat(client.isRoutedElsewhere(remote, now)).isTrue());
+
+        assertThat(limits.problems().getFirst().detail()).contains("10.0.0.2 to 172.30.0.1 via 10.0.0.5");
+        routes.clear();
+        repeat(_ -> assertThat(client.isRoutedElsewhere(remote, now)).isFalse());
     }
 
     @Test
     void evictedUdpFlowsAreAProblemOnlyIfTheyAreInUse() throws IOException {
+        GatewayClient client = client(1, NextHops.none());
         var sockets = new HostSockets(() -> now, new ErrorLog("test"));
         var budget = BufferBudget.ofHeap();
         try (var target = new DatagramSocket(0, LOOPBACK.toInetAddress())) {
             IntConsumer sendFrom = port -> UdpFlow.send(
                     sockets,
                     budget,
+                    new PublishedSenders(),
                     client,
                     new Flow(WORKLOAD, port, LOOPBACK, target.getLocalPort()),
                     new byte[1],
@@ -68,9 +94,67 @@ class GatewayLimitsTest {
                 sendFrom.accept(100);
                 sendFrom.accept(round);
             });
+
             assertThat(limits.problems()).extracting(Problem::subject).containsExactly("gateway UDP flows");
         } finally {
             sockets.closeAll();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, false", "53, true"})
+    void deadDestinationsAndDnsQueriesEvictNoConversation(int port, boolean isAnswered) {
+        var flows = new DatagramFlows(new GatewayLimits(limits, 1, 1, 8), () -> {});
+        Flow conversation = add(flows, 1, 443);
+        flows.onReply(conversation);
+
+        for (int i = 2; i < 100; i++) {
+            Flow flow = add(flows, i, port);
+            if (isAnswered) {
+                flows.onReply(flow);
+            }
+        }
+
+        assertThat(flows.use(conversation)).isNotNull();
+        assertThat(flows.use(new Flow(WORKLOAD, 92, LOOPBACK, port))).isNull();
+    }
+
+    @Test
+    void manyBusyEndpointsShareTheNodesFlowsAndLeaveTheHostItsPorts() {
+        var shared = new GatewayLimits(limits);
+        List<DatagramFlows> endpoints = Stream.generate(() -> new DatagramFlows(shared, () -> {}))
+                .limit(40)
+                .toList();
+
+        for (int port = 1; port <= 2000; port++) {
+            for (DatagramFlows flows : endpoints) {
+                var _ = add(flows, port, 9);
+            }
+        }
+
+        assertThat(shared.freeFlows).isBetween(300, 500);
+        assertThat(endpoints).allMatch(flows -> flows.use(new Flow(WORKLOAD, 1700, LOOPBACK, 9)) != null);
+        endpoints.forEach(DatagramFlows::endAll);
+        assertThat(shared.freeFlows).isEqualTo(GatewayLimits.MAX_NODE_FLOWS);
+    }
+
+    private static Flow add(DatagramFlows flows, int clientPort, int port) {
+        var flow = new Flow(WORKLOAD, clientPort, LOOPBACK, port);
+        flows.makeRoom();
+        flows.add(flow, new DatagramFlows.Entry() {
+            @Override
+            public boolean isInUse() {
+                return false;
+            }
+
+            @Override
+            public void ready() {}
+
+            @Override
+            public void end() {
+                flows.remove(flow, this);
+            }
+        });
+        return flow;
     }
 }

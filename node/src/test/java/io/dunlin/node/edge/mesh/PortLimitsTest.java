@@ -73,7 +73,7 @@ class PortLimitsTest {
         var published = new PublishedPort(protocol, LOOPBACK, 0, target.port(), true);
         HostPort port = protocol == IpProtocol.TCP
                 ? HostPort.tcp(sockets, endpoint, published)
-                : HostPort.datagram(sockets, endpoint, published);
+                : HostPort.datagram(sockets, endpoint, published, new PublishedSenders());
         port.setTargets(List.of(target));
         return sockets.call(port::number);
     }

@@ -11,6 +11,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientFlowsTest {
     private static final Route.Remote ONE = new Route.Remote(IpAddress.parse("192.0.2.1"));
@@ -34,16 +36,49 @@ class ClientFlowsTest {
     }
 
     @Test
-    void aUdpFlowStaysWithItsNodeUntilIdleForFiveMinutes() {
+    void aUdpFlowExpiresAsInConntrack() {
         assertThat(flows.fromClient(client(1, IpProtocol.UDP), ONE, 0, 0)).isTrue();
         assertThat(flows.toClient(client(1), DATA, 0)).as("another protocol").isNull();
-        assertThat(flows.fromClient(client(1, IpProtocol.UDP), OTHER, 0, 300)).isFalse();
-        assertThat(flows.toClient(client(1, IpProtocol.UDP), 0, 300)).isEqualTo(ONE);
-        assertThat(flows.routeOf(client(1, IpProtocol.UDP), 600)).isEqualTo(ONE);
-        assertThat(flows.routeOf(client(1, IpProtocol.UDP), 601))
+        assertThat(flows.routeOf(client(1, IpProtocol.UDP), 31))
+                .as("without a reply")
+                .isNull();
+        assertThat(flows.toClient(client(1, IpProtocol.UDP), 0, 30)).isEqualTo(ONE);
+        assertThat(flows.routeOf(client(1, IpProtocol.UDP), 150)).isEqualTo(ONE);
+        assertThat(flows.routeOf(client(1, IpProtocol.UDP), 151))
                 .as("news about it does not keep it")
                 .isNull();
-        assertThat(flows.fromClient(client(1, IpProtocol.UDP), OTHER, 0, 601)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, -3, (1 << 24) - 3, 1 << 30})
+    void aUdpFlowMovesOnlyOnceItsNodeHasFallenSilent(int start) {
+        ClientKey flow = client(1, IpProtocol.UDP);
+        for (int now = start; now < start + 60; now += 5) {
+            assertThat(flows.fromClient(flow, ONE, 0, now)).isTrue();
+            assertThat(flows.fromClient(flow, OTHER, 0, now - 1))
+                    .as("by a clock that is behind")
+                    .isFalse();
+            assertThat(flows.fromClient(flow, OTHER, 0, now + 5)).isFalse();
+        }
+
+        assertThat(flows.toClient(flow, 0, start + 61))
+                .as("a backend that keeps sending")
+                .isEqualTo(ONE);
+        assertThat(flows.fromClient(flow, OTHER, 0, start + 61)).isTrue();
+        assertThat(flows.toClient(flow, 0, start + 61)).isEqualTo(OTHER);
+        assertThat(flows.fromClient(flow, ONE, 0, start + 62)).isFalse();
+    }
+
+    @Test
+    void aBalancedUdpFlowKeepsItsRepliesUntilItsClientHasFallenSilent() {
+        ClientKey flow = client(1, IpProtocol.UDP);
+        assertThat(flows.fromClient(flow, OTHER, 0, 0)).isTrue();
+        flows.fromBalancer(flow, ONE, 1);
+
+        assertThat(flows.fromClient(flow, OTHER, 0, 6)).isTrue();
+        assertThat(flows.toClient(flow, 0, 6)).isEqualTo(ONE);
+        assertThat(flows.fromClient(flow, OTHER, 0, 7)).isTrue();
+        assertThat(flows.toClient(flow, 0, 7)).isEqualTo(OTHER);
     }
 
     @Test
@@ -67,6 +102,7 @@ class ClientFlowsTest {
     void idleUdpFlowsAreEvictedUnderPressure() {
         for (long i = 0; i < 1_200_000; i++) {
             flows.fromClient(client(i, IpProtocol.UDP), ONE, 0, 0);
+            var _ = flows.toClient(client(i, IpProtocol.UDP), 0, 0);
         }
         assertThat(flows.fromClient(client(2_000_000, IpProtocol.UDP), ONE, 0, 30))
                 .isFalse();

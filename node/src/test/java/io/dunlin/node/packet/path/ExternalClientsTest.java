@@ -51,13 +51,8 @@ class ExternalClientsTest {
                 .remote(VNI, "192.0.2.2", "10.0.0.12")
                 .remote(VNI, "192.0.2.3", "10.0.0.13");
         node.services.networks().add(VNI);
-        node.services
-                .clients()
-                .serve(
-                        new Vni(VNI),
-                        List.of("api", "web"),
-                        List.of(IpAddress.parse(WEB)),
-                        List.of(Cidr.parse("10.0.0.0/24")));
+        node.services.clients().opened(new Vni(VNI), List.of(Cidr.parse("10.0.0.0/24")));
+        node.services.clients().serve(new Vni(VNI), List.of("api", "web"), List.of(IpAddress.parse(WEB)));
     }
 
     @AfterEach

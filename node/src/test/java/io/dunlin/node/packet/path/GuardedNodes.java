@@ -71,7 +71,8 @@ final class GuardedNodes implements AutoCloseable {
             node.services.clients().setIngress(NETWORK, (Route.Local)
                     requireNonNull(node.table.route(VNI, 0, address.low())));
         }
-        east.services.clients().serve(NETWORK, List.of("db"), addresses("db"), List.of(Cidr.parse("10.0.0.0/24")));
+        east.services.clients().opened(NETWORK, List.of(Cidr.parse("10.0.0.0/24")));
+        east.services.clients().serve(NETWORK, List.of("db"), addresses("db"));
     }
 
     static String address(String endpoint) {

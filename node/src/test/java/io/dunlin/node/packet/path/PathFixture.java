@@ -9,6 +9,7 @@ import io.dunlin.lb.dns.upstream.Exchange;
 import io.dunlin.lb.dns.upstream.Forwarder;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.lb.dns.upstream.Upstreams;
+import io.dunlin.node.GatewayRules;
 import io.dunlin.node.RecentFlow;
 import io.dunlin.node.background.Limits;
 import io.dunlin.node.edge.dns.DnsInterception;
@@ -97,7 +98,7 @@ final class PathFixture implements AutoCloseable {
         var names = new GatewayDns(
                 () -> directory,
                 new WorkloadNetworks(),
-                new DnsInterception(),
+                new DnsInterception(GatewayRules.DEFAULT),
                 nobodyUpstream(),
                 limits.of("DNS", ""),
                 new Random(1),

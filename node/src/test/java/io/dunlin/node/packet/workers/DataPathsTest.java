@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.dunlin.lb.FlowTable;
 import io.dunlin.lb.ServiceTable;
 import io.dunlin.lb.dns.ServiceDirectory;
+import io.dunlin.node.GatewayRules;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeConfig.SocketKind;
 import io.dunlin.node.PortPolicy;
@@ -83,6 +84,7 @@ class DataPathsTest {
         var services = ServiceTable.empty(config.name());
         var names = new NodeDns(
                 config,
+                GatewayRules.DEFAULT,
                 "owner",
                 () -> ServiceDirectory.of(services),
                 new Random(1),

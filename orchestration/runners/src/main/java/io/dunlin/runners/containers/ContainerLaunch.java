@@ -107,7 +107,7 @@ final class ContainerLaunch {
         undo.push(() -> host.finished().discard(container));
         Optional<TaskHealthCheck> check =
                 new Images(engine).healthCheck(state(container).image());
-        Wiring.Link link = OwnDnsLink.around(host.wiring().attach(container, task), task);
+        Wiring.Link link = host.wiring().attach(container, task);
         undo.push(link::close);
         startWithAddresses(container);
         ContainerState state = state(container);

@@ -204,7 +204,7 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
         }
         host.apiMounts().follow(container, state.pid(), task.spec(), Optional.empty());
         Optional<TaskHealthCheck> check = new Images(host.api()).healthCheck(state.image());
-        Wiring.Link link = OwnDnsLink.around(host.wiring().adopt(container, state.pid(), task), task);
+        Wiring.Link link = host.wiring().adopt(container, state.pid(), task);
         return new RunningContainer(Supervision.of(task), host, container, state, link, check);
     }
 

@@ -17,7 +17,7 @@ public final class DockerDriver {
     private DockerDriver() {}
 
     /**
-     * Starts the driver. Docker need not be running yet.
+     * Starts the driver, and adds the host's firewall to the node's health report. Docker need not be running yet.
      *
      * @param run Docker's runtime directory, which contains {@code docker.sock}
      * @param directory the node's state directory
@@ -31,6 +31,7 @@ public final class DockerDriver {
             Consumer<String> log)
             throws IOException {
         Supplier<SecureRandom> entropy = SecureRandom::new;
+        node.health().include(new DockerFirewall()::problems);
         return DockerPlugin.start(
                 new DockerNetworks(node.supervisor(), reconciler, participation),
                 run,

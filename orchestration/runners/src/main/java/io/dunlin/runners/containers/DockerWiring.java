@@ -19,12 +19,13 @@ import java.util.List;
  * Connects Docker containers to overlay networks. Docker attaches and detaches them itself, through the node's network
  * driver.
  */
-record DockerWiring(TaskEngine engine) implements Wiring {
+record DockerWiring(TaskEngine engine, DaemonDns daemonDns) implements Wiring {
     @Override
     public void describe(TaskOrder task, ObjectNode hostConfig) throws IOException {
         hostConfig.put("NetworkMode", network(task.network().spec(), task));
         List<String> servers = task.spec().all(TaskOption.DNS);
-        if (servers.isEmpty()) {
+        // A task in internal networks reaches no outside server, not even the daemon's.
+        if (servers.isEmpty() && (isAllInternal(task) || !daemonDns.isConfigured())) {
             // Docker sends queries for the gateway through the container's interface, so the task does not depend on
             // the DNS proxy.
             servers = task.network().gateways().stream()
@@ -69,10 +70,13 @@ record DockerWiring(TaskEngine engine) implements Wiring {
     private synchronized String network(NetworkSpec overlay, TaskOrder task) throws IOException {
         // Version 0.2.0 does not mark Docker's networks as internal, which affects only the default route of a task
         // that also has another kind of network.
-        boolean isAllInternal =
-                task.networks().stream().allMatch(each -> each.spec().isInternal());
+
         return new StandIns(engine.client())
-                .obtain(overlay.name(), overlay.isInternal(), !isAllInternal)
+                .obtain(overlay.name(), overlay.isInternal(), !isAllInternal(task))
                 .id();
+    }
+
+    private static boolean isAllInternal(TaskOrder task) {
+        return task.networks().stream().allMatch(each -> each.spec().isInternal());
     }
 }

@@ -36,7 +36,9 @@ record HostEngine(TaskEngine api, Wiring wiring, FinishedRuns finished, EngineAp
                         + ": start Docker, or run \"systemctl enable --now podman.socket\""))
                 .toRealPath(); // the podman-docker package makes docker.sock a link to Podman's socket
         var api = new TaskEngine(new EngineClient(socket), socket.endsWith(PODMAN));
-        Wiring wiring = api.isPodman() ? new PodmanWiring(api, run.resolve("dunlin-podman")) : new DockerWiring(api);
+        Wiring wiring = api.isPodman()
+                ? new PodmanWiring(api, run.resolve("dunlin-podman"))
+                : new DockerWiring(api, new DaemonDns(run));
         return new HostEngine(api, wiring, new FinishedRuns(api, log), new EngineApiMounts(api, engineApi, log));
     }
 

@@ -6,7 +6,7 @@ import io.dunlin.swarm.TaskOrder;
 import java.io.IOException;
 
 /**
- * The link of a container with its own name servers. While it is open, the node answers the container's queries for
+ * The link of a Podman container with its own name servers. While it is open, the node answers the container's queries for
  * overlay names, and lets the others reach those servers.
  */
 record OwnDnsLink(TaskOrder task, Wiring.Link link) implements Wiring.Link {

@@ -96,8 +96,10 @@ record PodmanWiring(TaskEngine engine, Path directory) implements Wiring {
 
     @Override
     public Link adopt(Container container, long pid, TaskOrder task) throws IOException {
-        return new Endpoints(WorkloadEndpoints.attach(
-                task.networks(), EndpointSpec.named(task.name()).pid(pid)));
+        return OwnDnsLink.around(
+                new Endpoints(WorkloadEndpoints.attach(
+                        task.networks(), EndpointSpec.named(task.name()).pid(pid))),
+                task);
     }
 
     @Override

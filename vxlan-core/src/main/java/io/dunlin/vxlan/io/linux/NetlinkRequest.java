@@ -3,8 +3,10 @@ package io.dunlin.vxlan.io.linux;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.vxlan.wire.IpAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /**
  * Builds one rtnetlink request, in host byte order with 4-byte alignment (netlink(7), rtnetlink(7)).
@@ -34,6 +36,7 @@ final class NetlinkRequest {
     static final short NLM_F_ACK = 0x4;
     static final short NLM_F_EXCL = 0x200;
     static final short NLM_F_CREATE = 0x400;
+    static final short NLM_F_DUMP = 0x300;
 
     private static final int LENGTH = 0;
     private static final int SEQUENCE = 8;
@@ -111,6 +114,22 @@ final class NetlinkRequest {
                 .put((byte) 0)
                 .put((byte) (resource >> Byte.SIZE))
                 .put((byte) resource);
+        return this;
+    }
+
+    /**
+     * Writes a {@code struct inet_diag_req_v2} that names one socket: family (1), protocol (1), extensions and padding (2),
+     * states (4), both ports (2 each, big-endian), both addresses (16 each), interface (4), cookie (8).
+     */
+    NetlinkRequest socket(int protocol, InetSocketAddress local, InetSocketAddress remote) {
+        int any = -1;
+        int family = Sockaddr.family(IpAddress.of(remote.getAddress()));
+        buffer.put((byte) family).put((byte) protocol).putShort((short) 0).putInt(any);
+        buffer.put((byte) (local.getPort() >> Byte.SIZE)).put((byte) local.getPort());
+        buffer.put((byte) (remote.getPort() >> Byte.SIZE)).put((byte) remote.getPort());
+        buffer.put(Arrays.copyOf(local.getAddress().getAddress(), 16));
+        buffer.put(Arrays.copyOf(remote.getAddress().getAddress(), 16));
+        buffer.putInt(0).putLong(any);
         return this;
     }
 

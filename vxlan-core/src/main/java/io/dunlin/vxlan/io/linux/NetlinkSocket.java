@@ -7,22 +7,26 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A NETLINK_ROUTE socket that sends one request at a time and reads its acknowledgement. It operates on the network
+ * A netlink socket that sends one request at a time and reads its acknowledgement. It operates on the network
  * namespace of the thread that opened it, and is confined to that thread.
  *
- * <p>rtnetlink handles a request before send(2) returns, so reads never block: a missing response is an error.
+ * <p>The kernel handles a request before send(2) returns, so reads never block: a missing response is an error.
  */
 final class NetlinkSocket implements AutoCloseable {
     private static final int NETLINK_ROUTE = 0;
 
     private static final short NLMSG_ERROR = 2;
+    private static final short NLMSG_DONE = 3;
     private static final short NLM_F_CAPPED = 0x100;
     private static final short NLM_F_ACK_TLVS = 0x200;
     private static final int NLMSGERR_ATTR_MSG = 1;
+    private static final int NLA_TYPE_MASK = 0x3fff;
+    private static final int LINK_SIZE = 16;
     private static final int INDEX_IN_LINK = 4;
     private static final int FLAGS_IN_LINK = 8;
     private static final int TYPE_IN_ROUTE = 7;
@@ -31,11 +35,6 @@ final class NetlinkSocket implements AutoCloseable {
     private static final int REQUEST_LIMIT = 1024;
     /** The size of the response buffer. A link description is 1 to 3 KB, and the kernel limits a message to 32 KB. */
     private static final int RESPONSE_LIMIT = 32 << 10;
-    /**
-     * The maximum number of netlink datagrams to read while waiting for an acknowledgement. The acknowledgement is
-     * normally in the first or second datagram.
-     */
-    private static final int MAX_RESPONSES = 8;
 
     private final Arena arena = Arena.ofConfined();
     private final CallState state = new CallState();
@@ -51,6 +50,7 @@ final class NetlinkSocket implements AutoCloseable {
     private ByteBuffer linkAttributes = ByteBuffer.allocate(0);
 
     private int linkFlags;
+    private int described;
 
     private NetlinkSocket(int socket) {
         this.socket = socket;
@@ -59,9 +59,14 @@ final class NetlinkSocket implements AutoCloseable {
         SocketCalls.setsockopt(state, socket, SocketCalls.SOL_NETLINK, SocketCalls.NETLINK_EXT_ACK, 1);
     }
 
+    /** Opens a NETLINK_ROUTE socket. */
     static NetlinkSocket open() throws LinuxException {
+        return open(NETLINK_ROUTE);
+    }
+
+    static NetlinkSocket open(int protocol) throws LinuxException {
         int type = SocketCalls.SOCK_RAW | SocketCalls.SOCK_CLOEXEC;
-        int socket = SocketCalls.socket(new CallState(), SocketCalls.AF_NETLINK, type, NETLINK_ROUTE);
+        int socket = SocketCalls.socket(new CallState(), SocketCalls.AF_NETLINK, type, protocol);
         return new NetlinkSocket(check(socket, "socket", "netlink"));
     }
 
@@ -78,11 +83,35 @@ final class NetlinkSocket implements AutoCloseable {
      * @throws LinuxException if the kernel rejects the request
      */
     int exchange(String operation, String object) throws LinuxException {
+        described = 0;
+        query(operation, object, this::describe);
+        return described;
+    }
+
+    private void describe(short type, ByteBuffer body) {
+        if (type == NetlinkRequest.RTM_NEWLINK && body.limit() >= LINK_SIZE) {
+            described = body.getInt(INDEX_IN_LINK);
+            linkFlags = body.getInt(FLAGS_IN_LINK);
+            var attributes = new byte[body.limit() - LINK_SIZE];
+            body.get(LINK_SIZE, attributes);
+            linkAttributes = ByteBuffer.wrap(attributes).order(ByteOrder.nativeOrder());
+        } else if (type == NetlinkRequest.RTM_NEWROUTE && body.limit() > TYPE_IN_ROUTE) {
+            described = body.get(TYPE_IN_ROUTE);
+        }
+    }
+
+    /** Receives the messages of a response. */
+    interface Reader {
+        /** Reads one message, whose body is valid until this method returns. */
+        void read(short type, ByteBuffer body);
+    }
+
+    /** Like {@link #exchange}, but passes each message of the response to the reader. The request may be a dump. */
+    void query(String operation, String object, Reader reader) throws LinuxException {
         sequence++;
         int length = request.end(sequence);
         check(SocketCalls.send(state, socket, requestMemory.address(), length, 0), operation, object);
-        int described = 0;
-        for (int i = 0; i < MAX_RESPONSES; i++) {
+        while (true) {
             responses
                     .clear()
                     .limit(check(
@@ -102,25 +131,21 @@ final class NetlinkSocket implements AutoCloseable {
                 }
                 if (responseSequence != sequence) {
                     responses.position(end); // a response to an abandoned request
-                } else if (type == NLMSG_ERROR && messageLength >= NetlinkRequest.HEADER_SIZE + 4) {
+                } else if ((type == NLMSG_ERROR || type == NLMSG_DONE)
+                        && messageLength >= NetlinkRequest.HEADER_SIZE + 4) {
                     int error = responses.getInt(start + NetlinkRequest.HEADER_SIZE);
                     if (error == 0) {
-                        return described;
+                        return;
                     }
-                    throw new LinuxException(operation, object, -error, detail(start, end, flags));
-                } else if (type == NetlinkRequest.RTM_NEWLINK && messageLength >= NetlinkRequest.HEADER_SIZE + 16) {
-                    described = responses.getInt(start + NetlinkRequest.HEADER_SIZE + INDEX_IN_LINK);
-                    linkFlags = responses.getInt(start + NetlinkRequest.HEADER_SIZE + FLAGS_IN_LINK);
-                    var attributes = new byte[messageLength - NetlinkRequest.HEADER_SIZE - 16];
-                    responses.get(end - attributes.length, attributes);
-                    linkAttributes = ByteBuffer.wrap(attributes).order(ByteOrder.nativeOrder());
-                } else if (type == NetlinkRequest.RTM_NEWROUTE && messageLength >= NetlinkRequest.HEADER_SIZE + 12) {
-                    described = responses.get(start + NetlinkRequest.HEADER_SIZE + TYPE_IN_ROUTE);
+                    throw new LinuxException(
+                            operation, object, -error, type == NLMSG_ERROR ? detail(start, end, flags) : null);
+                } else {
+                    int body = start + NetlinkRequest.HEADER_SIZE;
+                    reader.read(type, responses.slice(body, end - body).order(ByteOrder.nativeOrder()));
                 }
                 responses.position(Math.min(end + 3 & ~3, responses.limit()));
             }
         }
-        throw new LinuxException(operation, object, Errno.EPROTO);
     }
 
     /** Returns the flags of the interface that the kernel has last described. */
@@ -130,18 +155,29 @@ final class NetlinkSocket implements AutoCloseable {
 
     /** Returns an attribute of the interface that the kernel has last described, or no bytes if it has none. */
     byte[] linkAttribute(int type) {
+        List<ByteBuffer> found = attributes(linkAttributes, type);
+        var bytes = new byte[found.isEmpty() ? 0 : found.getFirst().limit()];
+        if (!found.isEmpty()) {
+            found.getFirst().get(0, bytes);
+        }
+        return bytes;
+    }
+
+    /** Returns the values of all attributes of a type, in a buffer that holds only attributes. */
+    static List<ByteBuffer> attributes(ByteBuffer all, int type) {
+        var found = new ArrayList<ByteBuffer>();
         int at = 0;
-        while (at + 4 <= linkAttributes.limit()) {
-            int bytes = Short.toUnsignedInt(linkAttributes.getShort(at));
-            if (bytes < 4 || at + bytes > linkAttributes.limit()) {
+        while (at + 4 <= all.limit()) {
+            int bytes = Short.toUnsignedInt(all.getShort(at));
+            if (bytes < 4 || at + bytes > all.limit()) {
                 break;
             }
-            if (linkAttributes.getShort(at + 2) == type) {
-                return Arrays.copyOfRange(linkAttributes.array(), at + 4, at + bytes);
+            if ((all.getShort(at + 2) & NLA_TYPE_MASK) == type) {
+                found.add(all.slice(at + 4, bytes - 4).order(ByteOrder.nativeOrder()));
             }
             at += (bytes + 3) & ~3;
         }
-        return new byte[0];
+        return found;
     }
 
     /**

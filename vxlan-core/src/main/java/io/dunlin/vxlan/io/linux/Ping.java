@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends ICMP echo requests without privileges. The process's group must be in net.ipv4.ping_group_range, which also
  * applies to IPv6 (icmp(7)).
+ *
+ * @deprecated Use {@link EchoSocket}, which does not block, and also works outside that range.
  */
+@Deprecated(since = "0.7.0")
 public final class Ping {
     private static final int IPPROTO_ICMP = 1;
     private static final int IPPROTO_ICMPV6 = 58;

@@ -19,6 +19,7 @@ final class SocketCalls {
     static final int SOCK_CLOEXEC = 0x8_0000;
 
     static final int SOL_SOCKET = 1;
+    static final int SO_TYPE = 3;
     static final int SO_SNDBUF = 7;
     static final int SO_RCVBUF = 8;
     static final int SO_REUSEPORT = 15;
@@ -108,6 +109,14 @@ final class SocketCalls {
             var length = CValues.ofInt(arena, (int) value.byteSize());
             int result = GETSOCKOPT.call(state, socket, level, option, value.address(), length.address());
             return result < 0 ? result : value.get(JAVA_INT, (long) index * Integer.BYTES);
+        }
+    }
+
+    /** Reads an option into {@code value}, which must have exactly the option's size, and may hold arguments. */
+    static int getsockopt(CallState state, int socket, int level, int option, MemorySegment value) {
+        try (var arena = Arena.ofConfined()) {
+            var length = CValues.ofInt(arena, (int) value.byteSize());
+            return GETSOCKOPT.call(state, socket, level, option, value.address(), length.address());
         }
     }
 

@@ -1,0 +1,140 @@
+package io.dunlin.cli;
+
+import static io.dunlin.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.testkit.NamespaceLab;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests which name servers containers reach, in Docker's own swarm and in a node's, and the manual's firewall rules. */
+@Tag("slow")
+class DockerEdgeNamespaceTest {
+    /** The name servers of the host, of daemon.json and of a container. Each resolves {@link #NAME} to its own address. */
+    private static final List<String> SERVERS = List.of("192.0.2.51", "192.0.2.52", "192.0.2.53");
+
+    private static final String NAME = "who.test.";
+    private static final String NODE_SOCKET = "unix:///run/dunlin/engine/docker.sock";
+
+    @TempDir
+    Path directory;
+
+    @BeforeEach
+    void assumePossible() {
+        Optional<String> obstacle = DockerHost.obstacle("dnsmasq", "dig", "curl", "iptables");
+        Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aQueryGoesWhereItWasAddressed(boolean hasNode) throws IOException {
+        try (var lab = new NamespaceLab(1500);
+                var host = new DockerHost(lab, directory, 1)) {
+            for (String server : SERVERS) {
+                host.run("ip", "address", "add", server + "/32", "dev", "lo").orFail();
+                run(
+                        host,
+                        "dnsmasq -C /dev/null --pid-file= --user=root --no-resolv --no-hosts --bind-interfaces --local=/#/"
+                                + " --listen-address=" + server + " --host-record=" + NAME + "," + server);
+            }
+            host.useNameServer(SERVERS.get(0));
+            String docker = startSwarm(host, hasNode, "{\"dns\": [\"" + SERVERS.get(1) + "\"]}");
+            String task = createService(host, docker, "");
+            run(host, docker + " run -d --name own --network back --dns " + SERVERS.get(2) + " busybox sleep 1000");
+
+            for (String transport : List.of("+notcp", "+tcp")) {
+                assertThat(dig(host, task, transport, "127.0.0.11", NAME)).isEqualTo(SERVERS.get(1));
+                assertThat(dig(host, "own", transport, "127.0.0.11", NAME)).isEqualTo(SERVERS.get(2));
+                assertThat(dig(host, task, transport, SERVERS.get(2), NAME)).isEqualTo(SERVERS.get(2));
+                assertThat(dig(host, task, transport, "192.0.2.54", NAME)).doesNotContain(SERVERS);
+                await(
+                        host::logTail,
+                        () -> dig(host, task, transport, "127.0.0.11", "own").startsWith("10."));
+            }
+        }
+    }
+
+    @Test
+    void rulesInDockerUserAreAProblemUntilTheyAreAcknowledged() throws IOException {
+        try (var lab = new NamespaceLab(1500);
+                var host = new DockerHost(lab, directory, 1)) {
+            lab.host("out", "192.168.39.9/24").start("out", "busybox", "httpd", "-f", "-p", "8000");
+            String task =
+                    createService(host, startSwarm(host, true, "{}"), " --publish mode=host,published=5432,target=80");
+            BooleanSupplier isReached = () ->
+                    lab.run("out", "curl", "-sm2", host.address() + ":5432").status() == 0;
+            BooleanSupplier reachesOut = () ->
+                    host.exec(task, "timeout 2 wget -O- 192.168.39.9:8000 2>&1").contains("404");
+            await(host::logTail, () -> isReached.getAsBoolean() && reachesOut.getAsBoolean());
+            run(host, "iptables -N DOCKER-USER");
+            run(host, "iptables -A DOCKER-USER -j RETURN");
+            assertThat(status(host)).doesNotContain("DOCKER-USER");
+
+            run(host, "iptables -I DOCKER-USER -i u0 ! -s 192.168.39.200 -j DROP");
+            await(host::logTail, () -> status(host).contains("DOCKER-USER"));
+            run(host, "iptables -I INPUT -i u0 -p tcp --dport 5432 ! -s 192.168.39.200 -j DROP");
+            run(host, "iptables -I OUTPUT -d 192.168.39.9 -m conntrack --ctstate NEW -j REJECT");
+            run(host, "iptables -A DOCKER-USER -m comment --comment dunlin-acknowledged");
+
+            await(host::logTail, () -> !status(host).contains("DOCKER-USER"));
+            assertThat(isReached.getAsBoolean()).isFalse();
+            assertThat(reachesOut.getAsBoolean()).isFalse();
+        }
+    }
+
+    private static String status(DockerHost host) {
+        return host.run(OwnProgram.command("status", "--check").toArray(String[]::new))
+                .output();
+    }
+
+    private static String run(DockerHost host, String command) {
+        return host.run(command.split(" ", -1)).orFail().output().strip();
+    }
+
+    /** Starts a swarm with an attachable network, and returns the command that controls it. */
+    private String startSwarm(DockerHost host, boolean hasNode, String daemonJson) throws IOException {
+        host.startSwarmDaemon("--config-file=" + Files.writeString(directory.resolve("daemon.json"), daemonJson));
+        host.importBusybox();
+        if (hasNode) {
+            host.startSwarmNode("waits: no node runs here yet");
+        }
+        String docker = hasNode ? "docker -H " + NODE_SOCKET : "docker";
+        await(
+                host::logTail,
+                () -> host.run((docker + " version").split(" ", -1)).status() == 0);
+        run(host, docker + " swarm init --advertise-addr " + host.address());
+        run(host, docker + " network create -d overlay --attachable back");
+        return docker;
+    }
+
+    /** Returns the container of a new service, which needs no IPVS. */
+    private static String createService(DockerHost host, String docker, String options) {
+        run(
+                host,
+                docker + " service create -d --no-resolve-image --name app --network back --endpoint-mode dnsrr"
+                        + options + " busybox httpd -f");
+        String filter = "label=com.docker.swarm.service.name=app";
+        await(
+                host::logTail,
+                () -> !host.docker("ps", "--quiet", "--filter", filter).isEmpty());
+        return host.docker("ps", "--quiet", "--filter", filter);
+    }
+
+    private static String dig(DockerHost host, String container, String transport, String server, String name) {
+        String pid = host.docker("inspect", "--format", "{{.State.Pid}}", container);
+        return host.run("nsenter", "-t", pid, "-n", "dig", "+short", "+tries=1", transport, "@" + server, name)
+                .output()
+                .strip();
+    }
+}

@@ -1,0 +1,89 @@
+package io.dunlin.node.edge.gateway;
+
+import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.node.platform.KernelRoute;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the destinations that a workload routes through another endpoint, such as a VPN container. A TUN device does not
+ * pass on a packet's next hop, so the gateway would send such traffic out through the host, past that endpoint. Confined to
+ * the {@link HostSockets} thread.
+ */
+public final class NextHops {
+    private static final PrintableLog LOG = PrintableLog.of(NextHops.class);
+
+    static final String REFUSAL =
+            "an endpoint cannot be a router for others, so traffic that a workload routes through one is"
+                    + " refused: use a proxy in that endpoint, or share its network namespace";
+
+    private static final long MAX_AGE = Duration.ofSeconds(1).toNanos();
+
+    /** Reads a workload's routing table. */
+    @FunctionalInterface
+    public interface Table {
+        List<KernelRoute> read() throws IOException;
+    }
+
+    private final String endpoint;
+    private final Table table;
+    private final Predicate<IpAddress> isEndpoint;
+
+    private @Nullable List<KernelRoute> routes;
+    private long readNanos;
+    private boolean hasWarned;
+
+    /**
+     * Creates an instance that reads the table when it is first needed.
+     *
+     * @param isEndpoint tests whether an address is in the network, but is not its gateway
+     */
+    public NextHops(String endpoint, Table table, Predicate<IpAddress> isEndpoint) {
+        this.endpoint = endpoint;
+        this.table = table;
+        this.isEndpoint = isEndpoint;
+    }
+
+    /** Returns an instance for a workload without a routing table. */
+    public static NextHops none() {
+        return new NextHops("", List::of, _ -> false);
+    }
+
+    /** Returns the endpoint through which the workload routes a destination, or null if it uses the gateway. */
+    @Nullable
+    IpAddress endpointFor(IpAddress destination, long nowNanos) {
+        KernelRoute best = null;
+        for (KernelRoute route : routes(nowNanos)) {
+            if (route.leadsTo(destination) && (best == null || route.isPreferredTo(best))) {
+                best = route;
+            }
+        }
+        if (best == null || !isEndpoint.test(best.nextHop())) {
+            return null;
+        }
+        if (!hasWarned) {
+            hasWarned = true;
+            LOG.warn("endpoint {} routes {} via {}, but " + REFUSAL, endpoint, best.destination(), best.nextHop());
+        }
+        return best.nextHop();
+    }
+
+    private List<KernelRoute> routes(long nowNanos) {
+        List<KernelRoute> known = routes == null ? List.of() : routes;
+        if (routes == null || nowNanos - readNanos >= MAX_AGE) {
+            try {
+                known = table.read();
+            } catch (IOException e) {
+                // The workload has just exited, or its container engine's mounts are not visible to the node.
+                LOG.debug("endpoint {}: cannot read its routes, so the last known ones apply", endpoint, e);
+            }
+            routes = known;
+            readNanos = nowNanos;
+        }
+        return known;
+    }
+}
