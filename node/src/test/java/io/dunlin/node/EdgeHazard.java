@@ -24,6 +24,7 @@ enum EdgeHazard {
     SERVER_IN_TWO_NETWORKS("all return, all return"),
     SERVER_SENDS_FROM_ITS_PORT("is seen at its port, and gets the reply"),
     BURSTS("3000 3000 3000"),
+    BURST_OF_LARGE_REPLIES("20"),
     PINGS_BESIDE_DEAD_HOSTS("is answered"),
     REMOVED_TASK("fails"),
     ROUTE_THROUGH_AN_ENDPOINT("stays inside"),
@@ -52,6 +53,7 @@ enum EdgeHazard {
                 case BURSTS ->
                     burst(lab, host, Way.MESH, port) + " " + burst(lab, host, Way.VIRTUAL_IP, port + 1) + " "
                             + burst(lab, host, Way.GATEWAY, port);
+                case BURST_OF_LARGE_REPLIES -> String.valueOf(largeReplies(lab, host, port));
                 case PINGS_BESIDE_DEAD_HOSTS -> pingBesideDeadHosts(lab, host);
                 case REMOVED_TASK ->
                     connect(lab.pathTo(host, host.equals(EdgeLab.NODE) ? "fd00::77" : "fd01::77", port));
@@ -97,19 +99,35 @@ enum EdgeHazard {
     }
 
     private static int burst(EdgeLab lab, String host, Way way, int port) throws IOException {
-        int received = 0;
         try (EdgePath path = lab.path(host, way, true, port)) {
             Ends<DatagramSocket> ends = path.datagrams();
-            ReceiveBuffers.enlarge(ends.server().getChannel());
-            ends.client()
-                    .send(new DatagramPacket(
-                            new byte[1], 1)); // The kernel queues few packets while it resolves a neighbor.
+            // The kernel queues few packets while it resolves a neighbor, so one datagram goes ahead.
+            ends.client().send(new DatagramPacket(new byte[1], 1));
             var _ = receive(ends.server());
-            for (int i = 0; i < BURST; i++) {
-                ends.client().send(new DatagramPacket(new byte[250], 200 + i % 50));
-            }
-            for (; received < BURST; received++) {
-                var _ = receive(ends.server());
+            return burst(ends.client(), ends.server(), BURST, 200);
+        }
+    }
+
+    private static int largeReplies(EdgeLab lab, String host, int port) throws IOException {
+        try (EdgePath path = lab.path(host, Way.MESH, true, port)) {
+            Ends<DatagramSocket> ends = path.datagrams();
+            ends.client().send(new DatagramPacket(new byte[1], 1));
+            ends.server().connect(receive(ends.server()).getSocketAddress());
+            return burst(ends.server(), ends.client(), 20, 50_000);
+        }
+    }
+
+    /** Returns how many datagrams arrive. Their lengths vary, so that they are not coalesced. */
+    private static int burst(DatagramSocket from, DatagramSocket to, int datagrams, int bytes) throws IOException {
+        ReceiveBuffers.enlarge(to.getChannel());
+        var data = new byte[bytes + 50];
+        for (int i = 0; i < datagrams; i++) {
+            from.send(new DatagramPacket(data, bytes + i % 50));
+        }
+        int received = 0;
+        try {
+            for (; received < datagrams; received++) {
+                var _ = receive(to);
             }
         } catch (SocketTimeoutException _) {
             // The result shows how many were lost.

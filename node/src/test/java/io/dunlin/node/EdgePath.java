@@ -82,7 +82,8 @@ final class EdgePath implements Closeable {
     }
 
     DatagramSocket sender() throws IOException {
-        DatagramSocket sender = open(client, DatagramSocket::new);
+        DatagramSocket sender =
+                open(client, () -> DatagramChannel.open().bind(null).socket());
         sender.connect(target);
         sender.setSoTimeout(TIMEOUT_MILLIS);
         return sender;

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * close idle flows.
  */
 public final class UdpFlow {
-    /** The maximum number of unread bytes queued, which is enough for the largest datagram and a few small ones. */
-    static final int MAX_QUEUED_BYTES = 1 << 17;
+    /** The maximum number of unread bytes queued, which is enough for a burst that outruns the reader's thread. */
+    static final int MAX_QUEUED_BYTES = 1 << 21;
 
     /** The estimated memory overhead per queued datagram in bytes, which counts toward the queue limit. */
     private static final int DATAGRAM_OVERHEAD = 64;

@@ -133,13 +133,13 @@ class UdpFlowTest {
     void unreadDataIsLimitedPerFlowAndInTotal() {
         UdpPort port = Objects.requireNonNull(server.open(null, 53, () -> {}));
         int kept = 0;
-        for (int client = 1; client <= 200; client++) {
+        for (int client = 1; client <= 20; client++) {
             UdpFlow flow = flow("203.0.113.10", client, "10.0.0.2");
             changes = 0;
-            for (int i = 0; i < 200; i++) {
+            for (int i = 0; i < 2000; i++) {
                 port.send(CLIENT, client, new byte[1400]);
+                carry();
             }
-            carry();
             assertThat(changes).isLessThanOrEqualTo(UdpFlow.MAX_QUEUED_BYTES / 1400);
             kept += changes;
             assertThat(flow.poll() == null).isEqualTo(changes == 0);

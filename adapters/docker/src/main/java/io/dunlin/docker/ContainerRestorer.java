@@ -122,7 +122,7 @@ final class ContainerRestorer {
     /**
      * Tries to reattach one container. Returns false once that has succeeded, or the container has stopped.
      *
-     * @param waiting one attachment per network that is left. The first one provides the default route. As in Docker,
+     * @param waiting one attachment per network that is left. The first one that is not internal provides the default route. As in Docker,
      *     that is the network with the published ports, or else the first network in name order
      */
     private boolean restore(List<Attachment> waiting, Map<String, String> lastErrors) {

@@ -88,7 +88,9 @@ final class Containers {
         register(
                 joined,
                 overlay,
-                overlay.attach(spec(joined), options(joined, overlay).looseDevice(device)));
+                overlay.attach(
+                        spec(joined),
+                        options(joined, overlay).answeredAnywhere().looseDevice(device)));
         state.put(joined);
         state.save();
         dns.join(joined.reservation(), member(joined, overlay));
@@ -183,10 +185,8 @@ final class Containers {
     }
 
     private static EndpointOptions options(Attachment joined, OverlayNetwork overlay) {
-        EndpointOptions options = EndpointOptions.DEFAULT
-                .reservation(joined.reservation())
-                .answeredAnywhere()
-                .outlivingNode();
+        EndpointOptions options =
+                EndpointOptions.DEFAULT.reservation(joined.reservation()).outlivingNode();
         options = joined.isIsolated() ? options.isolated() : options;
         return overlay.spec().isInternal() ? options : options.gatewayUnlessRouted();
     }
@@ -329,7 +329,11 @@ final class Containers {
      */
     void reattach(Attachment joined, EndpointSpec place) throws IOException {
         OverlayNetwork overlay = networks.overlay(joined.network());
-        register(joined, overlay, overlay.attach(place, options(joined, overlay)));
+        EndpointOptions options = options(joined, overlay);
+        // Answering anywhere adds a default route, which an internal network must not take from another that is
+        // restored later.
+        boolean leavesRoute = overlay.spec().isInternal() && hasExternalNetwork(joined.sandbox());
+        register(joined, overlay, overlay.attach(place, leavesRoute ? options : options.answeredAnywhere()));
         dns.join(joined.reservation(), member(joined, overlay));
         if (!state.attachments().contains(joined)) { // Docker removed the container in the meantime
             detach(joined);
@@ -347,6 +351,13 @@ final class Containers {
             return;
         }
         retryServices(joined);
+    }
+
+    private boolean hasExternalNetwork(String sandbox) {
+        return state.attachments().stream()
+                .filter(each -> each.sandbox().equals(sandbox))
+                .flatMap(each -> state.network(each.network()).stream())
+                .anyMatch(network -> !network.isInternal());
     }
 
     private void retryServices(Attachment joined) {

@@ -246,6 +246,9 @@ public final class NamespaceResolvConf {
     }
 
     private void forEachAbandoned(FileAction action) throws IOException {
+        if (!Files.isWritable(root)) {
+            return; // The files belong to a privileged node, and are no concern of an ordinary user's JVM on its host.
+        }
         forEachEntry(entry -> {
             if (NamespaceFile.isHidden(entry)) {
                 applyIfAbandoned(entry, action);

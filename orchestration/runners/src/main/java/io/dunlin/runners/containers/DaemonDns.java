@@ -25,6 +25,7 @@ record DaemonDns(Path run, Path proc, Path defaultFile) {
         this(run, Path.of("/proc"), Path.of("/etc/docker/daemon.json"));
     }
 
+    /** Returns whether the daemon has, or may have, name servers of its own. */
     boolean isConfigured() {
         try {
             List<String> arguments = arguments();
@@ -38,9 +39,9 @@ record DaemonDns(Path run, Path proc, Path defaultFile) {
                                     .isEmpty());
         } catch (IOException e) {
             LOG.warn(
-                    "cannot read the Docker daemon's configuration, so a task ignores any \"dns\" in it: {}",
+                    "cannot read the Docker daemon's configuration, so Docker chooses a task's name servers: {}",
                     e.toString());
-            return false;
+            return true;
         }
     }
 

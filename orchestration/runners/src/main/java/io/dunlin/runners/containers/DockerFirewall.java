@@ -74,6 +74,6 @@ final class DockerFirewall {
                         + " do not apply to published ports and outgoing connections of overlay networks, which"
                         + " pass INPUT and OUTPUT: repeat them there, and then run \"iptables -A " + CHAIN
                         + " -m comment --comment "
-                        + ACKNOWLEDGED + "\"");
+                        + ACKNOWLEDGED + "\", with ip6tables for the rules of IPv6");
     }
 }

@@ -16,7 +16,7 @@ class DaemonDnsTest {
             dockerd                                | {"dns": []}             | false
             dockerd                                | {"dns-search": ["a"]}   | false
             dockerd                                | ''                      | false
-            dockerd                                | {"dns":                 | false
+            dockerd                                | {"dns":                 | true
             dockerd --dns 192.0.2.53               | {}                      | true
             dockerd --dns=192.0.2.53               | {}                      | true
             dockerd --dns-search a                 | {}                      | false

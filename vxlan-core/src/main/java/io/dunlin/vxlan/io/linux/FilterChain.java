@@ -86,15 +86,23 @@ public final class FilterChain {
      * Counts a chain's rules in the calling thread's network namespace, except for an unconditional RETURN.
      *
      * @param comment an ASCII text
-     * @return the number of rules, or 0 if the chain does not exist, or one of its rules has the comment
+     * @return the number of rules. Each IP version and backend has its own chain, which does not count if one of its rules has the
+     *     comment
      */
     public static int rulesUnlessMarked(String chain, String comment) throws IOException {
-        var reader = new FilterChain(chain, comment);
+        int rules = 0;
         for (Family family : Family.values()) {
-            reader.readNftables(family);
-            reader.readLegacy(family);
+            var nftables = new FilterChain(chain, comment);
+            nftables.readNftables(family);
+            var legacy = new FilterChain(chain, comment);
+            legacy.readLegacy(family);
+            rules += nftables.unmarked() + legacy.unmarked();
         }
-        return reader.hasComment ? 0 : reader.rules;
+        return rules;
+    }
+
+    private int unmarked() {
+        return hasComment ? 0 : rules;
     }
 
     private void count(ByteBuffer rule, boolean onlyReturns) {

@@ -318,7 +318,9 @@ public final class TunBuilder {
                 link.setGsoLimits(PacketBatch.MAX_SEGMENTS, maxGsoSize());
             }
             if (addresses.stream().anyMatch(address -> !address.address.isIpv4())) {
-                keepIpv6Addresses();
+                // Docker disables IPv6 in a container, except on the interfaces that it has configured itself.
+                setIpv6Option("disable_ipv6", "0");
+                setIpv6Option("keep_addr_on_down", "1"); // IPv4 addresses also survive when a workload brings it down.
             }
             for (var address : addresses) {
                 add(isResumed, () -> link.addAddress(address.address, address.prefixLength));
@@ -338,15 +340,12 @@ public final class TunBuilder {
         }
     }
 
-    /**
-     * Sets keep_addr_on_down, so that IPv6 addresses survive when a workload brings the interface down, as IPv4
-     * addresses do. Skipped if /proc/sys is read-only, as in some containers.
-     */
-    private void keepIpv6Addresses() {
+    /** Sets one of the device's sysctls. Skipped if /proc/sys is read-only, as in some containers. */
+    private void setIpv6Option(String option, String value) {
         try {
-            Files.writeString(Path.of("/proc/sys/net/ipv6/conf", name, "keep_addr_on_down"), "1");
+            Files.writeString(Path.of("/proc/sys/net/ipv6/conf", name, option), value);
         } catch (IOException _) {
-            // best effort: the device works without this setting
+            // If the device cannot work without the setting, adding its address fails with the kernel's reason.
         }
     }
 
