@@ -93,6 +93,34 @@ class DockerEdgeNamespaceTest {
         }
     }
 
+    @Test
+    void aContainerKeepsItsIpv6AddressAndItsWayOutWhenTheNodeRestarts() throws IOException {
+        try (var lab = new NamespaceLab(1500);
+                var host = new DockerHost(lab, directory, 1)) {
+            String docker = startSwarm(host, true, "{}");
+            run(
+                    host,
+                    docker
+                            + " network create -d overlay --attachable --ipv6 --subnet 10.66.0.0/24 --subnet fd66::/64 dual");
+            run(
+                    host,
+                    docker
+                            + " network create -d overlay --attachable --internal aside"); // It sorts first, and is
+                                                                                           // restored first.
+            run(host, docker + " run -d --name app --network dual busybox sleep 1000");
+            run(host, docker + " network connect aside app");
+            String addresses = "ip address | busybox grep -o 'inet6* [^ ]*' | busybox sort";
+            String before = host.exec("app", addresses);
+            assertThat(before).contains("inet6 fd66");
+
+            host.killNode();
+            host.startSwarmNode("is ready");
+
+            await(host::logTail, () -> host.exec("app", addresses).equals(before));
+            assertThat(host.exec("app", "ip route | busybox grep default")).contains("dev eth0");
+        }
+    }
+
     private static String status(DockerHost host) {
         return host.run(OwnProgram.command("status", "--check").toArray(String[]::new))
                 .output();

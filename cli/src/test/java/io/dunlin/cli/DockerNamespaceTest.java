@@ -328,22 +328,6 @@ class DockerNamespaceTest {
     }
 
     @Test
-    void keepIpv6AndTheirWayOutBesideAnInternalNetworkAfterANodeRestart() throws IOException {
-        create("aside", "--internal"); // sorts first, and is therefore restored first
-        two().serve("backend", "outgoing");
-        two().docker("network", "connect", "aside", "outgoing");
-        String addresses = "ip address | grep inet | sort";
-        String before = two().exec("outgoing", addresses);
-        assertThat(before).contains("inet6 fd");
-
-        two().killNode();
-        two().startNode();
-
-        await(two()::logTail, () -> two().exec("outgoing", addresses).equals(before));
-        assertThat(two().exec("outgoing", "ip route | grep default")).contains("dev eth0");
-    }
-
-    @Test
     void keepTheirDefaultRouteAfterANodeRestart() throws IOException {
         create("alpha"); // sorts before "backend", so Docker prefers it
         one().serve("backend", "twofold");
