@@ -102,14 +102,11 @@ class DockerEdgeNamespaceTest {
                     host,
                     docker
                             + " network create -d overlay --attachable --ipv6 --subnet 10.66.0.0/24 --subnet fd66::/64 dual");
-            run(
-                    host,
-                    docker
-                            + " network create -d overlay --attachable --internal aside"); // It sorts first, and is
-                                                                                           // restored first.
+            run(host, docker + " network create -d overlay --attachable --internal aside"); // It sorts first, and is
+            // restored first.
             run(host, docker + " run -d --name app --network dual busybox sleep 1000");
             run(host, docker + " network connect aside app");
-            String addresses = "ip address | busybox grep -o 'inet6* [^ ]*' | busybox sort";
+            String addresses = "ip address | busybox grep global | busybox grep -o 'inet6* [^ ]*' | busybox sort";
             String before = host.exec("app", addresses);
             assertThat(before).contains("inet6 fd66");
 
