@@ -218,6 +218,16 @@ public final class SocketHost implements AutoCloseable {
         return device.isCongested();
     }
 
+    /**
+     * Returns whether a relay should leave its next datagram in the kernel's buffer, because the worker has yet to send the
+     * earlier ones. Thread-safe.
+     *
+     * @since 0.7.0
+     */
+    public boolean isBacklogged() {
+        return withUdp(_ -> !isClosed && !isDetached && device.isCongested());
+    }
+
     void signalWorker() {
         device.signalWorker();
     }

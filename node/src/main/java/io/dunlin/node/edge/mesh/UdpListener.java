@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,9 @@ final class UdpListener implements EventLoop.Handler {
 
     /** The maximum number of datagrams to forward before yielding to other sockets. */
     private static final int MAX_BURST = 64;
+
+    /** How long to leave the CPU to a worker that is behind. */
+    private static final long BACKLOG_PAUSE_NANOS = 50_000;
 
     private final UdpPort port;
 
@@ -77,6 +81,11 @@ final class UdpListener implements EventLoop.Handler {
         PortSocket open = socket;
         try {
             for (int i = 0; i < MAX_BURST && open != null && open.isOpen(); i++) {
+                if (port.ingress.overlay().isBacklogged()) {
+                    LockSupport.parkNanos(
+                            BACKLOG_PAUSE_NANOS); // The socket stays ready, and holds the rest of the burst.
+                    return;
+                }
                 ByteBuffer data = ByteBuffer.wrap(port.sockets.buffer());
                 InetSocketAddress from = open.receive(data);
                 if (from == null) {

@@ -319,7 +319,9 @@ public final class TunBuilder {
             }
             if (addresses.stream().anyMatch(address -> !address.address.isIpv4())) {
                 // Docker disables IPv6 in a container, except on the interfaces that it has configured itself.
-                setIpv6Option("disable_ipv6", "0");
+                if (!isResumed) {
+                    setIpv6Option("disable_ipv6", "0");
+                }
                 setIpv6Option("keep_addr_on_down", "1"); // IPv4 addresses also survive when a workload brings it down.
             }
             for (var address : addresses) {

@@ -54,6 +54,20 @@ class TunDeviceTest {
     }
 
     @Test
+    void aQueueThatTheKernelRefusesLeavesNoDeviceBehind() throws Exception {
+        int tooMany = 257;
+        NetworkNamespace here = NetworkNamespace.current();
+
+        assertThatThrownBy(() -> namespace
+                        .namespace()
+                        .call(() -> TunDevice.create("eth0", "eth0", here, TunDevice.Offloads.NONE, tooMany)))
+                .isInstanceOf(LinuxException.class)
+                .hasMessageContaining("TUNSETIFF");
+
+        assertThat(namespace.json("link", "show")).doesNotContain("eth0");
+    }
+
+    @Test
     void isConfiguredWhenOpen() throws Exception {
         try (var device = eth0().mtu(1450)
                 .txQueueLength(500)
