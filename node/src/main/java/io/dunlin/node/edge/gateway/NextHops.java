@@ -36,6 +36,7 @@ public final class NextHops {
     private @Nullable List<KernelRoute> routes;
     private long readNanos;
     private boolean hasWarned;
+    private boolean hasFailed;
 
     /**
      * Creates an instance that reads the table when it is first needed.
@@ -46,11 +47,6 @@ public final class NextHops {
         this.endpoint = endpoint;
         this.table = table;
         this.isEndpoint = isEndpoint;
-    }
-
-    /** Returns an instance for a workload without a routing table. */
-    public static NextHops none() {
-        return new NextHops("", List::of, _ -> false);
     }
 
     /** Returns the endpoint through which the workload routes a destination, or null if it uses the gateway. */
@@ -79,7 +75,13 @@ public final class NextHops {
                 known = table.read();
             } catch (IOException e) {
                 // The workload has just exited, or its container engine's mounts are not visible to the node.
-                LOG.debug("endpoint {}: cannot read its routes, so the last known ones apply", endpoint, e);
+                if (!hasFailed) {
+                    hasFailed = true;
+                    LOG.warn(
+                            "endpoint {}: cannot read its routes, so traffic that it routes through another endpoint may leave through the host: {}",
+                            endpoint,
+                            e.toString());
+                }
             }
             routes = known;
             readNanos = nowNanos;

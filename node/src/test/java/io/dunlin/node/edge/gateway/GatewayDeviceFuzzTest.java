@@ -89,7 +89,7 @@ class GatewayDeviceFuzzTest {
                 new Reassembly(),
                 () -> 0,
                 new Random(1));
-        gateway.admit(List.of(WORKLOAD, WORKLOAD_IPV6), NextHops.none());
+        gateway.admit(List.of(WORKLOAD, WORKLOAD_IPV6), new NextHops("app", List::of, _ -> false));
         try (var batch = new PacketBatch(1, 65_535)) {
             for (int port : List.of(4789, 7)) {
                 IpPacket datagram =
@@ -126,7 +126,7 @@ class GatewayDeviceFuzzTest {
                     new Reassembly(),
                     () -> 0,
                     new Random(1));
-            gateway.admit(List.of(WORKLOAD, WORKLOAD_IPV6), NextHops.none());
+            gateway.admit(List.of(WORKLOAD, WORKLOAD_IPV6), new NextHops("app", List::of, _ -> false));
             var in = ByteBuffer.wrap(data);
             while (in.remaining() > LEAST) {
                 int how = in.get();

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class GatewayLimitsTest {
     private static final IpAddress WORKLOAD = IpAddress.parse("10.0.0.2");
     private static final IpAddress LOOPBACK = IpAddress.parse("127.0.0.1");
+    private static final NextHops NO_ROUTES = new NextHops("app", List::of, _ -> false);
 
     private long now;
     private final Limits limits = new Limits(() -> now);
@@ -42,10 +43,10 @@ class GatewayLimitsTest {
 
     @Test
     void refusedConnectionsAreAProblemThatNamesTheEndpoint() {
-        repeat(_ -> assertThat(client(1, NextHops.none()).admitsConnection()).isTrue());
+        repeat(_ -> assertThat(client(1, NO_ROUTES).admitsConnection()).isTrue());
         assertThat(limits.problems()).isEmpty();
 
-        repeat(_ -> assertThat(client(0, NextHops.none()).admitsConnection()).isFalse());
+        repeat(_ -> assertThat(client(0, NO_ROUTES).admitsConnection()).isFalse());
 
         assertThat(limits.problems()).extracting(Problem::subject).containsExactly("gateway connections");
         assertThat(limits.problems().getFirst().detail()).contains("10.0.0.2");
@@ -75,7 +76,7 @@ class GatewayLimitsTest {
 
     @Test
     void evictedUdpFlowsAreAProblemOnlyIfTheyAreInUse() throws IOException {
-        GatewayClient client = client(1, NextHops.none());
+        GatewayClient client = client(1, NO_ROUTES);
         var sockets = new HostSockets(() -> now, new ErrorLog("test"));
         var budget = BufferBudget.ofHeap();
         try (var target = new DatagramSocket(0, LOOPBACK.toInetAddress())) {

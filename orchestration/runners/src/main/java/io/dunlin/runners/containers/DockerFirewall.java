@@ -35,6 +35,7 @@ final class DockerFirewall {
     // Guarded by this.
     private List<Problem> problems = List.of();
     private long validUntil;
+    private boolean hasFailed;
 
     DockerFirewall() {
         this(() -> Linux.isAvailable() ? FilterChain.rulesUnlessMarked(CHAIN, ACKNOWLEDGED) : 0, System::nanoTime);
@@ -59,7 +60,10 @@ final class DockerFirewall {
             problems = found;
         } catch (IOException e) {
             // The rules have changed meanwhile, or the node lacks the privilege that its containers' devices also need.
-            LOG.debug("cannot read the chain {}", CHAIN, e);
+            if (!hasFailed) {
+                hasFailed = true;
+                LOG.warn("cannot read the chain {}, so its rules may go unreported: {}", CHAIN, e.toString());
+            }
         }
         long ended = nanoClock.getAsLong();
         validUntil = ended + REUSE_FACTOR * (ended - began);

@@ -83,7 +83,7 @@ public final class EchoSocket implements Pollable, AutoCloseable {
         Memory message = BUFFER.get();
         message.put(0, request);
         int rest = identifier << Short.SIZE | message.i32(IcmpHeader.REST) & 0xffff;
-        // The header is written anew, so that a raw socket sends nothing but echo requests.
+        // The header is rewritten, so that a raw socket sends nothing but echo requests.
         IcmpHeader.write(message, 0, host.isIpv4() ? IcmpHeader.ECHO_REQUEST : IcmpHeader.V6_ECHO_REQUEST, 0, rest);
         if (host.isIpv4()) { // For IPv6, the kernel computes the checksum.
             IcmpHeader.completeIpv4(message, 0, request.length);
