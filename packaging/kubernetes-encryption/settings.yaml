@@ -26,3 +26,8 @@ nodeAddress: {name: DUNLIN_NODE_IP, valueFrom: {fieldRef: {fieldPath: status.hos
 ownOptions: OWN_JAVA_OPTIONS
 permissive: {name: JDK_JAVA_OPTIONS, value: "-javaagent:/dunlin/dunlin-agent.jar=kubernetes=permissive $(OWN_JAVA_OPTIONS)"}
 strict: {name: JDK_JAVA_OPTIONS, value: "-javaagent:/dunlin/dunlin-agent.jar=kubernetes=strict $(OWN_JAVA_OPTIONS)"}
+ownVmOptions: OWN_VM_OPTIONS
+# Java 8, and a JVM that is created through JNI, ignore JDK_JAVA_OPTIONS. This stops the former, and protects the latter.
+guard:
+  name: _JAVA_OPTIONS
+  value: "-Ddunlin.strict=needs-Java-17 --add-modules=java.instrument -javaagent:/dunlin/dunlin-agent.jar=kubernetes=strict $(OWN_VM_OPTIONS)"

@@ -10,7 +10,7 @@ existingSecret: ""
 # The image from which an init container copies the agent.
 image:
   repository: localhost/dunlin-agent
-  tag: "" # The default is the chart's appVersion.
+  tag: "" # The default is the chart's appVersion. Quote a tag such as 1.0, which YAML reads as the number 1.
   pullPolicy: IfNotPresent
   pullSecrets: [] # The names of Secrets, which each namespace needs.
 
@@ -19,3 +19,6 @@ admission:
   enabled: true
   # The API version of MutatingAdmissionPolicy: v1, v1beta1 or v1alpha1. The default is the newest that the cluster serves.
   apiVersion: ""
+  # The init container's requests and limits. By default they are the first container's, which keeps the pod's QoS class, but
+  # also keeps the vertical autoscaler from shrinking the pod. An example is {requests: {cpu: 10m, memory: 32Mi}}.
+  resources: {}

@@ -83,3 +83,17 @@ replacements:
         fieldPaths:
           - spec.template.spec.containers.*.env.[name=dunlin-placeholder]
           - spec.template.spec.initContainers.*.env.[name=dunlin-placeholder]
+  - source: {group: dunlin.io, kind: Settings, fieldPath: ownVmOptions}
+    targets:
+      - select: {labelSelector: dunlin/pending=strict}
+        options: {create: true}
+        fieldPaths:
+          - spec.template.spec.containers.*.env.[name=(\b)_JAVA_OPTIONS(\b)].name
+          - spec.template.spec.initContainers.*.env.[name=(\b)_JAVA_OPTIONS(\b)].name
+  - source: {group: dunlin.io, kind: Settings, fieldPath: guard}
+    targets:
+      - select: {labelSelector: dunlin/pending=strict}
+        options: {create: true}
+        fieldPaths:
+          - spec.template.spec.containers.*.env.[name=dunlin-placeholder]
+          - spec.template.spec.initContainers.*.env.[name=dunlin-placeholder]

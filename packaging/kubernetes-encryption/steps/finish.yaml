@@ -22,13 +22,15 @@ patch: |
   - {op: copy, from: /spec/template/spec/containers/0/resources, path: /spec/template/spec/initContainers/0/resources}
   - {op: copy, from: /metadata/labels/dunlin~1pending, path: /spec/template/metadata/labels/dunlin~1peer}
 ---
-# Kustomize cannot see whether the pod runs as root, which the init container must not inherit.
+# Kustomize cannot see whether the pod runs as root, which the init container must not inherit. OpenShift's constraint for
+# such pods allows no seccomp profile.
 apiVersion: builtin
 kind: PatchTransformer
 metadata: {name: avoid-root}
 target: {labelSelector: dunlin/pending, annotationSelector: dunlin/runs-as-root=true}
 patch: |
   - {op: add, path: /spec/template/spec/initContainers/0/securityContext/runAsUser, value: 65534}
+  - {op: remove, path: /spec/template/spec/initContainers/0/securityContext/seccompProfile}
 ---
 apiVersion: builtin
 kind: PatchTransformer

@@ -72,6 +72,9 @@ admit permissive '.spec.securityContext.runAsUser = 0'
 require_pod '.spec.initContainers[0].securityContext.runAsUser' 65534
 admit permissive '.spec.securityContext.runAsUser = 1000'
 require_pod '.spec.initContainers[0].securityContext.runAsUser' null
+require_pod '.spec.initContainers[0].securityContext.seccompProfile' null
+admit permissive 'main.securityContext.seccompProfile.type = "RuntimeDefault"'
+require_pod '.spec.initContainers[0].securityContext.seccompProfile.type' RuntimeDefault
 admit permissive '.spec.containers = [range(40) | {name: "c\(.)", image: "any", envFrom: [{secretRef: {name: "any"}}],
     env: [range(100) | {name: "V\(.)", value: "any"}]}]'
 require_pod peer permissive
@@ -82,7 +85,7 @@ require_pod 'main.env[] | select(.name == "JDK_JAVA_OPTIONS").value' "$AGENT_OPT
 admit strict '.metadata.annotations["dunlin/options-variable"] = "JAVA_TOOL_OPTIONS"'
 require_pod 'main | variable("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")' "$AGENT_OPTION=strict null null"
 admit strict 'main.env = [{name: "_JAVA_OPTIONS", value: "-Xmx1g"}]'
-require_pod 'main | variable("_JAVA_OPTIONS")' '-Ddunlin.strict=needs-Java-17 --add-modules=java.instrument -Xmx1g'
+require_pod 'main | variable("_JAVA_OPTIONS")' "-Ddunlin.strict=needs-Java-17 --add-modules=java.instrument $AGENT_OPTION=strict -Xmx1g"
 
 say "probes"
 admit strict 'main += {ports: [{name: "http", containerPort: 8080}], startupProbe: {tcpSocket: {port: 1}},
@@ -120,8 +123,17 @@ mounts@$(mount_at /dunlin/)
 mounts@$(mount_at /etc/dunlin-pod/token)
 mounts@$(mount_at /etc)
 options-variable@.metadata.annotations["dunlin/options-variable"] = "A=B"
+ambient mesh@.metadata.labels["istio.io/dataplane-mode"] = "ambient"
+does not start@main.args = ["java", "-XX:+AutoCreateSharedArchive"]
+does not start@main.env = [{name: "JAVA_OPTS", value: "-Xmx1g -XX:AOTMode=on"}]
 already has the label@.metadata.labels["dunlin/member"] = "true"
 END
+kubectl label namespace "$namespace" istio.io/dataplane-mode=ambient >/dev/null
+await "the namespace's label" require_refusal 'ambient mesh' admit strict
+admit permissive '.metadata.labels["istio.io/dataplane-mode"] = "none"'
+require_pod peer permissive
+kubectl label namespace "$namespace" istio.io/dataplane-mode- >/dev/null
+await "the label's removal" admit strict
 
 say "pods that have the agent"
 admit_copy() { # FILE MODE
@@ -144,6 +156,13 @@ done
 say "resources"
 admit permissive
 require_pod .status.qosClass BestEffort
+has_small_request() {
+    admit permissive 'main.resources.requests = {cpu: "2"}' && grep -q '"cpu": "10m"' pod.json
+}
+install_chart --set admission.resources.requests.cpu=10m
+await "the init container's own request" has_small_request
+install_chart --reset-values
+await "the first container's request" eval '! has_small_request'
 apply <<END
 {apiVersion: v1, kind: LimitRange, metadata: {name: range}, spec: {limits: [{type: Container, min: {cpu: 200m, memory: 256Mi}}]}}
 ---

@@ -67,3 +67,19 @@ c.env.filter(e, e.name == {{ .name }}).map(e, has(e.valueFrom)) == [false]
 {{- define "dunlin.handlers" -}}
 [c.?startupProbe, c.?livenessProbe, c.?readinessProbe, c.?lifecycle.?postStart, c.?lifecycle.?preStop].filter(h, h.hasValue()).map(h, h.value())
 {{- end }}
+
+{{/* The image's tag. Helm reads a number as a float, and would print a large one with an exponent. */}}
+{{- define "dunlin.imageTag" -}}
+{{ kindIs "float64" .Values.image.tag | ternary (int64 .Values.image.tag) .Values.image.tag | default .Chart.AppVersion }}
+{{- end }}
+
+{{/* A CEL literal for requests and limits, whose quantities must all be strings. */}}
+{{- define "dunlin.quantities" -}}
+{{- $all := dict }}
+{{- range $kind, $amounts := . }}
+  {{- $texts := dict }}
+  {{- range $name, $amount := $amounts }}{{ $_ := set $texts $name (toString $amount) }}{{ end }}
+  {{- $_ := set $all $kind $texts }}
+{{- end }}
+{{- toJson $all }}
+{{- end }}

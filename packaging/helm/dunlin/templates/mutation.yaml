@@ -46,6 +46,12 @@ spec:
         ? "one of its mounts overlaps /dunlin or /etc/dunlin-pod"
         : !variables.optionsVariable.matches("^[A-Za-z_][A-Za-z0-9_]*$")
         ? "its annotation dunlin/options-variable is not the name of a variable"
+        : object.metadata.?labels["istio.io/dataplane-mode"].or(namespaceObject.metadata.?labels["istio.io/dataplane-mode"]).orValue("") == "ambient"
+        ? "it is in Istio's ambient mesh, whose rules the overlay would bypass"
+        : variables.containers.exists(c,
+            (c.?command.orValue([]) + c.?args.orValue([]) + c.?env.orValue([]).map(e, e.?value.orValue("")))
+              .exists(text, text.matches("-XX:([+]AutoCreateSharedArchive|AOTMode=on|ArchiveClassesAtExit=)")))
+        ? "Java does not start with an agent and -XX:+AutoCreateSharedArchive, -XX:AOTMode=on or -XX:ArchiveClassesAtExit"
         : ""
 
     # The kubelet's HTTP requests, as PORT/PATH. "$$" keeps the kubelet from expanding a variable in a path.
@@ -83,10 +89,10 @@ spec:
       expression: >-
         variables.withEnvironment.map(c, {"path": dyn(c.path), "envFrom": dyn(c.envFrom), "env": dyn(
           {{- include "dunlin.prependOption" (dict "name" "variables.optionsVariable" "option" "variables.agentOption") | nindent 10 }})})
-    # Java 8 ignores JDK_JAVA_OPTIONS, and would serve everybody. It reads _JAVA_OPTIONS, and refuses an option that later
-    # versions imply with any agent. The property only explains this in the log.
+    # Java 8, and a JVM that is created through JNI, ignore JDK_JAVA_OPTIONS, and would serve everybody. Both read _JAVA_OPTIONS.
+    # Java 8 refuses an option there that later versions imply with any agent. The property only explains this in the log.
     - name: guardOption
-      expression: '"-Ddunlin.strict=needs-Java-17 --add-modules=java.instrument"'
+      expression: '"-Ddunlin.strict=needs-Java-17 --add-modules=java.instrument " + variables.agentOption'
     - name: withGuard
       expression: >-
         variables.mode != "strict" || variables.optionsVariable != "JDK_JAVA_OPTIONS" ? dyn(variables.withAgent)
@@ -108,13 +114,17 @@ spec:
 
     # With the first container's CPU and memory, the init container satisfies the same LimitRange and ResourceQuota, and changes
     # neither the pod's effective resources nor its QoS class. It names a user only if it would inherit root, because OpenShift
-    # assigns its own.
+    # assigns its own. It also has the first container's seccomp profile, because some of OpenShift's constraints allow none.
     - name: resources
+      {{- with .Values.admission.resources }}
+      expression: dyn({{ include "dunlin.quantities" . }})
+      {{- else }}
       expression: object.spec.containers[0].?resources.orValue({})
+      {{- end }}
     - name: initContainer
       expression: >-
         {"name": dyn("dunlin-agent"),
-         "image": dyn({{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion | toString) | quote }}),
+         "image": dyn({{ printf "%s:%s" .Values.image.repository (include "dunlin.imageTag" .) | quote }}),
          "imagePullPolicy": dyn({{ quote .Values.image.pullPolicy }}),
          "volumeMounts": dyn([{"name": "dunlin", "mountPath": "/dunlin"}]),
          "resources": dyn({
@@ -126,7 +136,7 @@ spec:
            "readOnlyRootFilesystem": dyn(true),
            "allowPrivilegeEscalation": dyn(false),
            "capabilities": dyn({"drop": ["ALL"]}),
-           "seccompProfile": dyn({"type": "RuntimeDefault"})})}
+           ?"seccompProfile": object.spec.containers[0].?securityContext.?seccompProfile.optMap(profile, dyn(profile))})}
 
     # The cluster autoscaler removes no node on which a pod has an emptyDir that this annotation does not list.
     - name: evictable

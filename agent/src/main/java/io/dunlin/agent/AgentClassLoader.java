@@ -18,6 +18,9 @@ import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.AllPermission;
+import java.security.Permissions;
+import java.security.ProtectionDomain;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
@@ -64,6 +67,7 @@ public final class AgentClassLoader extends ClassLoader {
     private final ZipFile jar;
     private final URL location;
     private final Set<String> packages;
+    private final ProtectionDomain domain = transparentDomain();
 
     private AgentClassLoader(URL location) throws IOException, URISyntaxException {
         super("dunlin", getPlatformClassLoader());
@@ -74,6 +78,16 @@ public final class AgentClassLoader extends ClassLoader {
                     .strip()
                     .split(" "));
         }
+    }
+
+    /**
+     * Returns a domain that leaves a security manager's decisions to the callers, as the JDK's own classes do. A socket that is
+     * older than the manager still passes through the agent. The agent never acts with this domain's privileges alone.
+     */
+    private static ProtectionDomain transparentDomain() {
+        var permissions = new Permissions();
+        permissions.add(new AllPermission());
+        return new ProtectionDomain(null, permissions);
     }
 
     /** Loads the agent, runs its launcher, and connects {@link AgentCaller} to the node. */
@@ -152,7 +166,7 @@ public final class AgentClassLoader extends ClassLoader {
         }
         try (InputStream in = jar.getInputStream(entry)) {
             byte[] bytes = in.readNBytes((int) entry.getSize());
-            return defineClass(name, bytes, 0, bytes.length);
+            return defineClass(name, bytes, 0, bytes.length, domain);
         } catch (IOException e) {
             throw new ClassNotFoundException(name, e);
         }

@@ -62,7 +62,9 @@ public final class Premain {
             FIRST_OPTIONS.add(options);
             launch(options, instrumentation);
         } else if (FIRST_OPTIONS.contains(options)) {
-            System.err.println("dunlin: warning: the agent is given twice with the same options, and starts once");
+            if (!options.startsWith(LABEL)) { // A strict pod has the flag in two variables on purpose.
+                System.err.println("dunlin: warning: the agent is given twice with the same options, and starts once");
+            }
         } else {
             exit(
                     BAD_INPUT,

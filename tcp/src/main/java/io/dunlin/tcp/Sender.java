@@ -17,6 +17,9 @@ final class Sender {
     /** Few, because these segments bypass the backpressure of the output device. */
     private static final int MAX_FLUSHED_SEGMENTS = 4;
 
+    /** Ordinary loss rarely causes this many consecutive timeouts. */
+    private static final int STALLED_RETRIES = 3;
+
     /** The consecutive timeouts that a connection survives. They take about 15 minutes, as with Linux's tcp_retries2. */
     private static final int MAX_RETRIES = 15;
 
@@ -402,6 +405,20 @@ final class Sender {
         if (retries > 0 && !scoreboard.isEmpty()) {
             retransmit(0, nowNanos);
         }
+    }
+
+    /** Returns whether the peer has been silent for so long that it was probably paused or cut off. */
+    boolean isStalled() {
+        return retries >= STALLED_RETRIES && !scoreboard.isEmpty();
+    }
+
+    /** Repeats the segment that has timed out, and restarts the timer without its backoff. */
+    void endBackoff(long nowNanos) {
+        retries = 1;
+        recovery.rtt().resetBackoff();
+        retransmit(0, nowNanos);
+        timer.clear();
+        arm(true, nowNanos);
     }
 
     /** Sends a segment with an old sequence number, which the peer must acknowledge (RFC 9293 section 3.10.7.4). */

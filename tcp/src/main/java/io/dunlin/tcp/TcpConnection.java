@@ -478,6 +478,15 @@ public final class TcpConnection {
         }
     }
 
+    boolean isStalled() {
+        return sender.isStalled() && isConnected();
+    }
+
+    void endBackoff() {
+        sender.endBackoff(stack.now());
+        updateBookkeeping();
+    }
+
     void onIcmpError(int sequence, @Nullable TcpFailure reason, int mtu) {
         input.onIcmpError(sequence, reason, mtu, stack.now());
         updateBookkeeping();

@@ -29,6 +29,9 @@ public final class TcpStack {
     static final int MAX_WINDOW = 1 << 22;
     static final int MIN_BUFFER = 1 << 12;
     static final SendBuffer NO_DATA = new SendBuffer(1);
+    /** A resumption visits every connection, so this limits the time that it can take. */
+    private static final long RESUMPTION_INTERVAL_NANOS = 100_000_000;
+
     private static final GroupAddresses GROUPS = GroupAddresses.withBroadcasts(List.of());
 
     private final List<IpAddress> addresses;
@@ -54,6 +57,7 @@ public final class TcpStack {
     private BiPredicate<IpAddress, Integer> admits = (_, _) -> true;
 
     private long now;
+    private long nextResumption;
 
     /**
      * Creates a TCP stack that passes each packet to a sink.
@@ -346,7 +350,11 @@ public final class TcpStack {
         segment.isMarked = Ecn.of(packet, ip) == Ecn.CE;
         TcpConnection connection = connections.get(packet, ip, segment.sourcePort, segment.destinationPort);
         if (connection != null && !connection.isReopenedBy(segment)) {
+            boolean wasStalled = connection.isStalled();
             connection.onSegment(segment);
+            if (wasStalled && !connection.isStalled() && connection.failure() == null) {
+                resumeConnectionsTo(connection.remoteAddress());
+            }
             return;
         }
         if (connection != null) {
@@ -359,6 +367,22 @@ public final class TcpStack {
                 segment.sourcePort);
         if (standIn != null || addresses.contains(tuple.local()) || Loopback.isBetween(tuple.local(), tuple.remote())) {
             onUnmatchedSegment(tuple);
+        }
+    }
+
+    /**
+     * Ends the backoff of the connections to a peer that answers again. A paused peer loses most of their segments, because
+     * they share its one UDP buffer, and each would otherwise stay silent for up to as long again.
+     */
+    private void resumeConnectionsTo(IpAddress peer) {
+        if (now < nextResumption) {
+            return;
+        }
+        nextResumption = now + RESUMPTION_INTERVAL_NANOS;
+        for (TcpConnection each : connections.all()) {
+            if (each.isStalled() && each.remoteAddress().equals(peer)) {
+                each.endBackoff();
+            }
         }
     }
 

@@ -286,10 +286,10 @@ public final class IpCheck {
         return address >>> 28 == 0xe || address == -1;
     }
 
-    /** Returns whether the address is outside 0.0.0.0/8, 127.0.0.0/8, 224.0.0.0/4 and 240.0.0.0/4 (RFC 6890). */
+    /** Returns whether Linux routes the address as unicast. That includes 240.0.0.0/4, which some clusters give to pods. */
     private static boolean isUnicastIpv4(int address) {
         int network = address >>> 24;
-        return network != 0 && network != 127 && network < 224;
+        return network != 0 && network != 127 && !isMulticastIpv4(address);
     }
 
     private static boolean isMulticastIpv6(long high) {

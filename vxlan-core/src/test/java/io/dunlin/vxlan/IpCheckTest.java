@@ -130,13 +130,9 @@ class IpCheckTest {
                         DropReason.MARTIAN,
                         ipv4("224.0.0.1", "10.0.0.3").bytes()),
                 bad(
-                        "from 240.0.0.1",
+                        "from the broadcast address",
                         DropReason.MARTIAN,
-                        ipv4("240.0.0.1", "10.0.0.3").bytes()),
-                bad(
-                        "to 254.1.1.1",
-                        DropReason.MARTIAN,
-                        ipv4("10.0.0.2", "254.1.1.1").bytes()),
+                        ipv4("255.255.255.255", "10.0.0.3").bytes()),
                 bad(
                         "from all",
                         DropReason.MARTIAN,

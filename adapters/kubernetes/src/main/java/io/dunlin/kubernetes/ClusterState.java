@@ -3,22 +3,32 @@ package io.dunlin.kubernetes;
 import io.dunlin.kubernetes.client.ApiFailure;
 import io.dunlin.kubernetes.client.Store;
 import io.dunlin.kubernetes.objects.ApiObject;
+import io.dunlin.kubernetes.objects.Endpoint;
+import io.dunlin.kubernetes.objects.EndpointSlice;
 import io.dunlin.kubernetes.objects.LimitException;
 import io.dunlin.kubernetes.objects.Resource;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The latest objects of each resource, and whether they can still be relied on. Its monitor guards all stores. */
 final class ClusterState {
-    /** A refusal that lasts this long withdraws the namespace's Services. A restarting server refuses briefly. */
+    /** How long a first list is retried before the view goes without it. A throttled or early request soon succeeds. */
+    static final Duration FIRST_PATIENCE = Duration.ofSeconds(3);
+
+    /** A refusal that lasts this long withdraws the Services that have no strict pod. A restarting server refuses briefly. */
     static final Duration MAX_REFUSAL = Duration.ofSeconds(30);
 
     /**
@@ -66,10 +76,47 @@ final class ClusterState {
                 objects.put(Resource.slices(namespace), List.copyOf(slices.objects.values()));
                 if (services.isKnown && !services.isOutdated && !slices.isOutdated) {
                     objects.put(Resource.services(namespace), List.copyOf(services.objects.values()));
+                } else {
+                    List<ApiObject> strict = withStrictPods(services, slices);
+                    if (!strict.isEmpty()) {
+                        objects.put(Resource.services(namespace), strict);
+                    }
                 }
             }
         }
         return new Snapshot(revision, objects, isSettled);
+    }
+
+    /** Returns the Services that must not be left to the kernel, however old they are. */
+    private static List<ApiObject> withStrictPods(Copy services, Copy slices) {
+        List<EndpointSlice> all =
+                slices.objects.values().stream().map(EndpointSlice.class::cast).toList();
+        Set<InetAddress> strict = all.stream()
+                .filter(slice -> slice.service().equals(Members.STRICT))
+                .flatMap(slice -> slice.endpoints().stream().map(Endpoint::address))
+                .collect(Collectors.toSet());
+        return all.stream()
+                .filter(slice -> !slice.service().equals(Members.STRICT))
+                .filter(slice ->
+                        slice.endpoints().stream().map(Endpoint::address).anyMatch(strict::contains))
+                .map(EndpointSlice::service)
+                .distinct()
+                .flatMap(name -> Stream.ofNullable(services.objects.get(name)))
+                .toList();
+    }
+
+    synchronized boolean isFailing() {
+        return copies.values().stream().anyMatch(copy -> copy.failure != null);
+    }
+
+    /** Returns how long ago the server last confirmed the objects that it no longer provides. */
+    synchronized Optional<Duration> staleness() {
+        long now = nanoTime.getAsLong();
+        return copies.values().stream()
+                .filter(copy -> copy.failure != null)
+                .flatMap(copy -> Stream.ofNullable(copy.confirmedAt))
+                .map(at -> Duration.ofNanos(now - at))
+                .max(Comparator.naturalOrder());
     }
 
     /** Returns whether the first list of some resource has failed since the last {@link #restore}. */
@@ -132,6 +179,8 @@ final class ClusterState {
         private boolean isOutdated;
         private @Nullable ApiFailure failure;
         private long refusedSince;
+        private long failingSince;
+        private @Nullable Long confirmedAt;
 
         @Override
         public void beginList() {
@@ -158,7 +207,7 @@ final class ClusterState {
                 isKnown = true;
                 isSettled = true;
                 isOutdated = false;
-                failure = null;
+                watching();
                 changed();
             }
         }
@@ -167,12 +216,14 @@ final class ClusterState {
         public void watching() {
             synchronized (ClusterState.this) {
                 failure = null;
+                confirmedAt = nanoTime.getAsLong();
             }
         }
 
         @Override
         public void put(ApiObject object) throws LimitException {
             synchronized (ClusterState.this) {
+                confirmedAt = nanoTime.getAsLong();
                 ApiObject previous = objects.get(object.name());
                 if (!object.equals(previous)) {
                     long growth = object.footprint() - footprint(previous);
@@ -200,6 +251,9 @@ final class ClusterState {
                 if (failure == null || failure.reason() != ApiFailure.Reason.REFUSED) {
                     refusedSince = now;
                 }
+                if (failure == null) {
+                    failingSince = now;
+                }
                 failure = next;
                 boolean outdates = switch (next.reason()) {
                     case UNAVAILABLE -> false;
@@ -218,7 +272,7 @@ final class ClusterState {
         }
 
         void restore(@Nullable List<ApiObject> saved) {
-            if (needsSavedView()) {
+            if (needsSavedView() && (saved != null || !isWorthRetrying())) {
                 if (saved != null) {
                     for (ApiObject object : saved) {
                         bytes += object.footprint() - footprint(objects.put(object.name(), object));
@@ -228,6 +282,12 @@ final class ClusterState {
                 isSettled = true;
                 changed();
             }
+        }
+
+        private boolean isWorthRetrying() {
+            return failure != null
+                    && failure.reason() == ApiFailure.Reason.UNAVAILABLE
+                    && nanoTime.getAsLong() - failingSince < FIRST_PATIENCE.toNanos();
         }
 
         private static long footprint(@Nullable ApiObject object) {

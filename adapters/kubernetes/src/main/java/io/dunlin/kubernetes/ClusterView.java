@@ -15,15 +15,21 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterView {
     public static final ClusterView EMPTY = of(List.of(), Map.of());
 
+    /** Stands for all UDP ports of an address. */
+    static final int UDP = 0;
+
     private final Map<InetAddress, Pod> members;
     private final Map<InetSocketAddress, ServicePort> services;
     private final Map<InetAddress, String> names;
+    private final Map<InetSocketAddress, String> strictPorts;
 
     /** The maps must never change. The names are those of ClusterIPs, and of pods that are no members. */
     ClusterView(
             Map<InetAddress, Pod> members,
             Map<InetSocketAddress, ServicePort> services,
-            Map<InetAddress, String> names) {
+            Map<InetAddress, String> names,
+            Map<InetSocketAddress, String> strictPorts) {
+        this.strictPorts = strictPorts;
         this.members = members;
         this.services = services;
         this.names = names;
@@ -37,7 +43,7 @@ public final class ClusterView {
             byAddress.put(pod.address(), pod);
         }
         services.forEach((address, port) -> names.put(address.getAddress(), "service " + port.name()));
-        return new ClusterView(byAddress, new HashMap<>(services), names);
+        return new ClusterView(byAddress, new HashMap<>(services), names, Map.of());
     }
 
     /** Returns the member at an address. If the address was reused, that is the pod that is not terminating. */
@@ -55,6 +61,19 @@ public final class ClusterView {
         return Optional.ofNullable(services.get(clusterIpAndPort));
     }
 
+    /** Returns the name of the Service with a strict pod that has this TCP port, at any of its addresses. */
+    public Optional<String> strictService(InetSocketAddress addressAndPort) {
+        return Optional.ofNullable(strictPorts.get(addressAndPort));
+    }
+
+    /** Describes the strict pod that a datagram to an address could reach, as in {@code pod web-abc}. */
+    public Optional<String> strictReceiver(InetAddress address) {
+        return member(address)
+                .filter(Pod::isStrict)
+                .map(pod -> "pod " + pod.name())
+                .or(() -> strictService(new InetSocketAddress(address, UDP)).map("a pod of service "::concat));
+    }
+
     /** Names any listed pod or ClusterIP for a report, as in {@code pod web-abc.shop} or {@code service web.shop}. */
     public Optional<String> nameOf(InetAddress address) {
         return Optional.ofNullable(names.get(address))
@@ -70,7 +89,8 @@ public final class ClusterView {
         return other instanceof ClusterView view
                 && members.equals(view.members)
                 && services.equals(view.services)
-                && names.equals(view.names);
+                && names.equals(view.names)
+                && strictPorts.equals(view.strictPorts);
     }
 
     @Override

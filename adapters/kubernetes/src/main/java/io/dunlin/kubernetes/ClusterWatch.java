@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 
@@ -29,7 +30,7 @@ import java.util.function.Consumer;
  * </ol>
  *
  * <p>While the API server is unreachable, the last view stays. If it refuses this pod for 30 seconds, or a limit is
- * exceeded, the Services of that namespace leave the view, and its members stay.
+ * exceeded, the Services of that namespace leave the view unless they have a strict pod, and its members stay.
  */
 public final class ClusterWatch implements AutoCloseable {
     /** The minimum pause between two views, which limits the CPU time that a burst of changes takes. */
@@ -52,7 +53,7 @@ public final class ClusterWatch implements AutoCloseable {
      * Starts the threads, which do all I/O. A missing or damaged file becomes one of the {@link #problems}.
      *
      * @param ownUid the UID of this pod, whose entry among the members names its node and zone
-     * @param savedView a file that survives a restart of the container, and that no other running watch writes
+     * @param savedView a file that survives a restart of the container. It is only read until {@link #beginSaving}
      * @param onChange receives each new view, always on the same thread, and delays later views while it runs
      */
     public static ClusterWatch start(
@@ -106,6 +107,22 @@ public final class ClusterWatch implements AutoCloseable {
     /** Returns whether {@link #awaitFirstView} would succeed at once. */
     public boolean hasFirstView() {
         return publisher.hasFirstView();
+    }
+
+    /** Returns whether the API server is keeping the view up to date. */
+    public boolean isCurrent() {
+        return !state.isFailing();
+    }
+
+    /** Makes this watch write the saved view, which no other running watch may do. */
+    public void beginSaving() {
+        publisher.beginSaving();
+        changes.set();
+    }
+
+    /** Returns how long ago the API server last confirmed the view, if it no longer answers. */
+    public Optional<Duration> staleness() {
+        return state.staleness();
     }
 
     /** Returns the current problems, each with its cause and its remedy. */

@@ -62,9 +62,15 @@ final class Members {
         return byAddress;
     }
 
-    /** Returns the member whose UID an endpoint names, with the endpoint's address if that is one of the member's. */
+    /**
+     * Returns the member whose UID an endpoint names, with the endpoint's address if that is one of the member's. An endpoint that
+     * names no pod, as in a slice that was written by hand, leads to the member at its address.
+     */
     @Nullable
     Pod of(Endpoint endpoint) {
+        if (endpoint.uid().isEmpty()) {
+            return byAddress.get(endpoint.address());
+        }
         Entry entry = byUid.get(endpoint.uid());
         if (entry == null) {
             return null;

@@ -24,6 +24,7 @@ final class ResolvedService {
     private final List<EndpointSlice> slices;
     private final Map<InetSocketAddress, ServicePort> ports = new HashMap<>();
     private final List<Name> names = new ArrayList<>();
+    private final Map<InetSocketAddress, String> strictPorts = new HashMap<>();
 
     ResolvedService(String namespace, Service service, List<EndpointSlice> slices, Members members) {
         this.service = service;
@@ -32,8 +33,12 @@ final class ResolvedService {
         for (InetAddress clusterIp : service.clusterIps()) {
             names.add(new Name(clusterIp, "service " + name, false));
             if (!service.hasOtherProxy()) {
-                addPorts(name, clusterIp, members);
+                addPorts(name, clusterIp, service.isLocal(), members);
             }
+        }
+        if (!service.clusterIps().isEmpty()
+                && membersOf(slices, members).stream().anyMatch(Pod::isStrict)) {
+            protect(name, members);
         }
         for (EndpointSlice slice : slices) {
             for (Endpoint endpoint : slice.endpoints()) {
@@ -47,16 +52,38 @@ final class ResolvedService {
         }
     }
 
+    /** Claims every address of a Service with a strict pod, so that the kernel gets none of its calls. */
+    private void protect(String name, Members members) {
+        for (InetAddress external : service.externalIps()) {
+            if (!service.hasOtherProxy()) {
+                addPorts(name, external, false, members);
+            }
+        }
+        for (List<InetAddress> addresses : List.of(service.clusterIps(), service.externalIps(), service.proxiedIps())) {
+            for (InetAddress address : addresses) {
+                strictPorts.put(new InetSocketAddress(address, ClusterView.UDP), name);
+                service.ports().forEach(port -> strictPorts.put(new InetSocketAddress(address, port.number()), name));
+            }
+        }
+    }
+
     /** Returns an upper bound of the ports and backends that resolving a Service creates. */
     static long size(Service service, List<EndpointSlice> slices) {
-        if (service.clusterIps().isEmpty() || service.hasOtherProxy()) {
+        if (service.clusterIps().isEmpty()) {
             return 0;
         }
-        long size = (long) service.ports().size() * service.clusterIps().size();
+        int others = service.externalIps().size() + service.proxiedIps().size();
+        long size = (long) service.ports().size() * (service.clusterIps().size() + others);
         for (EndpointSlice slice : slices) {
-            size += (long) slice.ports().size() * slice.endpoints().size();
+            size += (long) slice.ports().size()
+                    * slice.endpoints().size()
+                    * (1 + service.externalIps().size());
         }
         return size;
+    }
+
+    Map<InetSocketAddress, String> strictPorts() {
+        return strictPorts;
     }
 
     Map<InetSocketAddress, ServicePort> ports() {
@@ -75,7 +102,7 @@ final class ResolvedService {
         if (!changedUids.isEmpty()) {
             for (EndpointSlice slice : slices) {
                 for (Endpoint endpoint : slice.endpoints()) {
-                    if (changedUids.contains(endpoint.uid())) {
+                    if (endpoint.uid().isEmpty() || changedUids.contains(endpoint.uid())) {
                         return false;
                     }
                 }
@@ -84,7 +111,7 @@ final class ResolvedService {
         return true;
     }
 
-    private void addPorts(String name, InetAddress clusterIp, Members members) {
+    private void addPorts(String name, InetAddress clusterIp, boolean isLocal, Members members) {
         List<EndpointSlice> ofFamily = slicesFor(clusterIp);
         Map<String, EndpointChoice> choices = choicesByPortName(ofFamily);
         List<Pod> listed = membersOf(ofFamily, members);
@@ -92,7 +119,7 @@ final class ResolvedService {
         for (Port port : service.ports()) {
             EndpointChoice choice = choices.remove(port.name());
             Optional<List<EndpointChoice.Target>> targets =
-                    choice == null ? Optional.of(List.of()) : choice.select(service.isLocal(), members.self());
+                    choice == null ? Optional.of(List.of()) : choice.select(isLocal, members.self());
             if (targets.isPresent()) {
                 var backends = new ArrayList<Backend>();
                 for (EndpointChoice.Target target : targets.get()) {

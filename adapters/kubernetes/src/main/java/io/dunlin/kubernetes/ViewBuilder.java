@@ -94,8 +94,10 @@ final class ViewBuilder {
     private static ClusterView view(Collection<ResolvedService> services, Members members) {
         var ports = new HashMap<InetSocketAddress, ServicePort>();
         var names = new HashMap<InetAddress, String>();
+        var strictPorts = new HashMap<InetSocketAddress, String>();
         for (ResolvedService service : services) {
             ports.putAll(service.ports());
+            strictPorts.putAll(service.strictPorts());
             for (ResolvedService.Name name : service.names()) {
                 if (!name.isTerminating()) {
                     names.put(name.address(), name.text());
@@ -104,7 +106,7 @@ final class ViewBuilder {
                 }
             }
         }
-        return new ClusterView(members.byAddress(), ports, names);
+        return new ClusterView(members.byAddress(), ports, names, strictPorts);
     }
 
     /** The Services of a namespace, and its slices by the name of their Service. */

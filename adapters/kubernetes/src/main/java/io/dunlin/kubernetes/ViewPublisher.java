@@ -34,6 +34,7 @@ final class ViewPublisher {
     private final Map<Topic, String> problems = new ConcurrentSkipListMap<>();
     private final Flag firstView = new Flag();
     private volatile ClusterView view = ClusterView.EMPTY;
+    private volatile boolean isSaving;
     private long publishedRevision;
     private long savedRevision;
     private long nextSave;
@@ -52,6 +53,10 @@ final class ViewPublisher {
 
     boolean awaitFirstView(Duration timeout) throws InterruptedException {
         return firstView.await(TimeUnit.NANOSECONDS.convert(timeout));
+    }
+
+    void beginSaving() {
+        isSaving = true;
     }
 
     boolean hasFirstView() {
@@ -121,7 +126,9 @@ final class ViewPublisher {
     }
 
     private long saveIfDue(ClusterState.Snapshot snapshot, long now) {
-        if (snapshot.revision() == savedRevision || snapshot.objects().isEmpty()) {
+        if (!isSaving
+                || snapshot.revision() == savedRevision
+                || snapshot.objects().isEmpty()) {
             return Long.MAX_VALUE;
         }
         if (now - nextSave >= 0) {

@@ -43,6 +43,12 @@ public final class OverlayAsynchronousChannelProvider extends AsynchronousChanne
         return new OverlayAsynchronousChannelProvider(access.routing(sockets), access.asynchronousChannels());
     }
 
+    /** Returns a provider that follows the agent's rules. Applications cannot call this method. */
+    @SuppressWarnings("exports")
+    public static OverlayAsynchronousChannelProvider routedBy(Routing routing, AsynchronousChannelProvider host) {
+        return new OverlayAsynchronousChannelProvider(routing, host);
+    }
+
     @Override
     public AsynchronousChannelGroup openAsynchronousChannelGroup(int threads, ThreadFactory threadFactory)
             throws IOException {

@@ -42,10 +42,15 @@ public final class OverlaySelectorProvider extends SelectorProvider {
         return new OverlaySelectorProvider(access.routing(sockets));
     }
 
+    /** Returns a provider that follows the agent's rules. Applications cannot call this method. */
+    @SuppressWarnings("exports")
+    public static OverlaySelectorProvider routedBy(Routing routing) {
+        return new OverlaySelectorProvider(routing);
+    }
+
     @Override
     public AbstractSelector openSelector() throws IOException {
-        return new OverlaySelector(
-                this, routing.host().openSelector(), routing.sockets().callerRuns());
+        return new OverlaySelector(this, routing.host().openSelector(), routing.callerRuns());
     }
 
     @Override

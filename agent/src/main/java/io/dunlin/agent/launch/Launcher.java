@@ -66,13 +66,10 @@ public final class Launcher {
             String flag, Instrumentation instrumentation, Path directory) {
         PremainExit.install(instrumentation);
         try {
-            Set<String> properties = System.getProperties().stringPropertyNames();
             if (PodOptions.isRequested(flag)) {
-                var pod = new PodLauncher(
-                        PodOptions.parse(flag, System.getenv(), properties), instrumentation, directory);
-                pod.install();
-                return pod;
+                return PodLauncher.launch(flag, instrumentation, directory);
             }
+            Set<String> properties = System.getProperties().stringPropertyNames();
             var launcher = new Launcher(instrumentation);
             launcher.prepareJvm();
             AgentOptions options = AgentOptions.parse(flag, System.getenv());

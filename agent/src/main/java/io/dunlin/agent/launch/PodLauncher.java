@@ -5,11 +5,12 @@ import io.dunlin.agent.options.PodOptions;
 import io.dunlin.agent.patch.IsolatedTls;
 import io.dunlin.agent.patch.JvmPatches;
 import io.dunlin.agent.patch.Overlay;
+import io.dunlin.agent.patch.SandboxPatches;
+import io.dunlin.agent.patch.netty.NettyPatches.NativeUse;
+import io.dunlin.agent.pod.JvmRoster;
+import io.dunlin.agent.pod.PodCandidate;
 import io.dunlin.agent.pod.PodMember;
 import io.dunlin.agent.sockets.SocketPatches;
-import io.dunlin.daemon.errors.ExitCode;
-import io.dunlin.overlay.input.OneLine;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.lang.instrument.Instrumentation;
 import java.net.InetSocketAddress;
@@ -20,154 +21,154 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the mode {@code kubernetes} (docs/adr/0094).
+ * Runs the mode {@code kubernetes} (docs/adr/0105).
  *
  * <ol>
- *   <li>Before {@code main}, it only patches the JDK, so a JVM that opens no socket starts no node.
- *   <li>The program's first socket waits while a {@link PodMember} starts.
- *   <li>If either step fails, a permissive JVM logs why and continues with the kernel's sockets. A strict one exits.
- *   <li>The same applies if a thread of the running member fails fatally.
+ *   <li>A permissive JVM that is known not to become the member steps aside before anything is patched.
+ *   <li>Otherwise the JDK is patched. The sockets stay the kernel's until one claims the {@link PodMembership}.
+ *   <li>A JVM that is likely to become the member loads the node before {@code main}, so that the program's timeouts do not
+ *       include that. A probe beside a server does not.
  *   <li>Before the application's shutdown hooks, the member drains. After them, it delivers the remaining data and stops.
  * </ol>
  */
 final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddress, Optional<Map<String, Object>>> {
-    /** The start waits for nothing but the CPU, so this limit only guards against a lock that the program holds. */
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
-
     private final PodOptions options;
     private final Instrumentation instrumentation;
     private final Path directory;
+    private final JvmRoster roster;
     private final JvmAccess jvm;
     private final AgentThreads threads = new AgentThreads();
-    private volatile @Nullable PodMember member;
+    private final PodMembership membership;
+    private volatile boolean isSandboxed;
 
     /** A step of the exit. */
     private interface Step {
         void run(PodMember member) throws IOException, InterruptedException;
     }
 
-    /** Creates a launcher, given the directory of the agent's jar, which is the pod's writable volume. */
-    PodLauncher(PodOptions options, Instrumentation instrumentation, Path directory) {
+    private PodLauncher(PodOptions options, Instrumentation instrumentation, Path directory, JvmRoster roster) {
         this.directory = directory;
         this.options = options;
         this.instrumentation = instrumentation;
+        this.roster = roster;
         this.jvm = new JvmAccess(instrumentation);
+        this.membership = new PodMembership(options.isStrict(), roster, threads, this::newCandidate);
     }
 
-    /** Takes the first step. */
-    void install() throws InterruptedException {
+    /**
+     * Takes the steps before {@code main}, and returns what answers {@code AgentCaller.of}.
+     *
+     * @param directory the directory of the agent's jar, which is the pod's writable volume
+     */
+    static BiFunction<InetSocketAddress, InetSocketAddress, Optional<Map<String, Object>>> launch(
+            String flag, Instrumentation instrumentation, Path directory) throws InterruptedException {
+        JvmRoster roster = JvmRoster.open(directory);
+        boolean hasMember = false;
+        boolean hasServer = false;
+        for (JvmRoster.Entry other : roster.others()) {
+            hasMember |= other.role() == JvmRoster.Role.MEMBER;
+            hasServer |= other.role() != JvmRoster.Role.ASIDE;
+        }
+        boolean isVisitor = hasServer && PodProcess.isFromExec(Path.of("/proc"));
+        // The rest of this method would take longer than many a probe.
+        if (isVisitor && hasMember && flag.equals(PodOptions.PERMISSIVE)) {
+            PodMembership.announce(roster, PodMember.PORT_IS_TAKEN);
+            return (_, _) -> Optional.empty();
+        }
+        PodOptions options =
+                PodOptions.parse(flag, System.getenv(), System.getProperties().stringPropertyNames());
         Console.setLevel(options.log());
         options.warnings().forEach(Console::warn);
+        var launcher = new PodLauncher(options, instrumentation, directory, roster);
+        launcher.install(!isVisitor && !hasMember);
+        return launcher;
+    }
+
+    private void install(boolean loadsEarly) throws InterruptedException {
         try {
-            jvm.enableNativeAccess();
-            jvm.loadRequiredModules();
-            JvmPatches patches = threads.submit(
-                            "dunlin-patch", () -> JvmPatches.prepareSockets(instrumentation, new SocketPatches()))
-                    .get();
-            var starting = new FutureTask<>(this::startMember);
-            Thread starter = threads.create("dunlin-start", starting);
-            jvm.runBeforeShutdownHooks(() -> onExit("draining", PodMember::drain, AgentThreads.STOP_TIMEOUT));
-            jvm.runAfterShutdownHooks(() -> {
-                onExit("delivering the remaining data", PodMember::deliver, AgentThreads.DELIVERY_TIMEOUT);
-                onExit("stopping the node", PodMember::close, AgentThreads.STOP_TIMEOUT);
-            });
-            patches.activateOnFirstSocket(() -> await(starter, starting));
-        } catch (ExecutionException | RuntimeException | LinkageError e) {
-            stepAside(e);
+            roster.enter(JvmRoster.Role.CANDIDATE, "");
+            Optional<String> obstacle =
+                    options.isStrict() ? Optional.empty() : Headroom.ofThisJvm().shortage();
+            Optional<String> sandbox = PodProcess.sandbox(JvmArguments.read(instrumentation));
+            if (sandbox.isPresent() || obstacle.isPresent()) {
+                membership.stepAside(sandbox.orElseGet(obstacle::get));
+                return;
+            }
+            patch(loadsEarly);
+            if (loadsEarly) {
+                membership.loadEarly();
+            }
+        } catch (IOException | ExecutionException | ReflectiveOperationException | RuntimeException | LinkageError e) {
+            membership.stepAside(e);
         }
     }
 
-    private PodMember startMember() throws IOException {
-        Optional<String> shortage = Headroom.ofThisJvm().shortage();
-        if (shortage.isPresent() && !options.isStrict()) {
-            throw new IOException(shortage.get());
+    private void patch(boolean isLikelyMember) throws ExecutionException, InterruptedException {
+        jvm.enableNativeAccess();
+        jvm.loadRequiredModules();
+        NativeUse nativeUse = options.isStrict()
+                ? null
+                : new NativeUse() {
+                    @Override
+                    public boolean isDiscouraged() {
+                        return !membership.hasSteppedAside();
+                    }
+
+                    /** Only a member reports the clear text, and a program may open no other socket. */
+                    @Override
+                    public void onUse() {
+                        if (isLikelyMember) {
+                            membership.claim();
+                        }
+                    }
+                };
+        var sandbox = new SandboxPatches(() -> {
+            membership.withdraw("the program has installed a security manager");
+            isSandboxed = true;
+        });
+        JvmPatches patches = threads.submit(
+                        "dunlin-patch",
+                        () -> JvmPatches.prepareSockets(instrumentation, nativeUse, new SocketPatches(), sandbox))
+                .get();
+        jvm.runBeforeShutdownHooks(() -> onExit("draining", PodMember::drain, AgentThreads.STOP_TIMEOUT));
+        jvm.runAfterShutdownHooks(() -> {
+            onExit("delivering the remaining data", PodMember::deliver, AgentThreads.DELIVERY_TIMEOUT);
+            onExit("stopping the node", PodMember::close, AgentThreads.STOP_TIMEOUT);
+        });
+        patches.activateOnFirstSocket(this::overlay);
+    }
+
+    private Optional<Overlay> overlay() {
+        try {
+            return membership.hasSteppedAside()
+                    ? Optional.empty()
+                    : Optional.of(membership.overlay(PodCandidate.addressOf(options)));
+        } catch (IOException e) {
+            membership.stepAside(e);
+            return Optional.empty();
         }
-        shortage.ifPresent(reason -> Console.warn("this JVM may run out of memory, because " + reason));
+    }
+
+    private PodCandidate newCandidate() throws IOException {
+        if (options.isStrict()) {
+            Headroom.ofThisJvm()
+                    .shortage()
+                    .ifPresent(reason -> Console.warn("this JVM may run out of memory, because " + reason));
+        }
         jvm.exemptBuffersFromLimit();
         CipherLibrary.loadFrom(directory);
-        PodMember started = PodMember.start(
+        return new PodCandidate(
                 options,
-                new PodMember.Environment(
-                        directory, System.getenv(), new IsolatedTls(instrumentation), jvm::loadModule));
-        threads.create("dunlin-heap-trim", () -> NativeHeap.link().ifPresent(heap -> heap.trimAfterStart(threads)))
-                .start();
-        return started;
-    }
-
-    /** Runs once, on the thread that opens the first socket. An interrupt stays set, and does not end the wait. */
-    private Optional<Overlay> await(Thread starter, Future<PodMember> starting) {
-        boolean isInterrupted = false;
-        try {
-            requireNoSecurityManager();
-            starter.start();
-            while (true) {
-                try {
-                    PodMember started = starting.get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-                    member = started;
-                    Console.notice(started.summary());
-                    started.onFatal(fault -> onFatal(started, fault));
-                    return Optional.of(started.overlay());
-                } catch (InterruptedException _) {
-                    isInterrupted = true;
-                }
-            }
-        } catch (TimeoutException _) {
-            stepAside(new IOException("the node did not start within " + START_TIMEOUT.toSeconds() + " s"));
-        } catch (ExecutionException | IOException | RuntimeException | OutOfMemoryError e) {
-            stepAside(e);
-        } finally {
-            if (isInterrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
-        return Optional.empty();
-    }
-
-    @SuppressWarnings("removal") // Java 17 and 21 can still have one.
-    private static void requireNoSecurityManager() throws IOException {
-        if (System.getSecurityManager() != null) {
-            throw new IOException("the JVM has a security manager");
-        }
-    }
-
-    private void onFatal(PodMember failed, Supervisor.Fault fault) {
-        if (!options.isStrict()) {
-            try {
-                failed.stepAside();
-            } catch (IOException e) {
-                Console.log(Console.Level.WARN, "cannot close the pairing port", e);
-            }
-        }
-        stepAside(new IOException("thread " + fault.thread() + " has ended after " + fault.cause()));
-    }
-
-    private void stepAside(Throwable failure) {
-        Throwable cause =
-                failure instanceof ExecutionException && failure.getCause() != null ? failure.getCause() : failure;
-        Console.log(Console.Level.DEBUG, "the agent has failed", cause);
-        if (options.isStrict()) {
-            try {
-                Console.fatal("this pod is strict, but the agent cannot protect it: " + OneLine.of(cause));
-            } finally {
-                // Shutdown hooks could wait for the thread that is opening the first socket, or open sockets
-                // themselves.
-                Runtime.getRuntime().halt(ExitCode.FAILED);
-            }
-        }
-        Console.warn("the agent steps aside, so this JVM's traffic is not encrypted: " + OneLine.of(cause));
+                new PodCandidate.Environment(
+                        directory, roster, System.getenv(), new IsolatedTls(instrumentation), jvm::loadModule));
     }
 
     private void onExit(String activity, Step step, Duration limit) {
-        PodMember started = member;
-        if (started == null) {
+        PodMember started = membership.member().orElse(null);
+        if (started == null || isSandboxed) {
             return;
         }
         threads.runBounded(
@@ -185,7 +186,8 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
     /** Answers {@code AgentCaller.of}, as {@link CallerLookup} does in the other mode. */
     @Override
     public Optional<Map<String, Object>> apply(InetSocketAddress local, InetSocketAddress remote) {
-        return Optional.ofNullable(member)
+        return membership
+                .member()
                 .flatMap(started -> started.caller(local, remote))
                 .map(caller -> Map.of(
                         "endpoint",

@@ -31,7 +31,14 @@ public final class Caller {
     private static final List<String> INTERMEDIARIES =
             List.of("io.dunlin.nio.", "io.dunlin.agent.sockets.", "jdk.internal.reflect.");
 
+    private static volatile boolean isSuspended;
+
     private Caller() {}
+
+    /** Attributes every further call to the application, because a security manager would forbid looking at the stack. */
+    static void suspend() {
+        isSuspended = true;
+    }
 
     private static Set<Option> walkerOptions() {
         Set<Option> options = EnumSet.of(Option.RETAIN_CLASS_REFERENCE, Option.SHOW_HIDDEN_FRAMES);
@@ -47,17 +54,22 @@ public final class Caller {
      * counts too, because it works only with the JDK's own selector provider. Only a hook may call this.
      */
     public static boolean isAgent() {
-        return WALKER.walk(stack -> isAgent(stack, Patcher::isHookClass, List.of()));
+        return !isSuspended && WALKER.walk(stack -> isAgent(stack, Patcher::isHookClass, List.of()));
     }
 
     /** Like {@link #isAgent()}, for an object of the agent that the JDK calls on behalf of someone else. */
     public static boolean isAgentBehindJdk() {
-        return WALKER.walk(stack -> isAgent(stack, type -> type.getClassLoader() == null, List.of()));
+        return !isSuspended && WALKER.walk(stack -> isAgent(stack, type -> type.getClassLoader() == null, List.of()));
+    }
+
+    /** Returns whether {@link #WALKER} may be used. */
+    public static boolean mayLook() {
+        return !isSuspended;
     }
 
     /** Like {@link #isAgent()}, but attributes a call from the agent's channels and sockets to their user. */
     static boolean isNode() {
-        return WALKER.walk(stack -> isAgent(stack, Patcher::isHookClass, INTERMEDIARIES));
+        return !isSuspended && WALKER.walk(stack -> isAgent(stack, Patcher::isHookClass, INTERMEDIARIES));
     }
 
     /** Ignores the frames up to the first one of the entry class, through which the JDK called the agent. */

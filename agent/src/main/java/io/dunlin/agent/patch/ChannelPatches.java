@@ -5,10 +5,10 @@ import io.dunlin.agent.patch.bytecode.JavaBase;
 import io.dunlin.agent.patch.bytecode.Patch;
 import io.dunlin.agent.patch.streams.ChannelInput;
 import io.dunlin.agent.patch.streams.FileTransfer;
-import io.dunlin.nio.HostAccess;
 import io.dunlin.nio.OverlayAsynchronousChannelProvider;
 import io.dunlin.nio.OverlaySelectorProvider;
 import io.dunlin.nio.stream.OverlaySocketChannel;
+import java.net.UnixDomainSocketAddress;
 import java.nio.channels.FileChannel;
 import java.nio.channels.spi.AsynchronousChannelProvider;
 import java.nio.channels.spi.SelectorProvider;
@@ -37,9 +37,13 @@ final class ChannelPatches implements PatchGroup {
             .using("java.nio.channels.WritableByteChannel.write")
             .calledBy("sun.nio.ch.FileChannelImpl.transferTo");
 
+    /** A library that finds no native transport passes Netty's own type of address to the JDK's channel. */
+    private static final Patch UNIX_ADDRESS = Patch.before("static sun.nio.ch.UnixDomainSockets"
+            + ".checkAddress(Ljava/net/SocketAddress;)Ljava/net/UnixDomainSocketAddress;");
+
     @Override
     public List<Patch> prepare(JavaBase javaBase) {
-        return List.of(SELECTABLE, ASYNCHRONOUS, INPUT_STREAM, TRANSFER);
+        return List.of(SELECTABLE, ASYNCHRONOUS, INPUT_STREAM, TRANSFER, UNIX_ADDRESS);
     }
 
     @Override
@@ -49,15 +53,19 @@ final class ChannelPatches implements PatchGroup {
 
     @Override
     public Map<Patch, Hook> hooks(Overlay overlay) {
-        HostAccess access = overlay.hostAccess();
+
         FileTransfer files = new FileTransfer();
         return Map.of(
                 SELECTABLE,
-                new Replacement(host ->
-                        OverlaySelectorProvider.of(overlay.sockets(), access.withProvider((SelectorProvider) host))),
+                new Replacement(host -> OverlaySelectorProvider.routedBy(overlay.routing((SelectorProvider) host))),
                 ASYNCHRONOUS,
-                new Replacement(host -> OverlayAsynchronousChannelProvider.of(
-                        overlay.sockets(), access.withProvider((AsynchronousChannelProvider) host))),
+                new Replacement(host -> OverlayAsynchronousChannelProvider.routedBy(
+                        overlay.routing(SelectorProvider.provider()), (AsynchronousChannelProvider) host)),
+                UNIX_ADDRESS,
+                values -> values[0] != null
+                                && values[0].getClass().getName().endsWith(".channel.unix.DomainSocketAddress")
+                        ? UnixDomainSocketAddress.of(values[0].toString())
+                        : null,
                 INPUT_STREAM,
                 values -> values[0] instanceof OverlaySocketChannel channel ? new ChannelInput(channel) : null,
                 TRANSFER,

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the overlay when the application opens its first socket, and hands that call on to the real hook. Thread-safe: other
+ * Connects the hooks when the application opens its first socket, and hands that call on to the real hook. Thread-safe: other
  * threads of the application wait too, because all its channels must come from one provider.
  */
 final class FirstSocket {

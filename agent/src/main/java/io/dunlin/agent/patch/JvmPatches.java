@@ -1,5 +1,6 @@
 package io.dunlin.agent.patch;
 
+
 import io.dunlin.agent.patch.bytecode.Hook;
 import io.dunlin.agent.patch.bytecode.JavaBase;
 import io.dunlin.agent.patch.bytecode.Patch;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves this JVM's networking to an overlay, in two steps.
@@ -48,17 +50,24 @@ public final class JvmPatches {
         return prepare(
                 instrumentation,
                 properties -> List.of(new NamePatches(properties), new InterfacePatches()),
+                null,
                 additional);
     }
 
-    /** Like {@link #prepare}, but leaves the names and interfaces as the host has them. */
-    public static JvmPatches prepareSockets(Instrumentation instrumentation, PatchGroup... additional) {
-        return prepare(instrumentation, properties -> List.of(NamePatches.observer(properties)), additional);
+    /**
+     * Like {@link #prepare}, but leaves the names and interfaces as the host has them.
+     *
+     * @param nativeUse null if Netty's native transports must not work at all
+     */
+    public static JvmPatches prepareSockets(
+            Instrumentation instrumentation, NettyPatches.@Nullable NativeUse nativeUse, PatchGroup... additional) {
+        return prepare(instrumentation, properties -> List.of(NamePatches.ofPod(properties)), nativeUse, additional);
     }
 
     private static JvmPatches prepare(
             Instrumentation instrumentation,
             Function<PropertyPatches, List<PatchGroup>> names,
+            NettyPatches.@Nullable NativeUse nativeUse,
             PatchGroup... additional) {
         JavaBase javaBase = new JavaBase(instrumentation);
         var properties = new PropertyPatches(javaBase);
@@ -75,7 +84,7 @@ public final class JvmPatches {
         for (PatchGroup group : groups) {
             patcher.connect(group.earlyHooks());
         }
-        return new JvmPatches(groups, properties, patcher, NettyPatches.install(instrumentation, javaBase));
+        return new JvmPatches(groups, properties, patcher, NettyPatches.install(instrumentation, javaBase, nativeUse));
     }
 
     /** Puts the application on the overlay. The node's own code stays on the host. */

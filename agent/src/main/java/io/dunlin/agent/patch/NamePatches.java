@@ -50,12 +50,16 @@ final class NamePatches implements PatchGroup {
         this.properties = properties;
     }
 
-    /** Returns patches that change no name, and only tell the properties of the application's first lookup. */
-    static PatchGroup observer(PropertyPatches properties) {
+    /**
+     * Returns a pod's patches. They tell the properties of the application's first lookup, and change no name except those that
+     * the label has added.
+     */
+    static PatchGroup ofPod(PropertyPatches properties) {
+        Patch reversed = Patch.after(REVERSE.method());
         return new PatchGroup() {
             @Override
             public List<Patch> prepare(JavaBase javaBase) {
-                return List.of(FORWARD, LOCAL_HOST);
+                return List.of(FORWARD, LOCAL_HOST, reversed);
             }
 
             @Override
@@ -64,7 +68,12 @@ final class NamePatches implements PatchGroup {
                     properties.onLookup();
                     return null;
                 };
-                return Map.of(FORWARD, observe, LOCAL_HOST, observe);
+                Hook correct = values -> values[0] instanceof InetAddress address
+                                && values[values.length - 1] instanceof String name
+                                && ReverseNames.isOfMemberService(name)
+                        ? ReverseNames.otherNameOf(address)
+                        : null;
+                return Map.of(FORWARD, observe, LOCAL_HOST, observe, reversed, correct);
             }
 
             @Override

@@ -1,10 +1,11 @@
 package io.dunlin.agent.patch;
 
 import io.dunlin.agent.firewall.HostPolicy;
-import io.dunlin.nio.HostAccess;
 import io.dunlin.nio.routing.HostFirewall;
+import io.dunlin.nio.routing.Routing;
 import io.dunlin.tcp.sockets.SocketHost;
 import java.net.InetAddress;
+import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,11 +37,9 @@ public interface Overlay {
         return hostPolicy().wildcard() == HostFirewall.Exposure.ALL;
     }
 
-    /** Returns the access of the JVM's channels to the host. */
-    default HostAccess hostAccess() {
-        return HostAccess.except(this::contains)
-                .withWildcardOnHost(listensOnHost())
-                .withFirewall(firewall());
+    /** Returns the rules for the JVM's sockets, given the provider of the host's channels. */
+    default Routing routing(SelectorProvider host) {
+        return Routing.withHost(sockets(), host, this::contains, listensOnHost(), firewall());
     }
 
     /** Notes that JMX is about to listen on a port, which does not mean that the application can serve. */

@@ -145,7 +145,11 @@ final class PropertyPatches implements PatchGroup {
             }
             LateProperties late = fixed.contains(name) ? null : handlerOf(name);
             return late != null && late.apply(name, value);
-        } catch (ReflectiveOperationException | IOException | IllegalArgumentException | UnsupportedJdkException e) {
+        } catch (ReflectiveOperationException
+                | IOException
+                | IllegalArgumentException
+                | SecurityException
+                | UnsupportedJdkException e) {
             Console.log(Console.Level.DEBUG, "cannot apply the property " + name, e);
             return false;
         }

@@ -1,7 +1,6 @@
 package io.dunlin.agent.pod;
 
 import io.dunlin.kubernetes.ClusterView;
-import io.dunlin.kubernetes.Pod;
 import io.dunlin.kubernetes.routing.Decision;
 import io.dunlin.kubernetes.routing.Dispatcher;
 import io.dunlin.kubernetes.routing.Reason;
@@ -19,9 +18,12 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.SocketFactory;
 
 /**
@@ -41,6 +43,8 @@ import javax.net.SocketFactory;
 record PodExplainer(
         InetAddress own, Supplier<ClusterView> views, Dispatcher dispatcher, Connector overlay, Connector kernel) {
     private static final int MAX_BACKENDS = 8;
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final int CONNECT_TIMEOUT_MILLIS = 3000;
 
     /** Opens a connection, and closes it at once. */
@@ -105,7 +109,7 @@ record PodExplainer(
         InetAddress address = destination.getAddress();
         if (address.isLoopbackAddress() || address.equals(own)) {
             reportLocal(report);
-        } else if (view.member(address).filter(Pod::isStrict).isPresent()) {
+        } else if (view.strictReceiver(address).isPresent()) {
             report.fail(Stage.KEYS, nameOf(address, view) + " is strict, and UDP is not encrypted", "use TCP");
             return;
         } else {
@@ -120,7 +124,7 @@ record PodExplainer(
     private void explainTcp(InetSocketAddress destination, ClusterView view, Report report) {
         Dispatcher.Survey survey = destination.getAddress().isLoopbackAddress()
                 ? new Dispatcher.Survey(List.of(new Decision.Local(destination)), List.of())
-                : dispatcher.survey(view, destination, MAX_BACKENDS);
+                : survey(view, destination);
         view.service(destination)
                 .filter(service -> !service.backends().isEmpty())
                 .ifPresent(service -> report.ok(
@@ -137,9 +141,24 @@ record PodExplainer(
         survey.taken().forEach(decision -> follow(decision, view, report));
     }
 
+    /** Waits for the peers' answers for as long as a client with a short timeout would. */
+    private Dispatcher.Survey survey(ClusterView view, InetSocketAddress destination) {
+        long since = System.nanoTime();
+        while (true) {
+            Dispatcher.Survey survey = dispatcher.survey(view, destination, since, MAX_BACKENDS);
+            if (Stream.concat(survey.taken().stream(), survey.skipped().stream())
+                            .noneMatch(decision -> decision instanceof Decision.Undecided waiting && !waiting.isFault())
+                    || System.nanoTime() - since > ANSWER_TIMEOUT.toNanos()) {
+                return survey;
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
     private static String whySkipped(Decision decision, ClusterView view) {
         return switch (decision) {
             case Decision.Refused refused -> refused.message();
+            case Decision.Undecided waiting -> waiting.message();
             case Decision.Unencrypted clear -> nameOf(clear.peer().getAddress(), view) + ", because " + clear.detail();
             case Decision.Encrypted(var target) -> nameOf(target.getAddress(), view) + " is exiting";
             case Decision.Local _ -> throw new IllegalArgumentException("a pod never avoids itself");
@@ -164,7 +183,9 @@ record PodExplainer(
                                 + reason.remedy());
                 attempt(false, target, view, report);
             }
-            // The message ends with its remedy.
+            // Each of these messages ends with its remedy.
+            case Decision.Undecided waiting ->
+                report.fail(Stage.CONNECTION, "the call waits, because " + waiting.message(), "");
             case Decision.Refused refused ->
                 report.fail(Stage.CONNECTION, "the agent refuses the call, because " + refused.message(), "");
         }

@@ -3,22 +3,19 @@ package io.dunlin.agent.pod;
 import io.dunlin.agent.endpoint.Delivery;
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.options.PodOptions;
-import io.dunlin.agent.patch.Overlay;
 import io.dunlin.daemon.web.StatusSite;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.kubernetes.ClusterView;
 import io.dunlin.kubernetes.ClusterWatch;
 import io.dunlin.kubernetes.Pod;
-import io.dunlin.kubernetes.PodFiles;
 import io.dunlin.kubernetes.routing.Decision;
 import io.dunlin.kubernetes.routing.Dispatcher;
+import io.dunlin.kubernetes.routing.UnencryptedPeers;
 import io.dunlin.node.Problem;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.join.Resources;
-import io.dunlin.overlay.pairs.Answer;
 import io.dunlin.overlay.pairs.PairNode;
 import io.dunlin.overlay.pairs.Pairings;
 import io.dunlin.overlay.pairs.Workload;
@@ -32,13 +29,9 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.file.Path;
-import java.security.Provider;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -47,15 +40,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
- * The JVM that encrypts for its pod. It starts in these steps, none of which waits for another machine:
+ * The JVM that encrypts for its pod. A {@link PodCandidate} becomes one in these steps, none of which waits for another machine:
  *
  * <ol>
  *   <li>It takes the pairing port, which only one JVM of a pod can have.
- *   <li>It begins to watch the cluster, and starts a node at the pod's address.
+ *   <li>It starts a node at the pod's address.
  *   <li>It serves {@link Pairings}, and lets only the peers that have dialed it connect.
  * </ol>
  *
@@ -65,63 +58,52 @@ public final class PodMember implements Closeable {
     /** The TCP and UDP port between members. Calico drops the pods' datagrams to VXLAN's. */
     private static final int PORT = 7948;
 
-    /** How long after the start connections wait for an API server that is reachable but slow. */
-    private static final Duration FIRST_VIEW = Duration.ofSeconds(30);
+    /** Why a further JVM of a permissive pod steps aside. */
+    public static final String PORT_IS_TAKEN = "another program of this pod, such as its first JVM, has port " + PORT;
+
+    /** The TCP port of bulk links. */
+    private static final int LINK_PORT = 4789;
 
     private static final Duration TICK = Duration.ofSeconds(1);
+    private static final int TICKS_PER_AUDIT = 5;
     private static final Duration DRAIN_PATIENCE = Duration.ofSeconds(2);
 
     /** Lets the calls that were dispatched before a drain reach the program. */
     private static final Duration DRAIN_DELAY = Duration.ofMillis(300);
 
-    /** How long clear text or a refused call between two members counts as a problem. */
-    private static final Duration FAULT_LIFETIME = Duration.ofMinutes(5);
-
-    private static final String SECOND_JVM = "another JVM of this pod has port " + PORT;
-
+    private final PodCandidate candidate;
     private final PodOptions options;
     private final Resources resources;
-    private final Workload workload;
     private final InetAddress address;
     private final ClusterWatch watch;
     private final PairNode node;
     private final Optional<Pairings> pairings;
     private final PodRules rules;
     private final Dispatcher dispatcher;
+    private final OutgoingCalls calls;
+    private final ClearText clearText;
+    private final SocketAudit audit;
     private final PodFirewall firewall;
-    private final long startedAt = System.nanoTime();
-    private volatile boolean hasWaitedForView;
-
+    private final Supervisor supervisor;
+    private final PodTasks tasks;
     private volatile boolean hasSteppedAside;
-
-    /** Supervises the threads that the pod has besides its node's. The watch starts before the node, to save time. */
-    private final Supervisor supervisor = Supervision.outsideNode();
-
-    private final PodTasks tasks = new PodTasks(supervisor);
 
     // Confined to the pod's thread.
     private final Set<String> reported = new HashSet<>();
     private boolean hasAnnounced;
     private long nextTick = System.nanoTime();
+    private long ticks;
 
     /**
-     * What a member takes from the JVM.
-     *
-     * @param directory the pod's writable directory, which outlives its containers
-     * @param modules loads a JDK module on demand, and returns whether the runtime has it
-     */
-    public record Environment(
-            Path directory, Map<String, String> variables, Supplier<Provider> tls, Predicate<String> modules) {}
-
-    /**
-     * Starts a member.
+     * Starts a member, which takes over the candidate even if it fails.
      *
      * @throws IOException if the agent cannot help this JVM. The message says why
      */
-    public static PodMember start(PodOptions options, Environment environment) throws IOException {
+    public static PodMember start(PodCandidate candidate) throws IOException {
         var resources = new Resources();
+        resources.add(candidate);
         try {
-            return new PodMember(options, environment, resources);
+            return new PodMember(candidate, resources);
         } catch (IOException | RuntimeException | Error e) {
             try (resources) {
                 throw e;
@@ -129,28 +111,22 @@ public final class PodMember implements Closeable {
         }
     }
 
-    private PodMember(PodOptions options, Environment environment, Resources resources) throws IOException {
-        this.options = options;
+    private PodMember(PodCandidate candidate, Resources resources) throws IOException {
+        this.candidate = candidate;
         this.resources = resources;
-        this.address = addressOf(options);
-        var files = new PodFiles(options.directory());
-        Workload own = files.workload();
-        this.workload = new Workload(own.id(), own.name(), options.service().orElse(own.service()), own.labels());
-        KeyRing keys = KeyFile.read(files.keyFile());
+        this.options = candidate.options();
+        this.address = candidate.address();
+        this.watch = candidate.watch();
+        this.supervisor = candidate.supervisor();
+        this.tasks = new PodTasks(supervisor);
+        KeyRing keys = KeyFile.read(candidate.keyFile());
         resources.add(keys::close);
         Optional<ServerSocketChannel> listener = listen();
-        this.watch = ClusterWatch.start(
-                supervisor,
-                files.apiAccess(environment.variables(), environment.tls()),
-                files.namespaces(),
-                workload.id(),
-                environment.directory().resolve(listener.isPresent() ? "view" : "view-2"),
-                _ -> {});
-        resources.add(watch::close);
-        this.node = PairNode.start("pod", new InetSocketAddress(address, listener.isPresent() ? PORT : freePort()));
+        int port = listener.isPresent() ? PORT : PairNode.freePort(address);
+        this.node = PairNode.start("pod", new InetSocketAddress(address, port));
         try {
             this.pairings = listener.isPresent()
-                    ? Optional.of(Pairings.start(listener.get(), node, workload, keys, this::isUnlisted))
+                    ? Optional.of(Pairings.start(listener.get(), node, candidate.workload(), keys, this::isUnlisted))
                     : Optional.empty();
             if (pairings.isPresent()) {
                 resources.add(pairings.get());
@@ -158,47 +134,56 @@ public final class PodMember implements Closeable {
         } finally {
             resources.add(node); // It closes before the sessions, whose end makes peers reset their connections.
         }
-        var followed = new FollowedKeys(files.keyFile(), keys, System::nanoTime, Console::notice);
+        var followed = new FollowedKeys(candidate.keyFile(), keys, System::nanoTime, Console::notice);
         resources.add(followed);
         followed.start(node.node());
         node.checkKeys(keys);
-        node.node().supervisor().include(supervisor);
+        include(supervisor);
+
         // The rules run on the data path, which must not wait for standard error.
         this.rules = new PodRules(options.policy(), line -> tasks.execute(() -> Console.warn(line)));
         this.dispatcher = new Dispatcher(
                 address,
-                new PairedAgents(),
-                () -> !hasSteppedAside && watch.problems().isEmpty(),
+                new PairedAgents(() -> hasSteppedAside ? Optional.empty() : pairings),
+                () -> !hasSteppedAside && watch.isCurrent(),
                 System::nanoTime,
                 new SplittableRandom());
-
-        this.firewall = new PodFirewall(address, options, watch::view, this::decide, rules, tasks);
-        node.node().health().include(() -> PodProblems.ofView(watch.problems()));
-        node.node().health().include(() -> firewall.problems(FAULT_LIFETIME));
+        this.clearText = new ClearText(
+                address,
+                options,
+                watch::view,
+                server -> dispatcher.isServed(watch.view(), server),
+                new UnencryptedPeers(watch::view, System::nanoTime, Console::warn));
+        this.audit = new SocketAudit(clearText, candidate.environment().roster(), node::listeningPorts, this::isAgents);
+        this.calls = new OutgoingCalls(this::begin, clearText::onCall, System::nanoTime);
+        this.firewall = new PodFirewall(options, watch::view, rules, clearText, tasks);
+        pairings.ifPresent(sessions -> sessions.notifyOfAnswers(calls::onChange));
+        node.node().health().include(() -> PodProblems.ofView(watch.problems(), watch.staleness()));
+        node.node().health().include(audit::problems);
+        node.node()
+                .health()
+                .include(() ->
+                        calls.failure().map(PodProblems::ofFailedCall).stream().toList());
         var _ = sockets().withTcp(tcp -> {
             tcp.admitOnly(this::admits);
             return tcp;
         });
-        Loop loop = supervisor.platformLoop("dunlin-pod-timer", Loop.OnFailure.RESTART, this::step);
+
         resources.add(tasks::close);
-        resources.add(loop::stop);
-        loop.start();
+        run("dunlin-pod-timer", this::step);
+        run("dunlin-pod-calls", calls::step);
         if (listener.isPresent()) {
-            openStatus(environment);
+            candidate.environment().roster().enter(JvmRoster.Role.MEMBER, "");
+            watch.beginSaving();
+            openStatus(candidate.environment());
         }
         resources.add(supervisor::close);
     }
 
-    private static InetAddress addressOf(PodOptions options) throws IOException {
-        if (options.isOnHostNetwork()) {
-            throw new IOException("the pod shares its node's address (hostNetwork)");
-        }
-        try {
-            return IpAddress.parse(options.podAddress()).toInetAddress();
-        } catch (IllegalArgumentException e) {
-            throw new IOException(
-                    "DUNLIN_POD_IP is \"" + options.podAddress() + "\": expected the pod's IP address", e);
-        }
+    private void run(String name, Loop.Step step) throws IOException {
+        Loop loop = supervisor.platformLoop(name, Loop.OnFailure.RESTART, step);
+        resources.add(loop::stop);
+        loop.start();
     }
 
     private Optional<ServerSocketChannel> listen() throws IOException {
@@ -207,24 +192,15 @@ public final class PodMember implements Closeable {
             resources.add(listener);
             return Optional.of(listener);
         } catch (BindException e) {
-            if (NetworkInterface.getByInetAddress(address) == null) {
-                throw new IOException("DUNLIN_POD_IP is " + address.getHostAddress() + ", which no interface has", e);
-            }
             if (!options.isStrict()) {
-                throw new IOException("another program of this pod, such as its first JVM, has port " + PORT, e);
+                throw new IOException(PORT_IS_TAKEN, e);
             }
             return Optional.empty();
         }
     }
 
-    private int freePort() throws IOException {
-        try (var probe = new DatagramSocket(0, address)) {
-            return probe.getLocalPort();
-        }
-    }
-
     /** Opens the status socket and port. The pod works without them. */
-    private void openStatus(Environment environment) {
+    private void openStatus(PodCandidate.Environment environment) {
         var explainer =
                 PodExplainer.of(address, watch::view, dispatcher, sockets().socketFactory());
         try {
@@ -246,7 +222,20 @@ public final class PodMember implements Closeable {
         }
     }
 
-    private SocketHost sockets() {
+    PodFirewall firewall() {
+        return firewall;
+    }
+
+    OutgoingCalls calls() {
+        return calls;
+    }
+
+    /** Makes the status report the failures of further threads. */
+    void include(Supervisor other) {
+        node.node().supervisor().include(other);
+    }
+
+    SocketHost sockets() {
         return node.endpoint().socketHost();
     }
 
@@ -269,6 +258,12 @@ public final class PodMember implements Closeable {
         }
         dispatcher.prepareCalled(view);
         firewall.tick();
+        if (pairings.isEmpty()) {
+            String ports = node.listeningPorts().stream().map(String::valueOf).collect(Collectors.joining(" "));
+            candidate.environment().roster().enter(JvmRoster.Role.GUARD, ports);
+        } else if (++ticks % TICKS_PER_AUDIT == 0) {
+            tasks.execute(audit::run);
+        }
         List<String> problems = watch.problems();
         reported.retainAll(problems);
         problems.stream().filter(reported::add).forEach(Console::warn);
@@ -285,52 +280,27 @@ public final class PodMember implements Closeable {
                 .isPresent();
     }
 
-    private Decision decide(InetSocketAddress destination) {
-        if (hasSteppedAside) {
-            // The view may be frozen, so kube-proxy chooses the backend. A strict pod still gets no clear text.
-            Decision decision = dispatcher.decide(watch.view(), destination);
-            return decision instanceof Decision.Refused ? decision : new Decision.Local(destination);
-        }
-        if (!hasWaitedForView && !destination.getAddress().equals(address)) {
-            awaitView();
-        }
-        return dispatcher.decide(watch.view(), destination);
+    /** Returns whether a socket carries sessions, a bulk link, or the watch, all of which are encrypted. */
+    private boolean isAgents(SocketTable.Row row) {
+        return row.local().getPort() == PORT
+                || row.local().getPort() == LINK_PORT
+                || ((row.remote().getPort() == PORT || row.remote().getPort() == LINK_PORT)
+                        && watch.view().member(row.remote().getAddress()).isPresent())
+                || candidate.isApiServer(row.remote());
     }
 
-    /** An interrupt stays set but does not end the wait, because the connection would then go without encryption. */
-    private void awaitView() {
-        boolean isInterrupted = false;
-        while (!hasWaitedForView) {
-            try {
-                var _ = watch.awaitFirstView(FIRST_VIEW.minusNanos(System.nanoTime() - startedAt));
-                hasWaitedForView = true;
-            } catch (InterruptedException _) {
-                isInterrupted = true;
-            }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private final class PairedAgents implements Dispatcher.Agents {
-        @Override
-        public Answer ask(Pod pod, int port) {
+    private Supplier<Decision> begin(InetSocketAddress destination, long since) {
+        Dispatcher.Call call = dispatcher.call(destination, since);
+        return () -> {
             if (hasSteppedAside) {
-                return new Answer.Unserved(Answer.Obstacle.FAILED, "this JVM's agent has stepped aside", false);
+                // The view may be frozen, so kube-proxy chooses the backend. A strict pod still gets no clear text.
+                Decision decision = call.decide(watch.view());
+                return decision instanceof Decision.Refused ? decision : new Decision.Local(destination);
             }
-            return pairings.map(sessions -> sessions.ask(new InetSocketAddress(pod.address(), port), pod.uid()))
-                    .orElseGet(() -> new Answer.Unserved(Answer.Obstacle.FAILED, SECOND_JVM, false));
-        }
-
-        @Override
-        public void prepare(Pod pod) {
-            pairings.filter(_ -> !hasSteppedAside).ifPresent(sessions -> sessions.prepare(pod.address(), pod.uid()));
-        }
-    }
-
-    public Overlay overlay() {
-        return new PodOverlay(sockets(), workload.name(), node.mtu(), firewall);
+            return candidate.awaitsView()
+                    ? new Decision.Undecided("the API server has not yet said which pods have an agent", false)
+                    : call.decide(watch.view());
+        };
     }
 
     /** Returns the member behind a connection, only if that has arrived through the overlay. */
@@ -344,9 +314,10 @@ public final class PodMember implements Closeable {
 
     /** Returns one line that says what this JVM does for its pod. */
     public String summary() {
-        return "pod " + workload.name() + " is " + mode() + " at " + address.getHostAddress()
+        return "pod " + candidate.workload().name() + " is " + mode() + " at " + address.getHostAddress()
                 + (pairings.isEmpty()
-                        ? "; " + SECOND_JVM + ", so this one serves only its own pod, and encrypts nothing"
+                        ? "; another JVM of this pod has port " + PORT
+                                + ", so this one serves only its own pod, and encrypts nothing"
                         : options.isStrict() || options.policy().isOpen()
                                 ? ""
                                 : "; until it is strict, its access rules apply only to encrypted calls");
@@ -357,9 +328,10 @@ public final class PodMember implements Closeable {
     }
 
     PodStatus status() {
+        audit.run();
         List<Problem> problems = node.node().health().problems();
         return new PodStatus(
-                workload.name(),
+                candidate.workload().name(),
                 address.getHostAddress(),
                 mode(),
                 node.node().cipherEngine().orElse("no engine yet"),
@@ -367,8 +339,8 @@ public final class PodMember implements Closeable {
                 pairings.map(Pairings::peers).orElse(Map.of()).values().stream()
                         .map(Workload::name)
                         .toList(),
-                firewall.encrypted(),
-                firewall.unencrypted().entries(),
+                calls.encrypted(),
+                clearText.peers().entries(),
                 firewall.refused(),
                 firewall.latestRefusal().orElse(null),
                 options.policy().toString(),
@@ -391,6 +363,7 @@ public final class PodMember implements Closeable {
      */
     public void stepAside() throws IOException {
         hasSteppedAside = true;
+        calls.decideWaiting();
         if (pairings.isPresent()) {
             pairings.get().close();
         }

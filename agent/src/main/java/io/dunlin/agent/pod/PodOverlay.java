@@ -3,15 +3,38 @@ package io.dunlin.agent.pod;
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.patch.Overlay;
 import io.dunlin.nio.routing.HostFirewall;
+import io.dunlin.nio.routing.Routing;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
+import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /** Presents a pod to the patches. The overlay owns no address and no name, so only the {@link #firewall} leads to it. */
-record PodOverlay(SocketHost sockets, String name, int mtu, PodFirewall firewall) implements Overlay {
+record PodOverlay(PodGate firewall) implements Overlay {
+    @Override
+    public Routing routing(SelectorProvider host) {
+        return Routing.shared(host, firewall);
+    }
+
+    @Override
+    public SocketHost sockets() {
+        return firewall.sockets().orElseThrow();
+    }
+
+    /** A pod keeps its host name and its interfaces, so no patch asks for this. */
+    @Override
+    public String name() {
+        throw new UnsupportedOperationException("a pod has no name on the overlay");
+    }
+
+    @Override
+    public int mtu() {
+        throw new UnsupportedOperationException("a pod has no interface on the overlay");
+    }
+
     @Override
     public List<Address> addresses() {
         return List.of(

@@ -8,13 +8,17 @@ import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -23,6 +27,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the HTTP probes and hooks of a strict pod. The kubelet's address proves nothing, because the clients of a NodePort
@@ -34,10 +39,14 @@ final class ProbeRelay {
 
     private static final int MAX_HEAD_BYTES = 8192;
 
-    /** The kubelet sends its request at once. The response has no limit but the kubelet's, since a hook may take minutes. */
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+    /** Only ends idle clients. A probe's own timeout decides on it, even if this JVM is short of CPU time or a hook takes minutes. */
+    static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
+
+    /** The kubelet's own limit. */
+    private static final int MAX_REDIRECTIONS = 10;
 
     private static final Pattern REQUEST_LINE = Pattern.compile("GET (/[!-~]*) HTTP/1\\.[01]");
+    private static final Pattern LOCATION = Pattern.compile("(?i)location: *([!-~]+)");
     private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[01] (\\d{3})(?: .*)?");
 
     /** Other headers are dropped, because some make a server choose another path or method, or wait for a body. */
@@ -56,7 +65,7 @@ final class ProbeRelay {
     private static final class Exchange {
         final RefusedClient client;
         final long beganAt;
-        final Socket application = new Socket(Proxy.NO_PROXY);
+        volatile @Nullable Socket application;
         volatile boolean hasRequest;
 
         Exchange(RefusedClient client, long beganAt) {
@@ -120,12 +129,8 @@ final class ProbeRelay {
                 return;
             }
             exchange.hasRequest = true;
-            exchange.application.connect(client.local());
-            exchange.application.getOutputStream().write(filter(head).getBytes(ISO_8859_1));
-            int status = readStatus(new BufferedInputStream(exchange.application.getInputStream()));
-            // The kubelet takes a redirection for a success unless it can follow it, and the target is not declared.
-            String response = "HTTP/1.1 " + (status / 100 == 3 ? 200 : status)
-                    + " \r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
+            String response =
+                    "HTTP/1.1 " + follow(exchange, head) + " \r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
             client.output().write(response.getBytes(ISO_8859_1));
         } catch (IOException e) {
             // A TCP probe ends like this too. If the application has failed, the closed connection fails the probe.
@@ -140,17 +145,74 @@ final class ProbeRelay {
                 .collect(Collectors.joining("\r\n", "", "\r\nConnection: close\r\n\r\n"));
     }
 
-    private static int readStatus(InputStream in) throws IOException {
-        while (true) {
-            Matcher line = STATUS_LINE.matcher(readHead(in).getFirst());
-            if (!line.matches()) {
-                throw new ProtocolException("the application did not respond with HTTP");
-            }
-            int status = Integer.parseInt(line.group(1));
-            if (status >= 200) {
+    /** Returns the status that the kubelet would find. It follows redirections within the pod, and takes any other for a success. */
+    private int follow(Exchange exchange, List<String> request) throws IOException {
+        var head = new ArrayList<>(request);
+        InetSocketAddress server = exchange.client.local();
+        for (int redirections = 0; redirections < MAX_REDIRECTIONS; redirections++) {
+            List<String> response = send(exchange, server, head);
+            int status = statusOf(response);
+            if (status / 100 != 3) {
                 return status;
             }
+            URI target = targetOf(head, response, server).orElse(null);
+            if (target == null) {
+                return 200;
+            }
+            if (target.getPort() > 0 && target.getPort() <= 0xffff) {
+                server = new InetSocketAddress(server.getAddress(), target.getPort());
+            }
+            String path = target.getRawPath().isEmpty() ? "/" : target.getRawPath();
+            head.set(0, "GET " + path + (target.getRawQuery() == null ? "" : "?" + target.getRawQuery()) + " HTTP/1.1");
         }
+        throw new ProtocolException("the application keeps redirecting");
+    }
+
+    /** Returns where a redirection leads, unless that is another host or protocol. The client's Host header is not trusted. */
+    private static Optional<URI> targetOf(List<String> request, List<String> response, InetSocketAddress server) {
+        try {
+            var base = new URI("http", null, server.getAddress().getHostAddress(), server.getPort(), null, null, null);
+            URI current = base.resolve(new URI(request.getFirst().split(" ", -1)[1]));
+            for (String header : response) {
+                Matcher location = LOCATION.matcher(header);
+                if (location.matches()) {
+                    return Optional.of(current.resolve(new URI(location.group(1))))
+                            .filter(target -> "http".equals(target.getScheme())
+                                    && base.getHost().equals(target.getHost()));
+                }
+            }
+        } catch (URISyntaxException e) {
+            Console.log(Console.Level.DEBUG, "cannot follow a probe's redirection", e);
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the head of the final response. */
+    private List<String> send(Exchange exchange, InetSocketAddress server, List<String> head) throws IOException {
+        try (var application = new Socket(Proxy.NO_PROXY)) {
+            synchronized (exchanges) {
+                if (!exchanges.contains(exchange)) {
+                    throw new EOFException("a later client has replaced this one");
+                }
+                exchange.application = application;
+            }
+            application.connect(server);
+            application.getOutputStream().write(filter(head).getBytes(ISO_8859_1));
+            var in = new BufferedInputStream(application.getInputStream());
+            List<String> response = readHead(in);
+            while (statusOf(response) < 200) {
+                response = readHead(in);
+            }
+            return response;
+        }
+    }
+
+    private static int statusOf(List<String> response) throws ProtocolException {
+        Matcher line = STATUS_LINE.matcher(response.getFirst());
+        if (!line.matches()) {
+            throw new ProtocolException("the application did not respond with HTTP");
+        }
+        return Integer.parseInt(line.group(1));
     }
 
     /** Reads the lines before the first empty one. It returns at least one, and only the first if they are not HTTP's. */
@@ -180,7 +242,7 @@ final class ProbeRelay {
         synchronized (exchanges) {
             exchanges.remove(exchange);
         }
-        try (exchange.application) {
+        try (Socket _ = exchange.application) {
             exchange.client.connection().close();
         } catch (IOException e) {
             Console.log(Console.Level.DEBUG, "cannot close an outsider's connection", e);

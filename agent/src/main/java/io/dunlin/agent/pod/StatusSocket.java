@@ -126,10 +126,20 @@ public final class StatusSocket {
             }
             return new Reply(lines.getFirst().equals(HEALTHY), lines.subList(1, lines.size()));
         } catch (SocketException e) {
-            throw new IOException(
-                    "no JVM of this pod answers at " + socket + " (" + e.getMessage() + "): run this as the JVM's user,"
-                            + " after it has opened a socket. If the agent has stepped aside, the container's log says why",
-                    e);
+            throw new IOException(whyNobodyAnswers(socket, e), e);
         }
+    }
+
+    private static String whyNobodyAnswers(Path socket, SocketException failure) {
+        String causes = JvmRoster.open(socket.resolveSibling("")).others().stream()
+                .filter(jvm -> jvm.role() == JvmRoster.Role.ASIDE)
+                .map(JvmRoster.Entry::detail)
+                .distinct()
+                .collect(Collectors.joining("; "));
+        return causes.isEmpty()
+                ? "no JVM of this pod answers at " + socket + " (" + failure.getMessage()
+                        + "): run this as the JVM's user,"
+                        + " after it has used the network. If the agent has stepped aside, the container's log says why"
+                : "this pod's traffic is not encrypted, because the agent has stepped aside: " + causes;
     }
 }

@@ -2,7 +2,9 @@ package io.dunlin.agent.sockets;
 
 import io.dunlin.agent.patch.Caller;
 import io.dunlin.nio.routing.ConnectRoute;
+import io.dunlin.nio.routing.PendingRoute;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -28,6 +30,7 @@ class RoutedSocket extends ForwardingSocket {
 
     // Guarded by the lock.
     private ConnectRoute.@Nullable Binding bound;
+    private @Nullable PendingRoute pending;
     private boolean hasChosen;
     private boolean isClosed;
 
@@ -79,14 +82,21 @@ class RoutedSocket extends ForwardingSocket {
             host.connect(endpoint, timeoutMillis); // The JDK rejects the address.
             return;
         }
+        PendingRoute asked;
+        synchronized (lock) {
+            requireOpen();
+            asked = route(requested);
+            pending = asked;
+        }
+        await(asked, timeoutMillis);
         ConnectRoute route;
         SocketDelegate chosen;
         synchronized (lock) {
             requireOpen();
-            route = route(requested);
+            route = asked.get();
             chosen = follow(route);
         }
-        chosen.connect(route.destination(), timeoutMillis);
+        chosen.connect(route.destination(), asked.remaining(timeoutMillis));
         use(chosen);
         InetSocketAddress reported = route.reported();
         if (reported != null) {
@@ -95,11 +105,33 @@ class RoutedSocket extends ForwardingSocket {
         }
     }
 
-    private ConnectRoute route(InetSocketAddress requested) throws IOException {
+    /** As in the JDK, only a virtual thread can be interrupted. The {@code Socket} then closes itself. */
+    private static void await(PendingRoute route, int timeoutMillis) throws InterruptedIOException {
+        boolean isInterrupted = false;
+        try {
+            while (!route.isDone()) {
+                try {
+                    route.await(timeoutMillis);
+                } catch (InterruptedException _) {
+                    isInterrupted = true;
+                    if (Thread.currentThread().isVirtual()) {
+                        route.cancel();
+                        throw new InterruptedIOException();
+                    }
+                }
+            }
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private PendingRoute route(InetSocketAddress requested) throws IOException {
         InetSocketAddress remote = router.resolve(requested);
         // The JDK rejects an unresolved address. Finding the caller is slow, so it is done only if it matters.
         if (remote.isUnresolved() || (router.routing().intercepts(remote) && Caller.isAgentBehindJdk())) {
-            return new ConnectRoute(false, requested, current().isOverlay() ? bound : null);
+            return PendingRoute.of(new ConnectRoute(false, requested, current().isOverlay() ? bound : null));
         }
         return router.routing().connect(remote, bound);
     }
@@ -152,6 +184,9 @@ class RoutedSocket extends ForwardingSocket {
         synchronized (lock) {
             isClosed = true;
             last = current();
+            if (pending != null) {
+                pending.cancel();
+            }
         }
         // Closing blocks if SO_LINGER is set.
         try (host) {

@@ -9,7 +9,6 @@ import io.dunlin.agent.patch.bytecode.Hook;
 import io.dunlin.agent.patch.bytecode.JavaBase;
 import io.dunlin.agent.patch.bytecode.Patch;
 import io.dunlin.agent.patch.bytecode.UnsupportedJdkException;
-import io.dunlin.nio.HostAccess;
 import io.dunlin.nio.OverlaySelectorProvider;
 import io.dunlin.nio.datagram.DatagramSockets;
 import io.dunlin.overlay.input.BadInput;
@@ -102,9 +101,8 @@ public final class SocketPatches implements PatchGroup {
     @Override
     public Map<Patch, Hook> hooks(Overlay overlay) {
         PlatformSockets sockets = Objects.requireNonNull(platform, "prepare must be called first");
-        HostAccess access = overlay.hostAccess();
-        var hooks = new Hooks(
-                sockets, new SocketRouter(overlay, sockets), OverlaySelectorProvider.of(overlay.sockets(), access));
+        var router = new SocketRouter(overlay, sockets);
+        var hooks = new Hooks(sockets, router, OverlaySelectorProvider.routedBy(router.routing()));
         return Map.of(
                 CREATE_SOCKET,
                 values -> hooks.createSocket((Boolean) values[0], (SocketImpl) values[1]),
@@ -157,7 +155,7 @@ public final class SocketPatches implements PatchGroup {
             if (selector == null || selector.getClass().getName().equals("sun.net.spi.DefaultProxySelector")) {
                 return null;
             }
-            return OverlayBypass.isAskedByJdkClient() ? new OverlayBypass(selector, router) : null;
+            return Caller.mayLook() && OverlayBypass.isAskedByJdkClient() ? new OverlayBypass(selector, router) : null;
         }
 
         /** Overrides the system properties and the system's proxy settings. */

@@ -29,12 +29,7 @@ final class SocketRouter {
 
     SocketRouter(Overlay overlay, PlatformSockets platform) {
         this.overlay = overlay;
-        this.routing = Routing.withHost(
-                overlay.sockets(),
-                SelectorProvider.provider(),
-                overlay::contains,
-                overlay.listensOnHost(),
-                overlay.firewall());
+        this.routing = overlay.routing(SelectorProvider.provider());
         this.platform = platform;
     }
 
@@ -52,7 +47,7 @@ final class SocketRouter {
     }
 
     boolean isOverlayClosed() {
-        return overlay.sockets().isClosed();
+        return routing.isOverlayDown();
     }
 
     /** Returns whether a name or an address literal belongs to the overlay. The host's resolver is not asked. */

@@ -19,6 +19,13 @@ public sealed interface Answer {
      */
     record Unserved(Obstacle obstacle, String detail, boolean isTransient) implements Answer {}
 
+    /**
+     * Nothing recent enough is known, and the peer is being asked.
+     *
+     * @param isOverdue whether a healthy peer would have answered by now
+     */
+    record Waiting(boolean isOverdue) implements Answer {}
+
     /** What keeps a connection off the overlay. */
     enum Obstacle {
         /** The address refuses connections to the pairing port. */
@@ -29,7 +36,7 @@ public sealed interface Answer {
         UDP_BLOCKED,
         /** The peer has none of this workload's keys. */
         WRONG_KEY,
-        /** The peer has accepted the connection, but does not answer in time. */
+        /** The peer accepts connections, but has not answered for a minute. */
         SILENT,
         /** The peer is authenticated, but does not listen on the port. */
         OTHER_PORT,

@@ -11,26 +11,36 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to dial one address, and what its connections wait for. It does no I/O except to ask a session for an offer.
- * Thread-safe.
+ * Decides when to dial one address, and which evidence is recent enough to decide a connection. It does not block, and does
+ * no I/O except to ask a session for an offer. Thread-safe.
  *
  * <ol>
  *   <li>The first connection waits for a session.
  *   <li>The session is replaced every 20 seconds. That rotates its keys, and shows that the network and the peer's key
  *       still admit this workload. A peer that is merely silent keeps its session, as its connections would keep waiting.
- *   <li>A refusal, and a port that the peer does not offer, are quick answers that change while a program starts. For a
- *       minute, each connection therefore asks again.
- *   <li>After that, and after any other failure, connections do not wait, and the address is dialed in the background.
+ *   <li>A refusal, and a port that the peer does not offer, are quick answers that change while a program starts. Each
+ *       connection therefore asks again.
+ *   <li>Other failures take time to find, so the address is dialed in the background for as long as it is in use, and
+ *       connections take the latest result. A result that has not been renewed expires.
+ *   <li>Silence is no answer unless it lasts, because the peer may be paused or short of CPU time.
  * </ol>
  */
 final class Destination {
     static final Duration RENEWAL = Duration.ofSeconds(20);
     static final Duration RETRY = Duration.ofSeconds(2);
-    static final Duration STARTING = Duration.ofMinutes(1);
     static final Duration IDLE = Duration.ofMinutes(5);
 
-    /** How long a connection waits for a peer that has accepted the session's TCP connection. */
-    static final Duration PATIENCE = Duration.ofSeconds(5);
+    /** How long silence, lost datagrams or a missing port may be due to a pause or a slow start. */
+    static final Duration SLOWNESS = Duration.ofMinutes(1);
+
+    /** How long a quick answer is valid. A peer takes longer from opening its pairing port to opening its program's. */
+    static final Duration QUICK_LIFETIME = Duration.ofMillis(10);
+
+    /** How long any other failure is valid, unless the next attempt has begun by then. */
+    static final Duration FAILURE_LIFETIME = Duration.ofSeconds(5);
+
+    /** How long a healthy peer takes to answer. */
+    static final Duration PROMPTLY = Duration.ofMillis(300);
 
     /** A session that could not be renewed is given up well before the peer stops admitting it. */
     static final Duration MAX_AGE = Duration.ofMinutes(2);
@@ -46,10 +56,23 @@ final class Destination {
     /** Whether the latest attempt has shown that the session must take no new connections. */
     private boolean isBarred;
 
-    private @Nullable Pending attempt;
+    private boolean isDialing;
+    private long dialedAt;
     private Answer.@Nullable Unserved failure;
     private long failingSince;
+
+    /** When the attempt that has failed began. */
+    private long failureDialedAt;
+
+    /** When the latest attempt ended. */
     private long attemptedAt;
+
+    private @Nullable Pending question;
+    private long askedAt;
+
+    /** When the latest question that has been answered was asked. */
+    private @Nullable Long offerAskedAt;
+
     private long wantedAt;
     private @Nullable Long lostAt;
     private final Map<Integer, Long> missingSince = new HashMap<>();
@@ -77,31 +100,65 @@ final class Destination {
         }
     }
 
-    /** Returns what a connection to a port must wait for before it takes the {@link #answer}. */
-    synchronized Optional<Pending> prepare(String workload, int port, long now) {
+    /**
+     * Returns the answer for a connection, and asks the peer if what is known is too old for it.
+     *
+     * @param since when the connection began
+     */
+    synchronized Answer ask(String workload, int port, long since, long now) {
         update(workload, now);
         Session current = session;
         if (current != null && isUsable(now)) {
-            if (current.offer().ports().contains(port)) {
-                return Optional.empty();
-            }
-            if (missingSince.size() < MAX_MISSING_PORTS) {
-                missingSince.putIfAbsent(port, now);
-            }
-            Long since = missingSince.get(port);
-            return since != null && now - since < STARTING.toNanos()
-                    ? Optional.of(current.ask(PATIENCE))
-                    : Optional.empty();
+            return askSession(current, port, since, now);
         }
-        if (failure == null || (failure.obstacle() == Obstacle.NO_AGENT && now - failingSince < STARTING.toNanos())) {
-            dial(true, now);
-            return Optional.ofNullable(attempt);
+        Answer.Unserved latest = failure;
+        if (latest != null && isConclusive(latest.obstacle(), since, now)) {
+            want(workload, now);
+            return peek(port, now);
         }
-        want(workload, now);
-        return Optional.empty();
+        dial(true, now);
+        boolean isKnownToFail = latest != null && latest.obstacle() != Obstacle.NO_AGENT;
+        return new Answer.Waiting(isKnownToFail || now - dialedAt > PROMPTLY.toNanos());
     }
 
-    synchronized Answer answer(int port, long now) {
+    private boolean isConclusive(Obstacle obstacle, long since, long now) {
+        if (obstacle == Obstacle.NO_AGENT) {
+            return since - failureDialedAt <= QUICK_LIFETIME.toNanos();
+        }
+        return (obstacle != Obstacle.SILENT || hasLasted(now))
+                && (isDialing ? dialedAt : now) - attemptedAt <= FAILURE_LIFETIME.toNanos();
+    }
+
+    private boolean hasLasted(long now) {
+        return now - failingSince >= SLOWNESS.toNanos();
+    }
+
+    private Answer askSession(Session current, int port, long since, long now) {
+        if (question != null && question.isComplete()) {
+            question = null;
+            offerAskedAt = askedAt;
+        }
+        Answer known = peek(port, now);
+        if (known instanceof Answer.Served
+                || (offerAskedAt != null && since - offerAskedAt <= QUICK_LIFETIME.toNanos())) {
+            return known;
+        }
+        if (question == null) {
+            question = current.ask(SessionLoop.HANDSHAKE_TIMEOUT);
+            askedAt = now;
+        }
+        if (missingSince.size() < MAX_MISSING_PORTS) {
+            missingSince.putIfAbsent(port, now);
+        }
+        // Another program of the peer probably has the port, and its clients must not wait for the JVM's pauses.
+        Long missing = missingSince.get(port);
+        boolean isSettled = missing == null || now - missing >= SLOWNESS.toNanos();
+        boolean isOverdue = now - askedAt > PROMPTLY.toNanos();
+        return isSettled && isOverdue ? known : new Answer.Waiting(isOverdue);
+    }
+
+    /** Returns what is known, however old it is. */
+    synchronized Answer peek(int port, long now) {
         Session current = session;
         if (current != null && isUsable(now)) {
             Message.Offer offer = current.offer();
@@ -114,14 +171,13 @@ final class Destination {
             return new Answer.Unserved(Obstacle.OTHER_PORT, "its JVM does not listen on port " + port, isTransient);
         }
         noticeLoss(now);
+        if (failure == null) {
+            return new Answer.Waiting(false);
+        }
         // A reused address times out until its router has learned the new holder's MAC address.
-        boolean isNewlyBlocked = failure != null
-                && failure.obstacle() == Obstacle.TCP_BLOCKED
-                && now - failingSince < RECENTLY.toNanos();
+        boolean isNewlyBlocked = failure.obstacle() == Obstacle.TCP_BLOCKED && now - failingSince < RECENTLY.toNanos();
         boolean isTransient = isNewlyBlocked || (lostAt != null && now - lostAt < RECENTLY.toNanos());
-        return failure == null
-                ? new Answer.Unserved(Obstacle.SILENT, "it has not answered yet", isTransient)
-                : new Answer.Unserved(failure.obstacle(), failure.detail(), isTransient);
+        return new Answer.Unserved(failure.obstacle(), failure.detail(), isTransient);
     }
 
     private void update(String workload, long now) {
@@ -151,9 +207,9 @@ final class Destination {
     }
 
     private void dial(boolean isUrgent, long now) {
-        if (attempt == null && dialer.dial(isUrgent)) {
-            attempt = new Pending(PATIENCE);
-            attemptedAt = now;
+        if (!isDialing && dialer.dial(isUrgent)) {
+            isDialing = true;
+            dialedAt = now;
         }
     }
 
@@ -175,32 +231,36 @@ final class Destination {
 
     synchronized void onFailure(Obstacle obstacle, String detail, long now) {
         noticeLoss(now);
-        if (failure == null) {
+        // A refusal only says that the peer has not started, which may take any time.
+        if (failure == null || (failure.obstacle() == Obstacle.NO_AGENT && obstacle != Obstacle.NO_AGENT)) {
             failingSince = now;
         }
         failure = new Answer.Unserved(obstacle, detail, false);
-        isBarred |= obstacle != Obstacle.SILENT && obstacle != Obstacle.FAILED;
+        failureDialedAt = dialedAt;
+        isBarred |= switch (obstacle) {
+            case SILENT, FAILED -> false;
+            case UDP_BLOCKED -> hasLasted(now);
+            case NO_AGENT, TCP_BLOCKED, WRONG_KEY, OTHER_PORT -> true;
+        };
         endAttempt(now);
     }
 
     private void endAttempt(long now) {
         attemptedAt = now;
-        if (attempt != null) {
-            attempt.complete();
-            attempt = null;
-        }
+        isDialing = false;
     }
 
-    /** Renews the session if that is due. Returns false if this destination is no longer needed. */
+    /** Renews the session or the failure if that is due. Returns false if this destination is no longer needed. */
     synchronized boolean tick(long now, BooleanSupplier isCalling) {
         noticeLoss(now);
-        if (attempt != null || now - attemptedAt < RENEWAL.toNanos()) {
+        boolean isFailing = failure != null && failure.obstacle() != Obstacle.NO_AGENT && !isUsable(now);
+        if (isDialing || now - attemptedAt < (isFailing ? RETRY : RENEWAL).toNanos()) {
             return true;
         }
         if (now - wantedAt > IDLE.toNanos() && !isCalling.getAsBoolean()) {
             return false;
         }
-        if (session != null) {
+        if (session != null || isFailing) {
             dial(false, now);
         }
         return true;

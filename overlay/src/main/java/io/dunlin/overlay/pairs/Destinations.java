@@ -26,14 +26,24 @@ import java.util.function.LongSupplier;
 final class Destinations {
     private static final PrintableLog LOG = PrintableLog.of(Destinations.class);
 
-    /** A kernel accepts at once, however busy its program is. Behind a blocked port, a connection waits this long. */
-    private static final Duration URGENT_CONNECT_TIMEOUT = Duration.ofMillis(300);
+    /** A kernel accepts at once, however busy its program is. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(250);
+
+    /** A lost packet must not look like a blocked port, behind which the first connection waits for all attempts. */
+    private static final int CONNECT_ATTEMPTS = 3;
 
     /** Covers two lost packets, where there is a session to lose. */
     private static final Duration RENEWAL_CONNECT_TIMEOUT = Duration.ofSeconds(4);
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
     private static final int MAX_BACKGROUND_ATTEMPTS = 32;
+
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(100);
+
+    /** Datagrams count as blocked after this many lost probes in a row, between which the peer has answered at once. */
+    private static final int PROBES_OF_PROMPT_PEER = 8;
+
+    private static final int MAX_PROBES = 30;
 
     private final InetSocketAddress own;
     private final SessionHandshake handshake;
@@ -87,6 +97,10 @@ final class Destinations {
                 address, _ -> new Destination(workload, nanoClock.getAsLong(), isUrgent -> start(address, isUrgent))));
     }
 
+    Optional<Destination> find(IpAddress address) {
+        return Optional.ofNullable(destinations.get(address));
+    }
+
     void tick() {
         long now = nanoClock.getAsLong();
         dialing.forEach((channel, since) -> {
@@ -119,6 +133,7 @@ final class Destinations {
             Session session = open(address, destination.session().isPresent());
             destination.onSuccess(session, nanoClock.getAsLong()).ifPresent(table::remove);
             attempts.decrementAndGet();
+            loop.onAnswer();
         } catch (Obstructed e) {
             fail(address, destination, e.obstacle, String.valueOf(e.getMessage()));
         } catch (IOException e) {
@@ -130,26 +145,20 @@ final class Destinations {
         LOG.debug("cannot pair with {}: {}", address, detail);
         attempts.decrementAndGet();
         destination.onFailure(obstacle, detail, nanoClock.getAsLong());
+        loop.onAnswer();
     }
 
     private Session open(IpAddress address, boolean isRenewal) throws Obstructed, IOException {
-        SocketChannel channel =
-                SocketChannel.open(address.isIpv4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
+        SocketChannel channel = connect(address, isRenewal);
         Session session = null;
         boolean isOpened = false;
         try {
             dialing.put(channel, nanoClock.getAsLong());
-            connect(channel, address, isRenewal);
+
             session = handshake.dial(channel, table::add);
             loop.adopt(session);
             Pending offer = session.ask(SessionLoop.HANDSHAKE_TIMEOUT);
-            int bytes = Math.min(dataPath.mtu(), session.peer().mtu());
-            // A peer that has paused just now must not be taken for a blocked port, so the second probe follows its
-            // offer.
-            if (!dataPath.probe(address, bytes, PROBE_TIMEOUT)
-                    && session.ask(PROBE_TIMEOUT).await()
-                    && session.isOpen()
-                    && !dataPath.probe(address, bytes, PROBE_TIMEOUT.dividedBy(3))) {
+            if (!passesDatagrams(session)) {
                 throw new Obstructed(
                         Obstacle.UDP_BLOCKED, "datagrams of the full size do not pass on UDP port " + own.getPort());
             }
@@ -175,20 +184,53 @@ final class Destinations {
         }
     }
 
-    private void connect(SocketChannel channel, IpAddress address, boolean isRenewal) throws Obstructed, IOException {
-        channel.setOption(StandardSocketOptions.TCP_NODELAY, true).bind(new InetSocketAddress(own.getAddress(), 0));
-        Duration timeout = isRenewal ? RENEWAL_CONNECT_TIMEOUT : URGENT_CONNECT_TIMEOUT;
+    /** Slowness is not a firewall, so a lost probe counts little unless the peer answers on the session at the same time. */
+    private boolean passesDatagrams(Session session) throws IOException {
+        int bytes = Math.min(dataPath.mtu(), session.peer().mtu());
+        Duration patience = PROBE_INTERVAL;
+        for (int sent = 0, prompt = 0; sent < MAX_PROBES && prompt < PROBES_OF_PROMPT_PEER; sent++) {
+            if (dataPath.probe(session.peer().address(), bytes, patience)) {
+                return true;
+            }
+            long askedAt = nanoClock.getAsLong();
+            if (!session.ask(SessionLoop.HANDSHAKE_TIMEOUT).await() || !session.isOpen()) {
+                throw new ClosedChannelException();
+            }
+            Duration twice = Duration.ofNanos(2 * (nanoClock.getAsLong() - askedAt));
+            prompt = twice.compareTo(PROBE_INTERVAL) < 0 ? prompt + 1 : 0;
+            patience = PROBE_INTERVAL.plus(twice);
+        }
+        return false;
+    }
+
+    private SocketChannel connect(IpAddress address, boolean isRenewal) throws Obstructed, IOException {
+        for (int left = isRenewal ? 1 : CONNECT_ATTEMPTS; left > 0; left--) {
+            try {
+                return connect(address, isRenewal ? RENEWAL_CONNECT_TIMEOUT : CONNECT_TIMEOUT);
+            } catch (ConnectException _) {
+                throw new Obstructed(Obstacle.NO_AGENT, "it refuses connections to port " + own.getPort());
+            } catch (SocketTimeoutException | NoRouteToHostException e) {
+                LOG.debug("cannot connect to {}: {}", address, e.toString());
+            }
+        }
+        // A firewall lets the datagrams of an existing pair pass, but a partition does not.
+        throw isRenewal && !dataPath.probe(address, 0, PROBE_TIMEOUT)
+                ? new Obstructed(Obstacle.SILENT, "it is unreachable")
+                : new Obstructed(
+                        Obstacle.TCP_BLOCKED, "connections to its TCP port " + own.getPort() + " get no response");
+    }
+
+    private SocketChannel connect(IpAddress address, Duration timeout) throws IOException {
+        SocketChannel channel =
+                SocketChannel.open(address.isIpv4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
         try {
+            channel.setOption(StandardSocketOptions.TCP_NODELAY, true).bind(new InetSocketAddress(own.getAddress(), 0));
             channel.socket()
                     .connect(new InetSocketAddress(address.toInetAddress(), own.getPort()), (int) timeout.toMillis());
-        } catch (ConnectException _) {
-            throw new Obstructed(Obstacle.NO_AGENT, "it refuses connections to port " + own.getPort());
-        } catch (SocketTimeoutException | NoRouteToHostException _) {
-            // A firewall lets the datagrams of an existing pair pass, but a partition does not.
-            throw isRenewal && !dataPath.probe(address, 0, PROBE_TIMEOUT)
-                    ? new Obstructed(Obstacle.SILENT, "it is unreachable")
-                    : new Obstructed(
-                            Obstacle.TCP_BLOCKED, "connections to its TCP port " + own.getPort() + " get no response");
+            return channel;
+        } catch (IOException | RuntimeException e) {
+            channel.close();
+            throw e;
         }
     }
 }

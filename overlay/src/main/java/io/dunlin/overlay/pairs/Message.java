@@ -36,6 +36,9 @@ sealed interface Message {
     @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
     record Hello(Workload workload, long boot, IpAddress address, int mtu, int spi, byte[] share) implements Message {}
 
+    /** Takes the place of a {@link Hello} if the sender does not accept the session. */
+    record Rejection(String cause) implements Message {}
+
     /** Requests an {@link Offer}. */
     record Ask() implements Message {}
 
@@ -56,6 +59,7 @@ sealed interface Message {
                     put(out, hello.workload());
                 }
                 case Ask _ -> out.put((byte) 2);
+                case Rejection(var cause) -> put(out.put((byte) 4), cause.getBytes(UTF_8));
                 case Offer offer -> {
                     out.put((byte) 3).put((byte) ((offer.isDraining() ? 1 : 0) | (offer.isReply() ? 2 : 0)));
                     out.putChar((char) Math.min(offer.ports().size(), MAX_PORTS));
@@ -89,6 +93,7 @@ sealed interface Message {
                 case 1 -> Optional.of(hello(in));
                 case 2 -> Optional.of(new Ask());
                 case 3 -> Optional.of(offer(in));
+                case 4 -> Optional.of(new Rejection(text(in)));
                 default -> Optional.empty();
             };
         } catch (BufferUnderflowException _) {

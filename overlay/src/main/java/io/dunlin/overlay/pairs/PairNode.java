@@ -23,6 +23,8 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -90,11 +92,21 @@ public final class PairNode implements DataPath, Closeable {
         }
     }
 
-    /** Returns a subnet that any peer is likely to be in. It hides nothing, because only peers have routes. */
+    /**
+     * Returns a subnet with all IPv4 addresses, or with all global or all local IPv6 addresses. It hides nothing, because only
+     * peers have routes.
+     */
     private static Cidr subnetOf(IpAddress own) {
         return own.isIpv4()
-                ? new Cidr(IpAddress.ofIpv4(own.lowInt() & Integer.MIN_VALUE), 1)
-                : new Cidr(new IpAddress(own.high() & 0xffff_0000_0000_0000L, 0), 16);
+                ? new Cidr(IpAddress.ofIpv4(0), 0)
+                : new Cidr(new IpAddress(own.high() & 0xe000_0000_0000_0000L, 0), 3);
+    }
+
+    /** Returns a UDP port that is free at an address of this host. */
+    public static int freePort(InetAddress own) throws IOException {
+        try (var probe = new DatagramSocket(0, own)) {
+            return probe.getLocalPort();
+        }
     }
 
     public OverlayNode node() {

@@ -11,7 +11,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.ServerSocketChannel;
-import java.security.InvalidKeyException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -99,20 +98,12 @@ public final class Pairings implements Closeable {
                 System::nanoTime,
                 node.node().supervisor());
         pairings.start(pairings::tick);
-        pairings.loop.spawn(pairings::warmUp, _ -> {});
+
         return pairings;
     }
 
     void start(Runnable periodic) {
         loop.start(periodic);
-    }
-
-    private void warmUp() {
-        try {
-            handshake.warmUp();
-        } catch (InvalidKeyException e) {
-            LOG.warn("the key exchange does not work in this JVM", e);
-        }
     }
 
     /** Returns the number of open sessions with a peer, for tests. */
@@ -126,18 +117,31 @@ public final class Pairings implements Closeable {
     }
 
     /**
-     * Returns whether the overlay reaches a TCP port. It waits up to five seconds if the answer is not known.
+     * Returns whether the overlay reaches a TCP port. Does not block: while the answer is {@link Answer.Waiting}, call it again
+     * after each {@linkplain #notifyOfAnswers notification}, and from time to time.
      *
      * @param workload the {@link Workload#id} that the platform lists at the address. What is known of another is discarded
+     * @param since when the connection began, in {@link System#nanoTime}
      */
-    public Answer ask(InetSocketAddress target, String workload) {
-        Optional<Destination> found = destinations.of(IpAddress.of(target.getAddress()), workload);
-        if (found.isEmpty()) {
-            return new Answer.Unserved(
-                    Answer.Obstacle.FAILED, "this JVM already calls " + SessionTable.MAX_PEERS + " peers", false);
-        }
-        found.get().prepare(workload, target.getPort(), nanoClock.getAsLong()).ifPresent(Pending::await);
-        return found.get().answer(target.getPort(), nanoClock.getAsLong());
+    public Answer ask(InetSocketAddress target, String workload, long since) {
+        return destinations
+                .of(IpAddress.of(target.getAddress()), workload)
+                .map(found -> found.ask(workload, target.getPort(), since, nanoClock.getAsLong()))
+                .orElseGet(() -> new Answer.Unserved(
+                        Answer.Obstacle.FAILED, "this JVM already calls " + SessionTable.MAX_PEERS + " peers", false));
+    }
+
+    /** Returns the latest answer, however old it is, without asking the peer. */
+    public Answer peek(InetSocketAddress target) {
+        return destinations
+                .find(IpAddress.of(target.getAddress()))
+                .map(found -> found.peek(target.getPort(), nanoClock.getAsLong()))
+                .orElseGet(() -> new Answer.Waiting(false));
+    }
+
+    /** Sets what runs whenever an answer may have changed. It must not block. */
+    public void notifyOfAnswers(Runnable listener) {
+        loop.notifyOfAnswers(listener);
     }
 
     /** Pairs with an address in the background, so that a later {@link #ask} need not wait. */

@@ -6,15 +6,14 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * An answer that connections wait for. They share one deadline, so a peer that has stopped delays only the first few.
- * Thread-safe.
+ * An answer of a peer, with a deadline. Thread-safe.
  */
 final class Pending {
-    // A latch loses its timeout if the heap is full, and a monitor would pin the program's virtual threads on Java 21.
+    // A latch loses its timeout if the heap is full.
     private final Lock lock = new ReentrantLock();
     private final Condition completed = lock.newCondition();
     private final long deadline;
-    private boolean isComplete;
+    private volatile boolean isComplete;
 
     Pending(Duration patience) {
         this.deadline = System.nanoTime() + patience.toNanos();
@@ -30,10 +29,11 @@ final class Pending {
         }
     }
 
-    /**
-     * Returns whether the answer has come in time. An interrupt stays set but does not end the wait, because the
-     * connection would then go without encryption.
-     */
+    boolean isComplete() {
+        return isComplete;
+    }
+
+    /** Returns whether the answer has come in time. An interrupt stays set, but does not end the wait. */
     boolean await() {
         boolean isInterrupted = false;
         lock.lock();

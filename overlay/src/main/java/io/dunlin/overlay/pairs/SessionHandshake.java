@@ -69,15 +69,6 @@ final class SessionHandshake {
         this.exchange = new HybridKem(random);
     }
 
-    /** Loads and runs the cryptography once, so that the first connection does not wait for that. */
-    void warmUp() throws InvalidKeyException {
-        try (HybridKem.Initiator own = exchange.initiate()) {
-            HybridKem.Response response = exchange.respond(own.share());
-            derive("warm-up", own.finish(response.share()), own.share(), response.share())
-                    .close();
-        }
-    }
-
     Session dial(SocketChannel channel, Installer installer) throws IOException {
         var stream = new TcpStream(channel);
         Handshake.Session keys = authentication.dial(stream, 0);
@@ -119,13 +110,18 @@ final class SessionHandshake {
         while (first.isEmpty()) {
             first = messages.receive();
         }
+        if (first.get() instanceof Message.Rejection(var cause)) {
+            throw new ProtocolException(cause);
+        }
         if (!(first.get() instanceof Message.Hello hello) || hello.spi() >= 0) {
             throw new ProtocolException("the peer did not begin with a valid hello");
         }
         var seen = (InetSocketAddress) Objects.requireNonNull(messages.channel().getRemoteAddress());
         if (!IpAddress.of(seen.getAddress()).equals(hello.address())) {
-            throw new ProtocolException("the peer has the address " + hello.address() + ", but appears as "
-                    + IpAddress.of(seen.getAddress()) + ", so a proxy or NAT is in between");
+            String cause = hello.address() + " appears as " + IpAddress.of(seen.getAddress())
+                    + ", so NAT or a proxy, such as a service mesh's sidecar, is in between";
+            messages.send(new Message.Rejection(cause));
+            throw new ProtocolException(cause);
         }
         return hello;
     }

@@ -52,6 +52,8 @@ final class SessionLoop implements Closeable {
     private final Selector selector = Selector.open();
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
+    private volatile Runnable answerListener = () -> {};
+
     // Confined to the loop's thread.
     private final Map<SocketChannel, Long> handshakes = new LinkedHashMap<>();
     private Message.Offer offered = Message.Offer.NONE;
@@ -181,13 +183,24 @@ final class SessionLoop implements Closeable {
             switch (session.messages().receive().orElse(null)) {
                 case Message.Ask _ -> session.send(offer(true));
                 case Message.Offer offer -> session.onOffer(offer);
-                case Message.Hello _ -> throw new ProtocolException("the peer sent a second hello");
+                case Message.Hello _, Message.Rejection _ ->
+                    throw new ProtocolException("the peer repeated its handshake");
                 case null -> {}
             }
         } catch (IOException e) {
             LOG.debug("a session with {} has ended: {}", session.peer().address(), e.toString());
             table.remove(session);
         }
+        onAnswer();
+    }
+
+    void notifyOfAnswers(Runnable listener) {
+        answerListener = listener;
+    }
+
+    /** Reports that a peer's answer may have changed. */
+    void onAnswer() {
+        answerListener.run();
     }
 
     private Message.Offer offer(boolean isReply) {

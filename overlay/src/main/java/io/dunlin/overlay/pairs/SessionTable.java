@@ -127,7 +127,7 @@ final class SessionTable {
         long now = nanoClock.getAsLong();
         for (Session session : of(address)) {
             if (session.isConfirmed() && session.isOlderThan(SILENCE, now)) {
-                var _ = session.ask(Destination.PATIENCE);
+                var _ = session.ask(SessionLoop.HANDSHAKE_TIMEOUT);
             }
         }
     }

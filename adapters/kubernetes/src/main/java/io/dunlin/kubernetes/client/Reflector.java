@@ -163,7 +163,10 @@ public final class Reflector {
                 store.remove(deleted.name());
                 version = deleted.version();
             }
-            case WatchEvents.Bookmark bookmark -> version = bookmark.version();
+            case WatchEvents.Bookmark bookmark -> {
+                store.watching();
+                version = bookmark.version();
+            }
             case WatchEvents.Failed failed -> {
                 if (failed.status() != 429) {
                     version = "";

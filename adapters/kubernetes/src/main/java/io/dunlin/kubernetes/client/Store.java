@@ -13,7 +13,7 @@ public interface Store {
     /** Replaces all objects with those of the list. This ends a failure. */
     void finishList();
 
-    /** Records that the server has accepted a watch. This ends a failure. */
+    /** Records that the server has accepted a watch, or confirmed that it is current. This ends a failure. */
     void watching();
 
     void put(ApiObject object) throws LimitException;

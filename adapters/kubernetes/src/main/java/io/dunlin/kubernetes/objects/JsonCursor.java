@@ -48,6 +48,10 @@ final class JsonCursor implements Closeable {
         return next() != null;
     }
 
+    boolean isObject() {
+        return parser.currentToken() == JsonToken.START_OBJECT;
+    }
+
     /** Enters the current object, and continues like {@link #nextField}. */
     @Nullable
     String firstField() throws IOException {

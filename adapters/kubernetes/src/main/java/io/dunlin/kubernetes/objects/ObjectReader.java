@@ -22,10 +22,15 @@ final class ObjectReader {
     static final int MAX_HINTS = 8;
     static final int MAX_CLUSTER_IPS = 2;
 
+    /** The API has no such limit. */
+    private static final int MAX_EXTERNAL_IPS = 10_000;
+
     private static final int DEFAULT_AFFINITY_SECONDS = 10_800;
 
     private final JsonCursor json;
     private final List<InetAddress> clusterIps = new ArrayList<>();
+    private final List<InetAddress> externalIps = new ArrayList<>();
+    private final List<InetAddress> proxiedIps = new ArrayList<>();
     private final List<Port> ports = new ArrayList<>();
     private final List<Endpoint> endpoints = new ArrayList<>();
     private String name = "";
@@ -49,6 +54,7 @@ final class ObjectReader {
             switch (field) {
                 case "metadata" -> object.readMetadata();
                 case "spec" -> object.readSpec();
+                case "status" -> object.readStatus();
                 case "ports" -> object.readPorts();
                 case "endpoints" -> object.readEndpoints();
                 case "addressType" -> object.hasNames = json.text().equals("FQDN");
@@ -63,7 +69,15 @@ final class ObjectReader {
         json.expect(!name.isEmpty(), "an object with a name");
         return switch (kind) {
             case SERVICES ->
-                new Service(name, clusterIps, ports, isLocal, hasAffinity ? affinitySeconds : 0, hasOtherProxy);
+                new Service(
+                        name,
+                        clusterIps,
+                        externalIps,
+                        proxiedIps,
+                        ports,
+                        isLocal,
+                        hasAffinity ? affinitySeconds : 0,
+                        hasOtherProxy);
             case SLICES -> new EndpointSlice(name, service, ports, hasNames ? List.of() : endpoints);
         };
     }
@@ -102,7 +116,8 @@ final class ObjectReader {
     private void readSpec() throws IOException {
         for (String field = json.firstField(); field != null; field = json.nextField()) {
             switch (field) {
-                case "clusterIPs" -> readClusterIps();
+                case "clusterIPs" -> readAddresses(clusterIps, MAX_CLUSTER_IPS, "cluster IPs");
+                case "externalIPs" -> readAddresses(externalIps, MAX_EXTERNAL_IPS, "external IPs");
                 case "ports" -> readPorts();
                 case "internalTrafficPolicy" -> isLocal = json.text().equals("Local");
                 case "sessionAffinity" -> hasAffinity = json.text().equals("ClientIP");
@@ -122,10 +137,49 @@ final class ObjectReader {
         }
     }
 
-    private void readClusterIps() throws IOException {
+    private void readAddresses(List<InetAddress> list, int limit, String plural) throws IOException {
         for (boolean more = json.firstElement(); more; more = json.nextElement()) {
-            add(clusterIps, address(json.text()), MAX_CLUSTER_IPS, "cluster IPs");
+            add(list, address(json.text()), limit, plural);
         }
+    }
+
+    private void readStatus() throws IOException {
+        if (!json.isObject()) {
+            json.skip(); // In a Status, this field is a word.
+            return;
+        }
+        for (String field = json.firstField(); field != null; field = json.nextField()) {
+            if (field.equals("loadBalancer")) {
+                readLoadBalancer();
+            } else {
+                json.skip();
+            }
+        }
+    }
+
+    private void readLoadBalancer() throws IOException {
+        for (String field = json.firstField(); field != null; field = json.nextField()) {
+            if (!field.equals("ingress")) {
+                json.skip();
+                continue;
+            }
+            for (boolean more = json.firstElement(); more; more = json.nextElement()) {
+                readIngress();
+            }
+        }
+    }
+
+    private void readIngress() throws IOException {
+        InetAddress address = null;
+        boolean isProxy = false;
+        for (String field = json.firstField(); field != null; field = json.nextField()) {
+            switch (field) {
+                case "ip" -> address = address(json.text());
+                case "ipMode" -> isProxy = json.text().equals("Proxy");
+                default -> json.skip();
+            }
+        }
+        add(isProxy ? proxiedIps : externalIps, address, MAX_EXTERNAL_IPS, "external IPs");
     }
 
     private void readPorts() throws IOException {

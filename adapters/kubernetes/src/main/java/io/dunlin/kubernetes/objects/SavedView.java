@@ -97,6 +97,9 @@ public final class SavedView {
         writeMetadata(json, service, service.hasOtherProxy() ? Map.of(ObjectReader.PROXY_LABEL, "") : Map.of());
         json.writeObjectFieldStart("spec");
         writeAddresses(json, "clusterIPs", service.clusterIps());
+        if (!service.externalIps().isEmpty()) {
+            writeAddresses(json, "externalIPs", service.externalIps());
+        }
         writePorts(json, service.ports());
         json.writeStringField("internalTrafficPolicy", service.isLocal() ? "Local" : "Cluster");
         if (service.affinitySeconds() > 0) {
@@ -107,6 +110,24 @@ public final class SavedView {
             json.writeEndObject();
             json.writeEndObject();
         }
+        json.writeEndObject();
+        if (!service.proxiedIps().isEmpty()) {
+            writeProxies(json, service.proxiedIps());
+        }
+    }
+
+    private static void writeProxies(JsonGenerator json, List<InetAddress> addresses) throws IOException {
+        json.writeObjectFieldStart("status");
+        json.writeObjectFieldStart("loadBalancer");
+        json.writeArrayFieldStart("ingress");
+        for (InetAddress address : addresses) {
+            json.writeStartObject();
+            json.writeStringField("ip", address.getHostAddress());
+            json.writeStringField("ipMode", "Proxy");
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
         json.writeEndObject();
     }
 

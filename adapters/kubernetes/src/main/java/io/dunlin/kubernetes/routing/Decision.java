@@ -20,6 +20,13 @@ public sealed interface Decision {
             implements Decision {}
 
     /**
+     * It must wait, and be decided again.
+     *
+     * @param isFault whether its operator should hear of it if the connection is given up
+     */
+    record Undecided(String message, boolean isFault) implements Decision {}
+
+    /**
      * It would reach a strict pod in clear text, or no pod at all.
      *
      * @param isFault whether two JVMs were meant to encrypt, so that their operator should hear of it

@@ -21,14 +21,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides on a pod's outgoing connections (docs/adr/0094). Thread-safe.
+ * Decides on a pod's outgoing connections (docs/adr/0094). It never blocks. Thread-safe.
  *
  * <ol>
  *   <li>A member's address takes the overlay if its agent serves the port.
- *   <li>A Service with members takes its backends in turn, or keeps to one if it has affinity. A backend whose agent does not
- *       serve leaves the connection to kube-proxy, so each side gets its share.
- *   <li>A backend that is exiting or has just stopped answering is skipped, because the Service's list lags behind it.
- *   <li>Nothing reaches a strict pod in clear text, so kube-proxy is bypassed while a Service has one.
+ *   <li>A Service with members takes its backends in turn, or keeps to one if it has affinity. The kernel calls a backend whose
+ *       agent does not serve directly, because kube-proxy would choose again. If no agent serves, kube-proxy gets the connection.
+ *   <li>A backend that is exiting, slow or has just stopped answering is skipped, because the Service's list lags behind it.
+ *   <li>A connection waits while its peer is being asked. One to a strict pod also waits while that pod does not respond.
+ *   <li>Nothing reaches a strict pod in clear text, so kube-proxy is never used while a Service has one.
  *   <li>Everything else goes to the kernel untouched.
  * </ol>
  */
@@ -47,10 +48,13 @@ public final class Dispatcher {
 
     /** The agents of the other members. */
     public interface Agents {
-        /** Returns whether the overlay reaches a port of a pod, which may take a few seconds. */
-        Answer ask(Pod pod, int port);
+        /** Returns whether the overlay reaches a port of a pod, for a connection that began at the given time. */
+        Answer ask(Pod pod, int port, long since);
 
-        /** Prepares for {@link #ask} without blocking. */
+        /** Returns the latest answer, however old it is. */
+        Answer peek(Pod pod, int port);
+
+        /** Prepares for {@link #ask}. */
         void prepare(Pod pod);
     }
 
@@ -101,25 +105,93 @@ public final class Dispatcher {
         this.random = random;
     }
 
-    public Decision decide(ClusterView view, InetSocketAddress destination) {
-        if (destination.getAddress().equals(own)) {
-            return new Decision.Local(destination);
+    /** One connection. It takes one turn of its Service, however often it is decided. Not thread-safe. */
+    public final class Call {
+        private final InetSocketAddress destination;
+        private final long since;
+        private int first = -1;
+
+        private Call(InetSocketAddress destination, long since) {
+            this.destination = destination;
+            this.since = since;
         }
-        Optional<Pod> member = view.member(destination.getAddress());
-        if (member.isPresent()) {
-            return toPod(member.get(), destination);
+
+        public Decision decide(ClusterView view) {
+            if (destination.getAddress().equals(own)) {
+                return new Decision.Local(destination);
+            }
+            Optional<Pod> member = view.member(destination.getAddress());
+            if (member.isPresent()) {
+                return toPod(member.get(), destination, since);
+            }
+            ServicePort service = view.service(destination).orElse(null);
+            return service != null && isDispatched(service) ? toService(service) : toKernel(view, destination);
         }
-        ServicePort service = view.service(destination).orElse(null);
-        if (service != null && isDispatched(service)) {
-            return toService(service, destination);
+
+        private Decision toService(ServicePort service) {
+            List<Backend> backends = service.backends();
+            if (backends.isEmpty()) {
+                return new Decision.Refused("service " + service.name() + " has no ready pod", false);
+            }
+            Turn turn = turnOf(service, destination);
+            if (first < 0) {
+                first = turn.take(service, since);
+            }
+            Decision lastResort = null;
+            for (int i = 0; i < backends.size(); i++) {
+                Backend backend = backends.get((first + i) % backends.size());
+                Candidate candidate = consider(service, backend, destination, since);
+                if (candidate.isGood()) {
+                    turn.moveTo(backend);
+                    return candidate.decision();
+                }
+                if (lastResort == null || rank(candidate.decision()) < rank(lastResort)) {
+                    lastResort = candidate.decision();
+                }
+            }
+            return Objects.requireNonNull(lastResort);
         }
-        return view.members().isEmpty()
-                ? new Decision.Unencrypted(destination, destination, Reason.NO_VIEW, "no member is known")
-                : new Decision.Unencrypted(
-                        destination,
-                        destination,
-                        Reason.NOT_A_MEMBER,
-                        service == null ? "it is not a member" : "it has no ready member");
+    }
+
+    /** Returns a connection that began at the given time. */
+    public Call call(InetSocketAddress destination, long since) {
+        return new Call(destination, since);
+    }
+
+    private static Decision toKernel(ClusterView view, InetSocketAddress destination) {
+        Optional<String> strict = view.strictService(destination);
+        if (strict.isPresent()) {
+            return new Decision.Refused(
+                    "service " + strict.get() + " has a strict pod, and the agent cannot tell where this address leads:"
+                            + " call a ClusterIP that kube-proxy serves",
+                    true);
+        }
+        if (view.members().isEmpty()) {
+            return new Decision.Unencrypted(destination, destination, Reason.NO_VIEW, "no member is known");
+        }
+        String detail = view.service(destination).isEmpty() ? "it is not a member" : "it has no ready member";
+        return new Decision.Unencrypted(destination, destination, Reason.NOT_A_MEMBER, detail);
+    }
+
+    /**
+     * Returns whether an agent is known to serve every pod that the kernel could reach at a destination. It pairs with them in the
+     * background, so a later call may know more.
+     */
+    public boolean isServed(ClusterView view, InetSocketAddress destination) {
+        List<Backend> backends = view.member(destination.getAddress())
+                .map(pod -> List.of(new Backend(destination, pod)))
+                .or(() -> view.service(destination).map(ServicePort::backends))
+                .orElse(List.of());
+        boolean isServed = !backends.isEmpty();
+        for (Backend backend : backends) {
+            Pod pod = backend.member();
+            if (pod == null || pod.address().equals(own)) {
+                return false;
+            }
+            agents.prepare(pod);
+            isServed &= agents.peek(pod, backend.address().getPort()) instanceof Answer.Served;
+        }
+        return isServed;
     }
 
     /**
@@ -130,19 +202,17 @@ public final class Dispatcher {
      */
     public record Survey(List<Decision> taken, List<Decision> skipped) {}
 
-    /** Returns the possible results of {@link #decide}, up to a limit, without affecting the choice of later connections. */
-    public Survey survey(ClusterView view, InetSocketAddress destination, int limit) {
+    /** Returns the possible results of {@link Call#decide}, up to a limit, without affecting the choice of later connections. */
+    public Survey survey(ClusterView view, InetSocketAddress destination, long since, int limit) {
         ServicePort service = view.service(destination).orElse(null);
         if (service == null || service.backends().isEmpty() || !isDispatched(service)) {
-            return new Survey(List.of(decide(view, destination)), List.of());
+            return new Survey(List.of(call(destination, since).decide(view)), List.of());
         }
         prepare(service);
-        boolean avoidsProxy = hasStrictPod(service);
         var taken = new ArrayList<Decision>();
         var skipped = new ArrayList<Decision>();
         for (int i = 0; i < service.backends().size() && taken.size() < limit; i++) {
-            Backend backend = service.backends().get(i);
-            Candidate candidate = consider(backend, avoidsProxy ? backend.address() : destination);
+            Candidate candidate = consider(service, service.backends().get(i), destination, since);
             (candidate.isGood() ? taken : skipped).add(candidate.decision());
         }
         if (taken.isEmpty()) {
@@ -152,52 +222,30 @@ public final class Dispatcher {
         return new Survey(taken, skipped);
     }
 
-    /** Returns whether a Service is decided here. A view that may be out of date refuses nothing, except for a strict pod. */
-    private boolean isDispatched(ServicePort service) {
-        return service.backends().stream().anyMatch(backend -> backend.member() != null)
-                || hasStrictPod(service)
-                || (service.backends().isEmpty() && !service.members().isEmpty() && isViewCurrent.getAsBoolean());
+    /** Returns whether a Service is decided here. One without a ready member may have backends in another cluster. */
+    private static boolean isDispatched(ServicePort service) {
+        return service.backends().stream().anyMatch(backend -> backend.member() != null) || hasStrictPod(service);
     }
 
-    private Decision toPod(Pod pod, InetSocketAddress destination) {
-        return switch (agents.ask(pod, destination.getPort())) {
+    private Decision toPod(Pod pod, InetSocketAddress destination, long since) {
+        return switch (agents.ask(pod, destination.getPort(), since)) {
             case Answer.Served _ -> new Decision.Encrypted(destination);
+            case Answer.Waiting _ -> waitFor(pod);
             case Answer.Unserved unserved ->
                 pod.isStrict()
-                        ? refusal(pod, unserved)
+                        ? toStrict(pod, unserved)
                         : new Decision.Unencrypted(
                                 destination, destination, Reason.of(unserved.obstacle()), unserved.detail());
         };
     }
 
-    private Decision toService(ServicePort service, InetSocketAddress clusterIp) {
-        if (service.backends().isEmpty()) {
-            // So would kube-proxy, but it may be the first to learn that a member has become ready, and a pool
-            // would keep that connection in clear text.
-            return new Decision.Refused("service " + service.name() + " has no ready pod", false);
-        }
-        long now = nanoClock.getAsLong();
+    private Turn turnOf(ServicePort service, InetSocketAddress clusterIp) {
         Turn turn = turns.get(clusterIp);
         if (turn == null) {
-            turn = turns.computeIfAbsent(clusterIp, _ -> new Turn(randomStart(), now));
+            turn = turns.computeIfAbsent(clusterIp, _ -> new Turn(randomStart(), nanoClock.getAsLong()));
             prepare(service);
         }
-        List<Backend> backends = service.backends();
-        boolean avoidsProxy = hasStrictPod(service);
-        int first = turn.take(service, now);
-        Decision lastResort = null;
-        for (int i = 0; i < backends.size(); i++) {
-            Backend backend = backends.get((first + i) % backends.size());
-            Candidate candidate = consider(backend, avoidsProxy ? backend.address() : clusterIp);
-            if (candidate.isGood()) {
-                turn.moveTo(backend);
-                return candidate.decision();
-            }
-            if (lastResort == null || rank(candidate.decision()) < rank(lastResort)) {
-                lastResort = candidate.decision();
-            }
-        }
-        return Objects.requireNonNull(lastResort);
+        return turn;
     }
 
     /** Returns whether a Service lists a strict pod, even one that is not ready. */
@@ -212,49 +260,79 @@ public final class Dispatcher {
     }
 
     private static int rank(Decision decision) {
-        return decision instanceof Decision.Encrypted ? 0 : decision instanceof Decision.Refused ? 2 : 1;
+        return switch (decision) {
+            case Decision.Encrypted _, Decision.Local _ -> 0;
+            case Decision.Undecided _ -> 1;
+            case Decision.Unencrypted _ -> 2;
+            case Decision.Refused _ -> 3;
+        };
     }
 
     /** What a backend leads to. One that is not good is taken only if no other is. */
     private record Candidate(Decision decision, boolean isGood) {}
 
-    private Candidate consider(Backend backend, InetSocketAddress throughKernel) {
+    private Candidate consider(ServicePort service, Backend backend, InetSocketAddress clusterIp, long since) {
         InetSocketAddress address = backend.address();
         Pod pod = backend.member();
         if ((pod == null ? address.getAddress() : pod.address()).equals(own)) {
             return new Candidate(new Decision.Local(address), true);
         }
         if (pod == null) {
+            InetSocketAddress target = bypassesProxy(service) ? address : clusterIp;
             return new Candidate(
-                    new Decision.Unencrypted(throughKernel, address, Reason.NOT_A_MEMBER, "it is not a member"), true);
+                    new Decision.Unencrypted(target, address, Reason.NOT_A_MEMBER, "it is not a member"), true);
         }
-        Answer answer = agents.ask(pod, address.getPort());
-        if (answer instanceof Answer.Served served && served.workload().equals(pod.uid())) {
-            // A Service of the second address family lists an address that the overlay does not have.
-            var target = new InetSocketAddress(pod.address(), address.getPort());
-            return new Candidate(new Decision.Encrypted(target), !served.isDraining());
-        }
-        if (!(answer instanceof Answer.Unserved unserved)) {
-            String detail = "its address has passed to another pod";
-            return new Candidate(
-                    throughKernel.equals(address)
-                            ? new Decision.Refused("pod " + pod.name() + " is gone: " + detail, false)
-                            : new Decision.Unencrypted(throughKernel, address, Reason.NO_VIEW, detail),
-                    false);
-        }
-        return pod.isStrict()
-                ? new Candidate(refusal(pod, unserved), false)
-                : new Candidate(
-                        new Decision.Unencrypted(
-                                throughKernel, address, Reason.of(unserved.obstacle()), unserved.detail()),
-                        !unserved.isTransient());
+        return switch (agents.ask(pod, address.getPort(), since)) {
+            case Answer.Waiting waiting -> new Candidate(waitFor(pod), !waiting.isOverdue());
+            case Answer.Served served
+            when served.workload().equals(pod.uid()) ->
+                // A Service of the second address family lists an address that the overlay does not have.
+                new Candidate(
+                        new Decision.Encrypted(new InetSocketAddress(pod.address(), address.getPort())),
+                        !served.isDraining());
+            case Answer.Served _ -> {
+                String detail = "its address has passed to another pod";
+                yield new Candidate(
+                        hasStrictPod(service)
+                                ? new Decision.Refused("pod " + pod.name() + " is gone: " + detail, false)
+                                : new Decision.Unencrypted(clusterIp, address, Reason.NO_VIEW, detail),
+                        false);
+            }
+            case Answer.Unserved unserved when pod.isStrict() -> new Candidate(toStrict(pod, unserved), false);
+            case Answer.Unserved(var obstacle, var detail, boolean isTransient) -> {
+                boolean isDirect = isTransient ? hasStrictPod(service) : bypassesProxy(service);
+                var decision =
+                        new Decision.Unencrypted(isDirect ? address : clusterIp, address, Reason.of(obstacle), detail);
+                // An old view keeps listing pods that are gone, which must not end the encryption to the others.
+                yield new Candidate(decision, !isTransient && isViewCurrent.getAsBoolean());
+            }
+        };
     }
 
-    private static Decision refusal(Pod pod, Answer.Unserved unserved) {
+    /** Returns whether kube-proxy could choose a backend that should get no clear text. */
+    private boolean bypassesProxy(ServicePort service) {
+        return hasStrictPod(service)
+                || (isViewCurrent.getAsBoolean() && service.backends().stream().anyMatch(this::mayBeServed));
+    }
+
+    private boolean mayBeServed(Backend backend) {
+        Pod pod = backend.member();
+        return pod != null && !(agents.peek(pod, backend.address().getPort()) instanceof Answer.Unserved);
+    }
+
+    private static Decision waitFor(Pod pod) {
+        return new Decision.Undecided(
+                "the agent of pod " + pod.name() + " has not answered: " + Reason.SILENT.remedy(), false);
+    }
+
+    /** The kernel would keep trying to reach a pod that does not respond, and so does this. */
+    private static Decision toStrict(Pod pod, Answer.Unserved unserved) {
         Reason reason = Reason.of(unserved.obstacle());
-        return new Decision.Refused(
-                "pod " + pod.name() + " is strict, and " + unserved.detail() + ": " + reason.remedy(),
-                reason.isFault() && !unserved.isTransient());
+        String message = "pod " + pod.name() + " is strict, and " + unserved.detail() + ": " + reason.remedy();
+        boolean isFault = reason.isFault() && !unserved.isTransient();
+        return reason == Reason.TCP_BLOCKED || reason == Reason.SILENT
+                ? new Decision.Undecided(message, isFault)
+                : new Decision.Refused(message, isFault);
     }
 
     /** Pairs with the members of the Services that are in use, including those that are not ready yet. Call it every second. */

@@ -9,13 +9,21 @@ public enum Reason {
     NO_VIEW("see this pod's problems"),
     CALLED_WITHOUT_AGENT(
             "a member's own status says why, another JVM needs the label dunlin/encryption, and probes come from a node"),
-    NO_AGENT("if it has a JVM that is not just restarting, its log says why the agent has stepped aside"),
+    NO_AGENT(
+            "if it has a JVM that is not just restarting, run status there: its agent has stepped aside, or a NetworkPolicy"
+                    + " rejects port 7948"),
     TCP_BLOCKED("allow TCP and UDP port 7948 in the NetworkPolicy, and restate its ports in DUNLIN_ALLOW_FROM"),
-    UDP_BLOCKED("allow UDP port 7948 in the NetworkPolicy, and check the MTU of the pod network"),
+    UDP_BLOCKED(
+            "allow UDP port 7948 in the NetworkPolicy and between the nodes, as in their security group, and check the MTU"
+                    + " of the pod network"),
     WRONG_KEY("give both pods the same Secret"),
     SILENT("check whether it is paused, cut off or short of CPU"),
     OTHER_PORT("unless it is still starting, serve the port from the pod's first JVM"),
     FAILED("set DUNLIN_LOG=debug on both pods"),
+    STEPPED_ASIDE("remove that cause, or give that JVM a pod of its own"),
+    NATIVE_SOCKET(
+            "make the program use the JDK's sockets, such as Netty's NIO transport, and put Dunlin's agent before others"),
+    OTHER_PROGRAM("only the pod's first JVM can encrypt"),
     UDP("use TCP, because UDP stays with the kernel");
 
     private final String remedy;
@@ -45,7 +53,7 @@ public enum Reason {
         return remedy;
     }
 
-    /** Returns whether two JVMs were meant to encrypt, so that their operator should hear of it. */
+    /** Returns whether this reason alone shows that two JVMs were meant to encrypt. */
     public boolean isFault() {
         return this == TCP_BLOCKED || this == UDP_BLOCKED || this == WRONG_KEY || this == SILENT || this == FAILED;
     }

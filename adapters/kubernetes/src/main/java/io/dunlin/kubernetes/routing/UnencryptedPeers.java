@@ -3,22 +3,25 @@ package io.dunlin.kubernetes.routing;
 import io.dunlin.kubernetes.ClusterView;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** The peers with which this pod has exchanged clear text. Beyond a limit, the one that was seen longest ago is dropped. Thread-safe. */
+/** The peers with which this pod has exchanged clear text. Beyond a limit, the one that was seen longest ago is dropped, but faults last. Thread-safe. */
 public final class UnencryptedPeers {
+    /** How long a fault between two members counts as a problem after it has ended. */
+    public static final Duration FAULT_LIFETIME = Duration.ofMinutes(5);
+
     static final int MAX_PEERS = 256;
 
     /** Which side has begun the traffic. */
@@ -51,14 +54,28 @@ public final class UnencryptedPeers {
         }
     }
 
+    /**
+     * A connection or a datagram in clear text.
+     *
+     * @param port the server's port
+     * @param isFault whether both ends are labeled JVMs, so that their operator should hear of it
+     */
+    public record Sighting(
+            Direction direction, InetAddress address, int port, Reason reason, String detail, boolean isFault) {}
+
     private record Key(Direction direction, InetAddress address, Reason reason) {}
 
     private static final class Seen {
         private Optional<String> name = Optional.empty();
-        private String detail = "";
-        private int port;
+        private Sighting latest;
         private long count;
         private long at;
+        private @Nullable Sighting fault;
+        private long faultAt;
+
+        Seen(Sighting first) {
+            this.latest = first;
+        }
     }
 
     private final Supplier<ClusterView> view;
@@ -72,7 +89,7 @@ public final class UnencryptedPeers {
     /**
      * Creates an empty list.
      *
-     * @param warnings receives the first case of each reason that {@linkplain Reason#isFault is a fault}
+     * @param warnings receives the first fault of each reason
      */
     public UnencryptedPeers(Supplier<ClusterView> view, LongSupplier nanoClock, Consumer<String> warnings) {
         this.view = view;
@@ -80,21 +97,32 @@ public final class UnencryptedPeers {
         this.warnings = warnings;
     }
 
-    public void add(Direction direction, InetAddress address, int port, Reason reason, String detail) {
+    /** Records a new connection or a datagram. */
+    public void add(Sighting sighting) {
+        record(sighting, 1);
+    }
+
+    /** Records that a connection is still open. */
+    public void renew(Sighting sighting) {
+        record(sighting, 0);
+    }
+
+    private void record(Sighting sighting, int count) {
         Entry first = null;
         synchronized (this) {
-            var key = new Key(direction, address, reason);
-            Seen entry = seen.computeIfAbsent(key, _ -> new Seen());
-            entry.name = view.get().nameOf(address).or(() -> entry.name);
-            entry.detail = detail;
-            entry.port = port;
-            entry.count++;
+            var key = new Key(sighting.direction(), sighting.address(), sighting.reason());
+            Seen entry = seen.computeIfAbsent(key, _ -> new Seen(sighting));
+            entry.name = view.get().nameOf(sighting.address()).or(() -> entry.name);
+            entry.latest = sighting;
+            entry.count = Math.max(1, entry.count + count);
             entry.at = nanoClock.getAsLong();
-            if (seen.size() > MAX_PEERS) {
-                seen.remove(seen.keySet().iterator().next());
+            if (sighting.isFault()) {
+                entry.fault = sighting;
+                entry.faultAt = entry.at;
+                first = reported.add(sighting.reason()) ? entry(entry, sighting, entry.at) : null;
             }
-            if (reason.isFault() && reported.add(reason)) {
-                first = entry(key, entry);
+            if (seen.size() > MAX_PEERS) {
+                evict();
             }
         }
         if (first != null) {
@@ -102,34 +130,47 @@ public final class UnencryptedPeers {
         }
     }
 
+    /** Outsiders must not be able to displace a fault. */
+    private void evict() {
+        Seen oldest = seen.values().stream()
+                .filter(each -> !isFault(each))
+                .findFirst()
+                .orElseGet(() -> seen.values().iterator().next());
+        seen.values().remove(oldest);
+    }
+
+    private boolean isFault(Seen entry) {
+        return entry.fault != null && nanoClock.getAsLong() - entry.faultAt <= FAULT_LIFETIME.toNanos();
+    }
+
     /** Returns the entries, the latest first. */
     public synchronized List<Entry> entries() {
-        var entries = new ArrayList<Entry>();
-        seen.forEach((key, value) -> entries.add(entry(key, value)));
-        Collections.reverse(entries);
-        return entries;
+        return seen.values().stream()
+                .map(each -> entry(each, each.latest, each.at))
+                .toList()
+                .reversed();
     }
 
-    /** Returns the {@linkplain Reason#isFault faults} that have occurred within the given time. */
-    public synchronized List<Entry> faults(Duration within) {
-        long now = nanoClock.getAsLong();
-        return seen.entrySet().stream()
-                .filter(each -> each.getKey().reason().isFault() && now - each.getValue().at <= within.toNanos())
-                .map(each -> entry(each.getKey(), each.getValue()))
-                .toList();
+    /** Returns the recent faults, the latest first. */
+    public synchronized List<Entry> faults() {
+        return seen.values().stream()
+                .filter(this::isFault)
+                .map(each -> entry(each, Objects.requireNonNull(each.fault), each.faultAt))
+                .toList()
+                .reversed();
     }
 
-    private Entry entry(Key key, Seen value) {
-        String address = key.address().getHostAddress();
+    private Entry entry(Seen value, Sighting sighting, long at) {
+        String address = sighting.address().getHostAddress();
         return new Entry(
-                key.direction().name().toLowerCase(Locale.ROOT),
+                sighting.direction().name().toLowerCase(Locale.ROOT),
                 value.name.orElse(address),
                 address,
-                value.port,
-                key.reason().key(),
-                value.detail,
-                key.reason().remedy(),
+                sighting.port(),
+                sighting.reason().key(),
+                sighting.detail(),
+                sighting.reason().remedy(),
                 value.count,
-                TimeUnit.NANOSECONDS.toSeconds(nanoClock.getAsLong() - value.at));
+                TimeUnit.NANOSECONDS.toSeconds(nanoClock.getAsLong() - at));
     }
 }

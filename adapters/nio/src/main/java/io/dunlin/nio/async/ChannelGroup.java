@@ -45,8 +45,7 @@ public final class ChannelGroup extends AsynchronousChannelGroup {
         this.networks = networks;
         this.host = host;
         this.handlers = handlers;
-        this.poller =
-                new Poller(networks.overlay(), networks.routing().sockets().supervisor());
+        this.poller = new Poller(networks.overlay(), networks.routing().supervisor());
     }
 
     /** Creates a provider's default group. It starts no thread until it is used. */

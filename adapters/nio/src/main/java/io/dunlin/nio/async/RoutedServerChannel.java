@@ -179,7 +179,7 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
         // A listener on both networks keeps serving the host after the endpoint is closed.
         if (accepted == null
                 && overlay != null
-                && (acceptor == null || !group.networks().routing().sockets().isClosed())) {
+                && (acceptor == null || !group.networks().routing().isOverlayDown())) {
             accepted = acceptFromOverlay(overlay);
         }
         if (accepted != null && group.isShutdown()) {

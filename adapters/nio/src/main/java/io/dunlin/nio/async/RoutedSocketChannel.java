@@ -1,6 +1,7 @@
 package io.dunlin.nio.async;
 
 import io.dunlin.nio.routing.ConnectRoute;
+import io.dunlin.nio.routing.PendingRoute;
 import io.dunlin.nio.routing.RecordedOptions;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.stream.Addresses;
@@ -10,8 +11,10 @@ import java.net.SocketAddress;
 import java.net.SocketOption;
 import java.nio.ByteBuffer;
 import java.nio.channels.AlreadyBoundException;
+import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.AsynchronousSocketChannel;
 import java.nio.channels.CompletionHandler;
+import java.nio.channels.ConnectionPendingException;
 import java.nio.channels.SocketChannel;
 import java.util.Objects;
 import java.util.Set;
@@ -25,6 +28,20 @@ import org.jspecify.annotations.Nullable;
  * then it is an unconnected channel of the JDK, which validates the options and rejects reads and writes. Thread-safe.
  */
 public final class RoutedSocketChannel extends AsynchronousSocketChannel {
+    /** Passes on the result of a connection that began after {@code connect} had returned. */
+    private static final CompletionHandler<Void, Completion<Void>> FORWARD = new CompletionHandler<>() {
+        @Override
+        public void completed(Void result, Completion<Void> completion) {
+            completion.deliver();
+        }
+
+        @Override
+        public void failed(Throwable failure, Completion<Void> completion) {
+            completion.failure = failure;
+            completion.deliver();
+        }
+    };
+
     private final ChannelGroup group;
     private final Routing routing;
     private volatile AsynchronousSocketChannel delegate;
@@ -33,6 +50,7 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
     private final Object lock = new Object();
     private final RecordedOptions options = new RecordedOptions();
     private boolean hasChosen;
+    private @Nullable PendingRoute pending;
     private @Nullable InetSocketAddress reported;
 
     private ConnectRoute.@Nullable Binding bound;
@@ -61,6 +79,9 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
             if (hasChosen || !isOpen()) {
                 delegate.bind(local);
                 return this;
+            }
+            if (pending != null) {
+                throw new ConnectionPendingException();
             }
             if (bound != null) {
                 throw new AlreadyBoundException();
@@ -93,8 +114,13 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
             SocketAddress remote, A attachment, CompletionHandler<Void, ? super A> handler) {
         Completion<Void> early = Completion.<Void, A>of(group, attachment, handler);
         try {
-            SocketAddress destination = choose(remote);
-            delegate.connect(destination, attachment, handler);
+            PendingRoute route = request(remote);
+            if (route == null || route.isDone()) {
+                SocketAddress destination = route == null ? remote : choose(route);
+                delegate.connect(destination, attachment, handler);
+            } else {
+                connectLater(route, early);
+            }
         } catch (IOException e) {
             early.finish(null, e);
         } finally {
@@ -105,13 +131,32 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
     @Override
     public Future<Void> connect(SocketAddress remote) {
         try {
-            SocketAddress destination = choose(remote);
-            return delegate.connect(destination);
+            PendingRoute route = request(remote);
+            if (route == null || route.isDone()) {
+                SocketAddress destination = route == null ? remote : choose(route);
+                return delegate.connect(destination);
+            }
+            var completion = new Completion.ToFuture<Void>(this, () -> {});
+            connectLater(route, completion);
+            return completion.future();
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         } finally {
             leaveIfChosen();
         }
+    }
+
+    private void connectLater(PendingRoute route, Completion<Void> completion) {
+        route.whenDone(() -> {
+            try {
+                SocketAddress destination = choose(route);
+                delegate.connect(destination, completion, FORWARD);
+            } catch (IOException | RuntimeException e) {
+                FORWARD.failed(e, completion);
+            } finally {
+                leaveIfChosen();
+            }
+        });
     }
 
     /** Once the network is chosen, the delegate is what keeps the group from terminating. */
@@ -124,16 +169,36 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
         group.remove(this);
     }
 
-    /** Chooses the network, unless it is chosen already, and returns the address to connect to. A failure closes the channel. */
-    private SocketAddress choose(SocketAddress remote) throws IOException {
+    /** Asks for the route, or returns null if the delegate must reject the call. A failure closes the channel. */
+    private @Nullable PendingRoute request(SocketAddress remote) throws IOException {
         synchronized (lock) {
             if (hasChosen || !isOpen()) {
-                return remote;
+                return null;
+            }
+            if (pending != null) {
+                throw new ConnectionPendingException();
             }
             InetSocketAddress requested = Addresses.checked(remote, null);
+            try {
+                pending = routing.connect(requested, bound);
+                return pending;
+            } catch (IOException e) {
+                hasChosen = true;
+                closeBoth();
+                throw e;
+            }
+        }
+    }
+
+    /** Chooses the network, and returns the address to connect to. A failure closes the channel. */
+    private SocketAddress choose(PendingRoute decided) throws IOException {
+        synchronized (lock) {
             hasChosen = true;
             try {
-                ConnectRoute route = routing.connect(requested, bound);
+                ConnectRoute route = decided.get();
+                if (!isOpen()) {
+                    throw new AsynchronousCloseException();
+                }
                 follow(route);
                 reported = route.reported();
                 return route.destination();
@@ -200,10 +265,15 @@ public final class RoutedSocketChannel extends AsynchronousSocketChannel {
     @Override
     public void close() throws IOException {
         try {
+            PendingRoute route;
             synchronized (lock) {
+                route = pending;
                 if (!hasChosen) {
                     closeBoth();
                 }
+            }
+            if (route != null) {
+                route.cancel();
             }
             delegate.close();
         } finally {

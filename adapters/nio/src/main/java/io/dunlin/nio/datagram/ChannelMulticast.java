@@ -6,7 +6,6 @@ import static java.net.StandardSocketOptions.IP_MULTICAST_TTL;
 import static java.net.StandardSocketOptions.SO_BROADCAST;
 
 import io.dunlin.nio.routing.Routing;
-import io.dunlin.tcp.sockets.MulticastState;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -37,7 +36,7 @@ final class ChannelMulticast {
     private final DatagramChannel host;
     private final DatagramBinding binding;
     private final MulticastRoute route;
-    private final MulticastState state;
+
     private final boolean isIpv4Only;
 
     // The keys that were returned, because joining a group again must return the same key. Guarded by this.
@@ -55,7 +54,7 @@ final class ChannelMulticast {
         this.host = host;
         this.binding = binding;
         this.route = binding.multicastRoute();
-        this.state = binding.multicast();
+
         this.isIpv4Only = isIpv4Only;
     }
 
@@ -103,8 +102,8 @@ final class ChannelMulticast {
         requireOverlayMulticast(device);
         MembershipKey key = findOnOverlay(group, source);
         if (key == null) {
-            state.join(group, source);
-            key = new OverlayMembership(owner, state, this, group, device, source);
+            binding.multicast().join(group, source);
+            key = new OverlayMembership(owner, binding.multicast(), this, group, device, source);
             try {
                 binding.prepareForOverlayGroup();
             } catch (IOException e) {
@@ -159,7 +158,7 @@ final class ChannelMulticast {
 
     private @Nullable MembershipKey findForAllSources(InetAddress group) {
         MembershipKey key = findOnOverlay(group, null);
-        if (key == null && state.isMember(group)) {
+        if (key == null && route.hasMulticast() && binding.multicast().isMember(group)) {
             throw new IllegalStateException(
                     "The memberships of " + group.getHostAddress() + " are source-specific: drop their keys first");
         }
@@ -181,7 +180,7 @@ final class ChannelMulticast {
     }
 
     private void requireOverlayMulticast(NetworkInterface device) throws SocketException {
-        if (!routing.sockets().udpSockets().hasMulticast()) {
+        if (!route.hasMulticast()) {
             throw new SocketException(
                     routing.hasHost()
                             ? "Multicast is not supported on the overlay interface " + device.getName()
@@ -217,15 +216,15 @@ final class ChannelMulticast {
 
     /** Applies an option to the overlay, after the JDK's channel has validated and stored its value. */
     synchronized void onOptionChanged(SocketOption<?> name) throws IOException {
-        if (!routing.sockets().udpSockets().hasMulticast()) {
+        if (!route.hasMulticast()) {
             return;
         }
         if (name.equals(SO_BROADCAST)) {
-            state.setBroadcast(host.getOption(SO_BROADCAST));
+            binding.multicast().setBroadcast(host.getOption(SO_BROADCAST));
         } else if (name.equals(IP_MULTICAST_TTL)) {
-            state.setTimeToLive(host.getOption(IP_MULTICAST_TTL));
+            binding.multicast().setTimeToLive(host.getOption(IP_MULTICAST_TTL));
         } else if (name.equals(IP_MULTICAST_LOOP)) {
-            state.setLoopback(host.getOption(IP_MULTICAST_LOOP));
+            binding.multicast().setLoopback(host.getOption(IP_MULTICAST_LOOP));
         }
     }
 }

@@ -12,6 +12,7 @@ import io.dunlin.nio.select.Readiness;
 import io.dunlin.tcp.Loopback;
 import io.dunlin.tcp.sockets.MulticastState;
 import io.dunlin.tcp.sockets.UdpSocket;
+import io.dunlin.tcp.sockets.UdpSockets;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.BindException;
@@ -41,7 +42,7 @@ final class DatagramBinding {
     private final Readiness readiness;
     private final Runnable changed;
     private final MulticastRoute multicastRoute;
-    private final MulticastState multicast;
+    private final @Nullable MulticastState multicast;
 
     /** The destinations on the host whose datagrams the firewall would refuse if they were not replies. */
     private final KnownPeers contacted = new KnownPeers();
@@ -71,7 +72,8 @@ final class DatagramBinding {
         this.readiness = readiness;
         this.changed = changed;
         this.multicastRoute = new MulticastRoute(routing);
-        this.multicast = routing.sockets().udpSockets().newMulticastState();
+        UdpSockets udp = routing.udp();
+        this.multicast = udp == null ? null : udp.newMulticastState();
     }
 
     MulticastRoute multicastRoute() {
@@ -80,7 +82,7 @@ final class DatagramBinding {
 
     /** Returns the memberships and options that apply to the overlay port, once there is one. */
     MulticastState multicast() {
-        return multicast;
+        return Objects.requireNonNull(multicast, "the overlay carries no UDP");
     }
 
     /** Returns the bound address, or null if the channel is not bound. */
@@ -138,7 +140,7 @@ final class DatagramBinding {
         boolean isWildcard = wanted.getAddress().isAnyLocalAddress();
         isClient = isWildcard && wanted.getPort() == 0;
         Routing.Side side = listenerSide(wanted);
-        boolean isOverlayDown = routing.hasHost() && routing.sockets().isClosed();
+        boolean isOverlayDown = routing.hasHost() && routing.isOverlayDown();
         if (isOverlayDown && isClient && side == Routing.Side.OVERLAY) {
             local = bindHost(wanted, true);
             return;
@@ -216,7 +218,7 @@ final class DatagramBinding {
         InetAddress own = address.getAddress().isAnyLocalAddress() && !isIpv4Only ? null : address.getAddress();
         int receiveBufferSize = receiveBufferSize();
         UdpSocket opened =
-                routing.sockets().udpSockets().bind(own, address.getPort(), sharesPort(), multicast, changed);
+                routing.sockets().udpSockets().bind(own, address.getPort(), sharesPort(), multicast(), changed);
         opened.setReceiveBufferSize(receiveBufferSize);
         return opened;
     }
@@ -375,7 +377,9 @@ final class DatagramBinding {
         if (current != null) {
             current.close();
         }
-        multicast.close();
+        if (multicast != null) {
+            multicast.close();
+        }
         host.close();
     }
 }

@@ -47,7 +47,7 @@ final class DatagramTransport {
 
     DatagramTransport(Routing routing, DatagramChannel host, boolean isIpv4Only) {
         this.host = host;
-        this.readiness = new Readiness(routing.sockets().callerRuns());
+        this.readiness = new Readiness(routing.callerRuns());
         this.binding = new DatagramBinding(routing, host, isIpv4Only, readiness, this::publish);
         publish();
     }

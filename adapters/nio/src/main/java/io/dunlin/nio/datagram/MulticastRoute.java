@@ -1,6 +1,7 @@
 package io.dunlin.nio.datagram;
 
 import io.dunlin.nio.routing.Routing;
+import io.dunlin.tcp.sockets.UdpSockets;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,6 +25,12 @@ final class MulticastRoute {
 
     MulticastRoute(Routing routing) {
         this.routing = routing;
+    }
+
+    /** Returns whether the overlay carries multicast at all. */
+    boolean hasMulticast() {
+        UdpSockets udp = routing.udp();
+        return udp != null && udp.hasMulticast();
     }
 
     /** Returns whether an interface stands for the overlay. Without host access, every interface does. */
@@ -50,9 +57,8 @@ final class MulticastRoute {
 
     /** Returns whether an address is a group or 255.255.255.255, which the overlay carries and the host has too. */
     boolean isOnBothNetworks(InetAddress address) {
-        return routing.sockets().udpSockets().isGroupOrBroadcast(address)
-                && !routing.isOverlay(address)
-                && !hasScope(address);
+        UdpSockets udp = routing.udp();
+        return udp != null && udp.isGroupOrBroadcast(address) && !routing.isOverlay(address) && !hasScope(address);
     }
 
     /** The overlay's interface has the index 0, so any other scope is an interface of the host. */

@@ -6,6 +6,7 @@ import io.dunlin.nio.select.OverlaySelectable;
 import io.dunlin.nio.select.Readiness;
 import io.dunlin.nio.select.Timeout;
 import io.dunlin.nio.stream.Addresses;
+import io.dunlin.tcp.sockets.UdpSockets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.Cleaner;
@@ -76,7 +77,9 @@ public final class OverlayDatagramChannel extends DatagramChannel implements Ove
         this.blocking = new BlockingRules(this, transport.readiness());
         this.multicast = new ChannelMulticast(this, routing, host, transport.binding(), isIpv4Only);
         // The socket stack would otherwise retain the ports of a dropped channel forever. The JDK closes it too.
-        this.cleanup = routing.sockets().udpSockets().closeWhenUnreachable(this, routing.hasHost(), transport::close);
+        UdpSockets udp = routing.udp();
+        this.cleanup =
+                udp == null ? transport::close : udp.closeWhenUnreachable(this, routing.hasHost(), transport::close);
     }
 
     /** Returns a socket that owns this channel and does not expose it, like a {@link DatagramSocket} of the JDK. */

@@ -41,6 +41,7 @@ public final class ListenerBinder {
     }
 
     public static Bound bindTcp(Routing routing, InetSocketAddress local, ListenerPorts ports) throws IOException {
+        routing.prepareListener(local);
         return new ListenerBinder(routing, ports, false).bind(routing.listenerSide(local), local);
     }
 
@@ -56,7 +57,7 @@ public final class ListenerBinder {
         }
         // The firewall is asked about the port that the program gave, so the kernel's choice never widens the exposure.
         boolean isForLoopback = routing.isForLoopbackOnly(local);
-        if (side == Side.HOST || routing.sockets().isClosed()) {
+        if (side == Side.HOST || routing.isOverlayDown()) {
             return new Bound(Side.HOST, bindHost(local, isForLoopback));
         }
         return local.getPort() == 0

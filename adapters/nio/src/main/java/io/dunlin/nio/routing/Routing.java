@@ -1,6 +1,9 @@
 package io.dunlin.nio.routing;
 
+import io.dunlin.tcp.sockets.CallerRuns;
 import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.UdpSockets;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.BindException;
 import java.net.Inet4Address;
@@ -10,6 +13,7 @@ import java.net.SocketException;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a socket of any API uses the overlay network, the host's network or both. Immutable. */
@@ -23,7 +27,7 @@ public final class Routing {
 
     static final InetAddress IPV4_LOOPBACK = IpAddress.parse("127.0.0.1").toInetAddress();
 
-    private final SocketHost sockets;
+    private final Stack stack;
     private final SelectorProvider host;
 
     /** Null if every address belongs to the overlay. */
@@ -33,13 +37,21 @@ public final class Routing {
     private final HostFirewall firewall;
     private final @Nullable SharedAddress shared;
 
+    /** The overlay's socket stack, which with a {@link SharedAddress} starts after the channels, or never. */
+    private record Stack(Supplier<SocketHost> sockets, CallerRuns callerRuns, Supplier<Supervisor> supervisor) {
+        static Stack of(SocketHost sockets) {
+            Objects.requireNonNull(sockets, "sockets");
+            return new Stack(() -> sockets, sockets.callerRuns(), sockets::supervisor);
+        }
+    }
+
     private Routing(
-            SocketHost sockets,
+            Stack stack,
             SelectorProvider host,
             @Nullable Predicate<InetAddress> overlay,
             boolean listensOnHost,
             HostFirewall firewall) {
-        this.sockets = Objects.requireNonNull(sockets, "sockets");
+        this.stack = stack;
         this.host = host;
         this.overlay = overlay;
         this.listensOnHost = listensOnHost;
@@ -49,7 +61,7 @@ public final class Routing {
 
     /** Returns the rules under which every IP address, including loopback, belongs to the overlay. */
     public static Routing overlayOnly(SocketHost sockets) {
-        return new Routing(sockets, SelectorProvider.provider(), null, false, HostFirewall.NONE);
+        return new Routing(Stack.of(sockets), SelectorProvider.provider(), null, false, HostFirewall.NONE);
     }
 
     /** Returns the rules under which every address that fails the predicate belongs to the host. */
@@ -59,16 +71,49 @@ public final class Routing {
             Predicate<InetAddress> overlay,
             boolean listensOnHost,
             HostFirewall firewall) {
-        return new Routing(sockets, host, overlay, listensOnHost, firewall);
+        return new Routing(Stack.of(sockets), host, overlay, listensOnHost, firewall);
+    }
+
+    /** Returns the rules of a firewall that has a {@link SharedAddress}. */
+    public static Routing shared(SelectorProvider host, HostFirewall firewall) {
+        SharedAddress shared = firewall.sharedAddress().orElseThrow();
+        var stack = new Stack(() -> shared.sockets().orElseThrow(), new LateCallerRuns(shared), shared::supervisor);
+        return new Routing(stack, host, _ -> false, true, firewall);
     }
 
     /** Returns rules like {@link #overlayOnly} that keep this object's provider of selectors. */
     public Routing withoutHost() {
-        return new Routing(sockets, host, null, false, HostFirewall.NONE);
+        return new Routing(stack, host, null, false, HostFirewall.NONE);
     }
 
+    /** Returns the socket stack. With a {@link SharedAddress}, it exists only after a socket has been routed to it. */
     public SocketHost sockets() {
-        return sockets;
+        return stack.sockets().get();
+    }
+
+    public CallerRuns callerRuns() {
+        return stack.callerRuns();
+    }
+
+    public Supervisor supervisor() {
+        return stack.supervisor().get();
+    }
+
+    /** Returns whether the overlay has not started, or has been closed. */
+    public boolean isOverlayDown() {
+        return (shared != null && shared.sockets().isEmpty()) || sockets().isClosed();
+    }
+
+    /** Returns the overlay's UDP, or null if all UDP stays on the host. */
+    public @Nullable UdpSockets udp() {
+        return shared == null ? sockets().udpSockets() : null;
+    }
+
+    /** Starts the overlay, if it has waited for a TCP listener such as this. */
+    void prepareListener(InetSocketAddress local) {
+        if (shared != null && !local.getAddress().isLoopbackAddress()) {
+            shared.prepareListener();
+        }
     }
 
     /** Returns the provider of the host's channels, pipes and selectors. */
@@ -111,7 +156,7 @@ public final class Routing {
         }
         return !listensOnHost
                 && (address.isLoopbackAddress() || address.isAnyLocalAddress())
-                && sockets.tcpSockets().isListeningOnWildcard(remote.getPort());
+                && sockets().tcpSockets().isListeningOnWildcard(remote.getPort());
     }
 
     /** Returns whether a TCP client holds a local address on the overlay until it connects. */
@@ -126,7 +171,7 @@ public final class Routing {
      *   <li>The wildcard address stands for loopback. The JDK would use {@code getLocalHost()}, which under the agent is
      *       on the overlay, and does not reach the host's other processes.
      *   <li>The destination {@linkplain #connectsOnOverlay chooses the network}. One on the host must pass the firewall.
-     *       A {@link SharedAddress} makes both decisions itself.
+     *       A {@link SharedAddress} makes both decisions itself, and may need time for that.
      *   <li>A client that is bound elsewhere keeps its port, but not its address. Only a connection from an address of
      *       the host to one of the overlay is refused.
      * </ol>
@@ -135,20 +180,26 @@ public final class Routing {
      * @param bound the client's binding, or null if it is unbound
      * @throws SocketException if the firewall or the binding rules out the destination
      */
-    public ConnectRoute connect(InetSocketAddress remote, ConnectRoute.@Nullable Binding bound) throws SocketException {
+    public PendingRoute connect(InetSocketAddress remote, ConnectRoute.@Nullable Binding bound) throws SocketException {
         InetAddress address = remote.getAddress();
         boolean isIpv4 = address instanceof Inet4Address;
         InetSocketAddress destination = address.isAnyLocalAddress()
                 ? new InetSocketAddress(isIpv4 ? IPV4_LOOPBACK : InetAddress.getLoopbackAddress(), remote.getPort())
                 : remote;
-        if (shared != null && !destination.getAddress().isLoopbackAddress()) {
-            SharedAddress.Choice choice = shared.choose(destination);
-            return new ConnectRoute(
-                    choice.isOverlay(),
-                    choice.target(),
-                    choice.isOverlay() ? onOverlay(choice.target(), bound).moved() : null,
-                    destination);
+        if (shared == null || destination.getAddress().isLoopbackAddress()) {
+            return PendingRoute.of(byAddress(destination, bound));
         }
+        var route = new PendingRoute(choice -> new ConnectRoute(
+                choice.isOverlay(),
+                choice.target(),
+                choice.isOverlay() ? onOverlay(choice.target(), bound).moved() : null,
+                destination));
+        shared.choose(destination, route);
+        return route;
+    }
+
+    private ConnectRoute byAddress(InetSocketAddress destination, ConnectRoute.@Nullable Binding bound)
+            throws SocketException {
         boolean isBoundOnOverlay =
                 bound != null && bindsClientOnOverlay(bound.requested().getAddress());
         if (!connectsOnOverlay(destination)) {
@@ -157,8 +208,10 @@ public final class Routing {
         }
         if (!isOverlay(destination.getAddress())) {
             // The overlay's stack has no IPv4 loopback address except 127.0.0.1, so the others are mapped to it.
-            boolean isAlias = isIpv4 && !destination.getAddress().equals(IPV4_LOOPBACK);
-            return onOverlay(isAlias ? new InetSocketAddress(IPV4_LOOPBACK, remote.getPort()) : destination, bound);
+            boolean isAlias = destination.getAddress() instanceof Inet4Address
+                    && !destination.getAddress().equals(IPV4_LOOPBACK);
+            return onOverlay(
+                    isAlias ? new InetSocketAddress(IPV4_LOOPBACK, destination.getPort()) : destination, bound);
         }
         if (bound != null
                 && !isBoundOnOverlay
@@ -174,7 +227,7 @@ public final class Routing {
     private ConnectRoute onOverlay(InetSocketAddress destination, ConnectRoute.@Nullable Binding moved) {
         if (moved != null
                 && moved.requested().getPort() == 0
-                && sockets.tcpSockets().hasConnection(moved.port(), destination)) {
+                && sockets().tcpSockets().hasConnection(moved.port(), destination)) {
             return new ConnectRoute(true, destination, new ConnectRoute.Binding(moved.requested(), 0));
         }
         return new ConnectRoute(true, destination, moved);

@@ -1,8 +1,10 @@
 package io.dunlin.nio.routing;
 
+import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketException;
+import java.util.Optional;
 
 /**
  * An address that the endpoint has on both the overlay and the host, as its peers do. An address then says nothing about
@@ -18,12 +20,17 @@ public interface SharedAddress {
 
     InetAddress address();
 
-    /**
-     * Chooses the network for a resolved destination other than loopback. It may wait a few seconds for a peer's answer.
-     *
-     * @throws SocketException if neither network may carry the connection
-     */
-    Choice choose(InetSocketAddress destination) throws SocketException;
+    /** Returns the overlay's socket stack, or nothing while that has not started. It may never start. */
+    Optional<SocketHost> sockets();
+
+    /** Returns the supervisor for the channels' own threads. */
+    Supervisor supervisor();
+
+    /** Starts the overlay for a listener that others can reach, and returns when it has started or never will. */
+    void prepareListener();
+
+    /** Decides on the network for a resolved destination other than loopback, now or later. Does not block. */
+    void choose(InetSocketAddress destination, PendingRoute route);
 
     /** Notes that the program gets a connection from the host, for as long as {@code connection} is reachable. */
     void onHostConnection(int port, InetSocketAddress client, Object connection);

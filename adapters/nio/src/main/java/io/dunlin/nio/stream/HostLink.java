@@ -52,6 +52,15 @@ final class HostLink implements Link {
     }
 
     @Override
+    public boolean beginConnect(InetSocketAddress remote) throws IOException {
+        boolean wasBlocking = channel.isBlocking();
+        channel.configureBlocking(false);
+        boolean isConnected = channel.connect(remote);
+        channel.configureBlocking(wasBlocking);
+        return isConnected;
+    }
+
+    @Override
     public boolean finishConnect() throws IOException {
         return channel.finishConnect();
     }

@@ -17,6 +17,9 @@ sealed interface Link permits HostLink, OverlayLink {
     /** Connects, with a timeout that applies in blocking mode, or 0 for none. */
     boolean connect(InetSocketAddress remote, int timeoutMillis) throws IOException;
 
+    /** Begins to connect without blocking, whatever the channel's mode is. Returns whether it is already connected. */
+    boolean beginConnect(InetSocketAddress remote) throws IOException;
+
     boolean finishConnect() throws IOException;
 
     boolean isConnected();

@@ -1,6 +1,7 @@
 package io.dunlin.nio.stream;
 
 import io.dunlin.nio.routing.ConnectRoute;
+import io.dunlin.nio.routing.PendingRoute;
 import io.dunlin.nio.routing.RecordedOptions;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.tcp.sockets.NonBlockingSocket;
@@ -11,7 +12,10 @@ import java.net.SocketAddress;
 import java.net.SocketOption;
 import java.nio.channels.AlreadyBoundException;
 import java.nio.channels.AlreadyConnectedException;
+import java.nio.channels.AsynchronousCloseException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ConnectionPendingException;
+import java.nio.channels.SelectionKey;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Binding an overlay address switches to an {@link OverlayLink}, but keeps the unused JDK channel.
  *   <li>Connecting chooses the network by the destination. If that is the other network, the options and the local port
  *       are carried over. The unused link is closed.
+ *   <li>If the route is not known yet, a blocking channel waits for it. A non-blocking one is pending, and the thread that decides
+ *       takes the previous step and begins the connection.
  * </ol>
  */
 final class NetworkChoice {
@@ -36,6 +42,14 @@ final class NetworkChoice {
     private volatile Link link;
     private volatile boolean isFinal;
     private volatile @Nullable InetSocketAddress reported;
+
+    /** The route that is awaited. It stays if the connection could not be begun in the background. */
+    private volatile @Nullable PendingRoute pending;
+
+    private volatile @Nullable IOException failure;
+
+    /** Whether the host has connected at once in the background, which its selector does not report. */
+    private volatile boolean signalsConnect;
 
     // Guarded by this object's monitor.
 
@@ -76,7 +90,12 @@ final class NetworkChoice {
     @Nullable
     InetSocketAddress remote() {
         InetSocketAddress actual = link.remote();
-        return actual == null || reported == null ? actual : reported;
+        return (actual == null && pending == null) || reported == null ? actual : reported;
+    }
+
+    /** Returns whether a connection attempt has not reached its link. */
+    boolean isPending() {
+        return pending != null;
     }
 
     boolean isFinal() {
@@ -90,7 +109,7 @@ final class NetworkChoice {
 
     synchronized void bind(@Nullable SocketAddress local) throws IOException {
         channel.requireOpen();
-        if (isFinal && !link.isConnected()) {
+        if (pending != null || (isFinal && !link.isConnected())) {
             throw new ConnectionPendingException();
         }
         if (link.local() != null) {
@@ -105,13 +124,102 @@ final class NetworkChoice {
                 address, Objects.requireNonNull(binding.local()).getPort());
     }
 
-    /** Makes the final choice for a destination, and returns the address to which the {@link #link} must connect. */
-    synchronized InetSocketAddress choose(InetSocketAddress remote) throws IOException {
+    /** Connects as {@link Link#connect} does, on the network that the destination chooses. */
+    boolean connect(InetSocketAddress remote, int timeoutMillis) throws IOException {
+        PendingRoute route = request(remote);
+        if (!route.isDone()) {
+            if (!channel.isBlocking()) {
+                route.whenDone(() -> beginInBackground(route));
+                return false;
+            }
+            await(route, timeoutMillis);
+        }
+        InetSocketAddress destination;
+        synchronized (this) {
+            destination = follow(route.get());
+            pending = null;
+        }
+        boolean isConnected = link.connect(destination, route.remaining(timeoutMillis));
+        attachHost();
+        return isConnected;
+    }
+
+    private synchronized PendingRoute request(InetSocketAddress remote) throws IOException {
         channel.requireOpen();
-        if (isFinal) {
+        if (isFinal || pending != null) {
             throw link.isConnected() ? new AlreadyConnectedException() : new ConnectionPendingException();
         }
-        ConnectRoute route = routing.connect(remote, bound);
+        PendingRoute route = routing.connect(remote, bound);
+        reported = remote;
+        pending = route;
+        return route;
+    }
+
+    private static void await(PendingRoute route, int timeoutMillis) throws IOException {
+        try {
+            route.await(timeoutMillis);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new ClosedByInterruptException();
+        }
+    }
+
+    /** An unconnected JDK channel is always selected, so it is attached only after the attempt has started. */
+    private void attachHost() {
+        if (link instanceof HostLink onHost) {
+            channel.readiness().attachHost(onHost.channel());
+        }
+    }
+
+    /** Runs at most once for a route, whichever thread comes first. */
+    private synchronized void beginInBackground(PendingRoute route) {
+        if (pending == null || failure != null) {
+            return;
+        }
+        try {
+            InetSocketAddress destination = follow(route.get());
+            signalsConnect = link.beginConnect(destination);
+            attachHost();
+            pending = null;
+        } catch (IOException e) {
+            failure = e;
+        } catch (RuntimeException e) {
+            failure = new IOException("cannot begin the connection", e);
+        }
+        if (failure != null || signalsConnect) {
+            channel.readiness().publish(SelectionKey.OP_CONNECT);
+        }
+    }
+
+    boolean finishConnect() throws IOException {
+        PendingRoute route = pending;
+        if (route != null) {
+            channel.requireOpen();
+            if (channel.isBlocking()) {
+                await(route, 0);
+            } else if (!route.isDone()) {
+                return false;
+            }
+            beginInBackground(route);
+            IOException failed = failure;
+            if (failed != null) {
+                throw failed;
+            }
+        }
+        if (signalsConnect) {
+            synchronized (this) {
+                signalsConnect = false;
+                channel.readiness().publish(0);
+            }
+        }
+        return link.finishConnect();
+    }
+
+    /** Makes the final choice, and returns the address to which the link must connect. The caller holds the monitor. */
+    private InetSocketAddress follow(ConnectRoute route) throws IOException {
+        if (!channel.isOpen()) {
+            throw new AsynchronousCloseException();
+        }
         HostLink onHost = host;
         if (onHost != null) {
             Link previous = link;
@@ -147,6 +255,15 @@ final class NetworkChoice {
         }
     }
 
+    <T> T getOption(SocketOption<T> option) throws IOException {
+        if (pending == null) {
+            return link.getOption(option);
+        }
+        synchronized (this) { // Another thread may be replacing the link.
+            return link.getOption(option);
+        }
+    }
+
     /** Passes the mode on to the JDK's channel. An {@link OverlayLink} reads the mode when an operation starts. */
     void configureBlocking(boolean isBlocking) throws IOException {
         synchronized (this) {
@@ -165,6 +282,10 @@ final class NetworkChoice {
         HostLink spare;
         synchronized (this) {
             spare = host;
+        }
+        PendingRoute route = pending;
+        if (route != null) {
+            route.cancel();
         }
         link.close();
         if (spare != null) {

@@ -62,11 +62,13 @@ final class OverlayLink implements Link {
 
     @Override
     public boolean connect(InetSocketAddress remote, int timeoutMillis) throws IOException {
-        if (!channel.isBlocking()) {
-            socket.connect(remote);
-            return false;
-        }
-        return awaitConnection(remote, timeoutMillis);
+        return channel.isBlocking() ? awaitConnection(remote, timeoutMillis) : beginConnect(remote);
+    }
+
+    @Override
+    public boolean beginConnect(InetSocketAddress remote) throws IOException {
+        socket.connect(remote);
+        return false;
     }
 
     @Override

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.dunlin.nio.routing.ListenerBinder;
 import io.dunlin.nio.routing.ListenerPorts;
+import io.dunlin.nio.routing.RecordedOptions;
 import io.dunlin.nio.routing.RefusedClient;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.select.BlockingRules;
@@ -45,7 +46,7 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
     private final @Nullable ProtocolFamily family;
     private final Readiness readiness;
     private final BlockingRules blocking;
-    private final NonBlockingListener overlay;
+
     private final ExtraOptions extras = new ExtraOptions();
     private final Set<SocketOption<?>> supportedOptions;
     private final ReentrantLock acceptLock = new ReentrantLock();
@@ -56,6 +57,10 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
     /** Null if the channel is on the overlay only. */
     private volatile @Nullable ServerSocketChannel host;
 
+    /** Null until it is needed, because an overlay with a shared address starts with the first bind. */
+    private volatile @Nullable NonBlockingListener overlay;
+
+    private final RecordedOptions options = new RecordedOptions();
     private volatile @Nullable InetSocketAddress local;
     private @Nullable ServerSocket view;
 
@@ -72,9 +77,9 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
         Addresses.requireInternet(family);
         this.routing = routing;
         this.family = family;
-        this.readiness = new Readiness(routing.sockets().callerRuns());
+        this.readiness = new Readiness(routing.callerRuns());
         this.blocking = new BlockingRules(this, readiness);
-        this.overlay = new NonBlockingListener(routing.sockets(), this::onOverlayChange);
+
         if (routing.hasHost()) {
             SelectorProvider jdk = routing.host();
             ServerSocketChannel opened =
@@ -82,7 +87,7 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
             this.host = opened;
             this.supportedOptions = opened.supportedOptions();
         } else {
-            this.supportedOptions = ExtraOptions.ofServer(overlay.supportedOptions());
+            this.supportedOptions = ExtraOptions.ofServer(overlay().supportedOptions());
         }
     }
 
@@ -91,9 +96,21 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
         return readiness;
     }
 
+    /** Returns the overlay's listener, and creates it if necessary. The caller holds the state lock. */
+    private NonBlockingListener overlay() throws IOException {
+        NonBlockingListener current = overlay;
+        if (current == null) {
+            current = new NonBlockingListener(routing.sockets(), this::onOverlayChange);
+            options.applyTo(current::setOption, current.supportedOptions()::contains);
+            overlay = current;
+        }
+        return current;
+    }
+
     private void onOverlayChange() {
-        isOverlayStopped = overlay.isStopped();
-        readiness.publish(overlay.hasPending() || isDead() ? OP_ACCEPT : 0);
+        NonBlockingListener listener = requireNonNull(overlay);
+        isOverlayStopped = listener.isStopped();
+        readiness.publish(listener.hasPending() || isDead() ? OP_ACCEPT : 0);
     }
 
     /** Returns whether no network is left on which a connection could arrive. */
@@ -140,12 +157,12 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
 
         @Override
         public int bindOverlay(InetSocketAddress wanted) throws IOException {
-            return overlay.listen(wanted, backlog);
+            return overlay().listen(wanted, backlog);
         }
 
         @Override
         public void unbindOverlay() throws IOException {
-            overlay.stop();
+            overlay().stop();
         }
 
         @Override
@@ -266,8 +283,8 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
             return null;
         }
         isHostNext = true;
-        var ofAccepted = new Readiness(routing.sockets().callerRuns());
-        NonBlockingSocket accepted = overlay.accept(ofAccepted::publish);
+        var ofAccepted = new Readiness(routing.callerRuns());
+        NonBlockingSocket accepted = requireNonNull(overlay).accept(ofAccepted::publish);
         return accepted == null ? null : new OverlaySocketChannel(provider(), routing, accepted, ofAccepted);
     }
 
@@ -288,9 +305,11 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
             if (onHost != null) {
                 onHost.setOption(option, value);
             }
-            if (overlay.supportedOptions().contains(option)) {
-                overlay.setOption(option, value);
-            } else {
+            options.put(option, value);
+            NonBlockingListener listener = overlay;
+            if (listener != null && listener.supportedOptions().contains(option)) {
+                listener.setOption(option, value);
+            } else if (ExtraOptions.contains(option)) {
                 extras.set(option, value);
             }
         }
@@ -306,7 +325,7 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
             if (onHost != null) {
                 return onHost.getOption(option);
             }
-            return overlay.supportedOptions().contains(option) ? overlay.getOption(option) : extras.get(option);
+            return overlay().supportedOptions().contains(option) ? overlay().getOption(option) : extras.get(option);
         }
     }
 
@@ -345,7 +364,10 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
         ServerSocketChannel onHost;
         synchronized (stateLock) {
             onHost = host;
-            overlay.stop();
+            NonBlockingListener listener = overlay;
+            if (listener != null) {
+                listener.stop();
+            }
         }
         try {
             readiness.close();

@@ -40,14 +40,14 @@ public final class OverlaySocketChannel extends SocketChannel implements Overlay
             throws IOException {
         super(provider);
         Addresses.requireInternet(family);
-        this.readiness = new Readiness(routing.sockets().callerRuns());
+        this.readiness = new Readiness(routing.callerRuns());
         this.choice = new NetworkChoice(this, routing, family);
     }
 
     /** Wraps a connection that was accepted on the host. */
     OverlaySocketChannel(SelectorProvider provider, SocketChannel accepted, Routing routing) {
         super(provider);
-        this.readiness = new Readiness(routing.sockets().callerRuns());
+        this.readiness = new Readiness(routing.callerRuns());
         this.choice = new NetworkChoice(this, new HostLink(accepted), routing);
         readiness.attachHost(accepted);
     }
@@ -112,14 +112,7 @@ public final class OverlaySocketChannel extends SocketChannel implements Overlay
 
     private boolean connect(InetSocketAddress address, int timeoutMillis) throws IOException {
         try {
-            InetSocketAddress destination = choice.choose(address);
-            Link chosen = link();
-            boolean isConnected = chosen.connect(destination, timeoutMillis);
-            // An unconnected JDK channel is always selected, so it is attached only after the attempt has started.
-            if (chosen instanceof HostLink onHost) {
-                readiness.attachHost(onHost.channel());
-            }
-            return isConnected;
+            return choice.connect(address, timeoutMillis);
         } catch (IOException e) {
             throw closeAfter(e);
         }
@@ -128,7 +121,7 @@ public final class OverlaySocketChannel extends SocketChannel implements Overlay
     @Override
     public boolean finishConnect() throws IOException {
         try {
-            return link().finishConnect();
+            return choice.finishConnect();
         } catch (IOException e) {
             throw closeAfter(e);
         }
@@ -141,7 +134,7 @@ public final class OverlaySocketChannel extends SocketChannel implements Overlay
 
     @Override
     public boolean isConnectionPending() {
-        return link().isConnectionPending();
+        return choice.isPending() ? isOpen() : link().isConnectionPending();
     }
 
     @Override
@@ -221,7 +214,7 @@ public final class OverlaySocketChannel extends SocketChannel implements Overlay
 
     @Override
     public <T> T getOption(SocketOption<T> option) throws IOException {
-        return link().getOption(option);
+        return choice.getOption(option);
     }
 
     @Override

@@ -9,6 +9,10 @@ import static org.objectweb.asm.Opcodes.POP;
 import static org.objectweb.asm.Opcodes.PUTSTATIC;
 
 import io.dunlin.agent.patch.bytecode.ClassFiles;
+import io.dunlin.agent.patch.bytecode.ClassPatch;
+import io.dunlin.agent.patch.bytecode.Hook;
+import io.dunlin.agent.patch.bytecode.Patch;
+import java.util.List;
 import org.objectweb.asm.MethodVisitor;
 
 /**
@@ -47,6 +51,28 @@ final class NativeTransport extends ClassFiles.Rewriter {
             throw new IllegalArgumentException("its static initializer sets no field of type Throwable");
         }
         return patched;
+    }
+
+    /** Returns a class file that only answers the questions about its availability as the {@link #hooks} say, and still works. */
+    static byte[] discourage(byte[] classFile, String hookClass) {
+        String type = "static " + ClassFiles.reader(classFile).getClassName().replace('/', '.');
+        return ClassPatch.apply(
+                classFile,
+                List.of(
+                        Patch.before(type + ".isAvailable()Z"),
+                        Patch.before(type + ".unavailabilityCause()Ljava/lang/Throwable;"),
+                        Patch.before(type + ".ensureAvailability()V")),
+                hookClass);
+    }
+
+    static List<Hook> hooks(NettyPatches.NativeUse use) {
+        return List.of(
+                _ -> use.isDiscouraged() ? false : null,
+                _ -> use.isDiscouraged() ? new UnsupportedOperationException(REASON) : null,
+                _ -> {
+                    use.onUse();
+                    return null;
+                });
     }
 
     @Override

@@ -24,16 +24,32 @@ public final class NettyPatches {
     /** This class is in {@code java.net}, because every module and every class loader, even in OSGi, can reach that. */
     private static final String HOOK_CLASS = "java/net/DunlinNettyHooks";
 
+    private static final String TRANSPORT_HOOK_CLASS = "java/net/DunlinTransportHooks";
+
     private final HookClass hookClass;
+
+    /** Lets a program use a native transport if it insists, while those that ask first are sent to NIO. Thread-safe. */
+    public interface NativeUse {
+        /** Returns whether the transports should claim to be unavailable. */
+        boolean isDiscouraged();
+
+        /** Notes that the program uses a native transport. */
+        void onUse();
+    }
 
     private NettyPatches(HookClass hookClass) {
         this.hookClass = hookClass;
     }
 
-    /** Starts to watch for Netty's classes. Can be called once in a JVM. */
-    public static NettyPatches install(Instrumentation instrumentation, JavaBase javaBase) {
+    /** Starts to watch for Netty's classes. Can be called once in a JVM. Without a {@link NativeUse}, native transports fail. */
+    public static NettyPatches install(
+            Instrumentation instrumentation, JavaBase javaBase, @Nullable NativeUse nativeUse) {
+        if (nativeUse != null) {
+            HookClass.define(javaBase, InetAddress.class, TRANSPORT_HOOK_CLASS)
+                    .connect(NativeTransport.hooks(nativeUse));
+        }
         HookClass hookClass = HookClass.define(javaBase, InetAddress.class, HOOK_CLASS);
-        Transformer transformer = new Transformer(Console::warn);
+        Transformer transformer = new Transformer(Console::warn, nativeUse != null);
         // This also loads the classes that the transformer needs for every class, which it could not do safely itself.
         for (Class<?> loaded : instrumentation.getAllLoadedClasses()) {
             if (isTarget(loaded.getClassLoader(), loaded.getName().replace('.', '/'))) {
@@ -65,7 +81,10 @@ public final class NettyPatches {
     static final class Transformer implements ClassFileTransformer {
         private final Consumer<String> warnings;
 
-        Transformer(Consumer<String> warnings) {
+        private final boolean allowsNative;
+
+        Transformer(Consumer<String> warnings, boolean allowsNative) {
+            this.allowsNative = allowsNative;
             this.warnings = warnings;
         }
 
@@ -81,7 +100,12 @@ public final class NettyPatches {
             }
             boolean isTransport = NativeTransport.matches(name);
             try {
-                return isTransport ? NativeTransport.patch(classFile) : DnsClient.patch(classFile, HOOK_CLASS);
+                if (!isTransport) {
+                    return DnsClient.patch(classFile, HOOK_CLASS);
+                }
+                return allowsNative
+                        ? NativeTransport.discourage(classFile, TRANSPORT_HOOK_CLASS)
+                        : NativeTransport.patch(classFile);
             } catch (RuntimeException | LinkageError e) {
                 warnings.accept(
                         ClassPatch.describe(name.replace('/', '.'), e)

@@ -46,6 +46,7 @@ class NettyPatchesTest {
     private byte @Nullable [] loadEmptyClass(ClassLoader loader, String name) {
         var empty = new ClassWriter(0);
         empty.visit(Opcodes.V17, 0, name, null, "java/lang/Object", null);
-        return new NettyPatches.Transformer(warnings::add).transform(loader, name, null, null, empty.toByteArray());
+        return new NettyPatches.Transformer(warnings::add, false)
+                .transform(loader, name, null, null, empty.toByteArray());
     }
 }

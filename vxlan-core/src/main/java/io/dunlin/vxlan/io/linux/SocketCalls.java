@@ -68,7 +68,15 @@ final class SocketCalls {
     private static final LibcFunction SETSOCKOPT = LibcFunction.named("setsockopt");
     private static final LibcFunction SEND = LibcFunction.named("send");
     private static final LibcFunction RECV = LibcFunction.named("recv");
-    private static final LibcFunction SENDMMSG = LibcFunction.named("sendmmsg");
+
+    /** The number of the system call, or 0 if it is not known. On 64-bit machines, musl's function is a loop of single calls. */
+    private static final long SYS_SENDMMSG = switch (System.getProperty("os.arch", "")) {
+        case "amd64" -> 307;
+        case "aarch64" -> 269;
+        default -> 0;
+    };
+
+    private static final LibcFunction SENDMMSG = LibcFunction.named(SYS_SENDMMSG == 0 ? "sendmmsg" : "syscall");
     private static final LibcFunction RECVMMSG = LibcFunction.named("recvmmsg");
 
     private static final long NO_TIMEOUT = 0;
@@ -172,7 +180,9 @@ final class SocketCalls {
      * @param messages the address of {@code count} mmsghdr structures, as stored by {@link MessageArray}
      */
     static int sendmmsg(CallState state, int socket, long messages, int count, int flags) {
-        return SENDMMSG.callOnHotPath(state, socket, messages, count, flags, 0);
+        return SYS_SENDMMSG == 0
+                ? SENDMMSG.callOnHotPath(state, socket, messages, count, flags, 0)
+                : SENDMMSG.callOnHotPath(state, SYS_SENDMMSG, socket, messages, count, flags);
     }
 
     /** Calls recvmmsg without a timeout, because that parameter does not work as documented (recvmmsg(2), "Bugs"). */
