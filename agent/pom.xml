@@ -98,6 +98,7 @@
             <id>default-compile</id>
             <configuration>
               <excludes>
+                <exclude>io/dunlin/agent/Exec.java</exclude>
                 <exclude>io/dunlin/agent/Premain.java</exclude>
               </excludes>
             </configuration>
@@ -114,6 +115,7 @@
               <proc>none</proc>
               <useIncrementalCompilation>false</useIncrementalCompilation>
               <includes>
+                <include>io/dunlin/agent/Exec.java</include>
                 <include>io/dunlin/agent/Premain.java</include>
               </includes>
               <compilerArgs combine.self="override">

@@ -92,12 +92,12 @@ public final class AgentClassLoader extends ClassLoader {
 
     /** Loads the agent, runs its launcher, and connects {@link AgentCaller} to the node. */
     @SuppressWarnings("unchecked") // the launcher's declared return type
-    public static void launch(String options, Instrumentation instrumentation) throws Throwable {
+    public static void launch(String options, Instrumentation instrumentation, boolean isFromExec) throws Throwable {
         AgentClassLoader loader = instance();
         try {
             Object callers = loader.loadClass("io.dunlin.agent.launch.Launcher")
-                    .getMethod("launch", String.class, Instrumentation.class, Path.class)
-                    .invoke(null, options, instrumentation, loader.directory());
+                    .getMethod("launch", String.class, Instrumentation.class, Path.class, boolean.class)
+                    .invoke(null, options, instrumentation, loader.directory(), isFromExec);
             AgentCaller.install(
                     (BiFunction<InetSocketAddress, InetSocketAddress, Optional<Map<String, Object>>>) callers);
         } catch (InvocationTargetException e) {

@@ -19,6 +19,7 @@ public final class Premain {
     private static final int FAILED = 1;
     private static final int BAD_INPUT = 2;
 
+    private static final File PROC = new File("/proc");
     private static final String AGENT_FLAG = "-javaagent:";
 
     /** Begins the options of the agent that the label {@code dunlin/encryption} adds. */
@@ -44,6 +45,11 @@ public final class Premain {
             stepAside("the JVM has a security manager");
             return;
         }
+        boolean isFromExec = options.startsWith(LABEL) && Exec.hasStartedThis(PROC);
+        if (isPermissive && isFromExec && !mayBeTool() && Exec.findsMember(PROC)) {
+            stepAside("another program of this pod, such as its first JVM, has port 7948");
+            return;
+        }
         if (isInherited() && (isTool() || isOwnCommand())) {
             return;
         }
@@ -60,7 +66,7 @@ public final class Premain {
             giveWay(isPermissive);
         } else if (FIRST_OPTIONS.isEmpty()) {
             FIRST_OPTIONS.add(options);
-            launch(options, instrumentation);
+            launch(options, instrumentation, isFromExec);
         } else if (FIRST_OPTIONS.contains(options)) {
             if (!options.startsWith(LABEL)) { // A strict pod has the flag in two variables on purpose.
                 System.err.println("dunlin: warning: the agent is given twice with the same options, and starts once");
@@ -147,11 +153,11 @@ public final class Premain {
         }
     }
 
-    private static void launch(String options, Instrumentation instrumentation) {
+    private static void launch(String options, Instrumentation instrumentation, boolean isFromExec) {
         try {
             Class.forName("io.dunlin.agent.AgentClassLoader")
-                    .getMethod("launch", String.class, Instrumentation.class)
-                    .invoke(null, options, instrumentation);
+                    .getMethod("launch", String.class, Instrumentation.class, boolean.class)
+                    .invoke(null, options, instrumentation, isFromExec);
         } catch (InvocationTargetException e) {
             exit(FAILED, "the agent cannot start: " + e.getCause());
         } catch (ReflectiveOperationException | LinkageError e) {
@@ -163,6 +169,12 @@ public final class Premain {
     private static boolean isInherited() {
         return (System.getenv("JAVA_TOOL_OPTIONS") + System.getenv("JDK_JAVA_OPTIONS") + System.getenv("_JAVA_OPTIONS"))
                 .contains(AGENT_FLAG);
+    }
+
+    /** Returns whether the slower checks must decide, so that a tool such as {@code status} prints no warning. */
+    private static boolean mayBeTool() {
+        String command = System.getProperty("sun.java.command", "");
+        return command.isEmpty() || command.contains("dunlin-agent") || System.getProperty("jdk.module.main") != null;
     }
 
     private static boolean isTool() {

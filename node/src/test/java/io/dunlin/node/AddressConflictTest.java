@@ -280,7 +280,7 @@ class AddressConflictTest {
         await(() -> nodes.get(1).pools().networks().getFirst().owner().equals("n1"));
         nodes.getFirst().close();
 
-        Endpoint endpoint = daemon.attach(EndpointSpec.named("db1").inMemory());
+        Endpoint endpoint = attachWhenAnswered(daemon, "db1");
 
         assertThat(daemon.service(ServiceSpec.named("db")).vips()).hasSize(1).doesNotContain(address(endpoint));
     }
@@ -289,11 +289,11 @@ class AddressConflictTest {
     void anAddressThatBothSidesOfAPartitionAllocateIsAProblemUntilItsEndpointIsDetached() throws Exception {
         OverlayNetwork creator = start(false, SUBNET, NodeOptions.DEFAULT);
         OverlayNetwork successor = start(false, SUBNET, NodeOptions.DEFAULT);
-        awaitRoute(creator, successor.attach(EndpointSpec.named("early").inMemory()));
+        awaitRoute(creator, attachWhenAnswered(successor, "early"));
 
         cutOff.add(nodes.getFirst().dataPath().toInetAddress());
         await(() -> nodes.getLast().health().problems().toString().contains("n1"));
-        Endpoint late = successor.attach(EndpointSpec.named("late").inMemory());
+        Endpoint late = attachWhenAnswered(successor, "late");
         Endpoint duplicate = creator.attach(EndpointSpec.named("e0").inMemory());
         for (int i = 1; !address(duplicate).equals(address(late)); i++) {
             duplicate = creator.attach(EndpointSpec.named("e" + i).inMemory());
@@ -379,6 +379,17 @@ class AddressConflictTest {
                 .filter(problem -> problem.kind().equals(Problem.FATAL))
                 .map(Problem::detail)
                 .collect(Collectors.joining());
+    }
+
+    /** The short patience that speeds up a takeover is also each request's timeout, which a busy machine can exceed. */
+    private static Endpoint attachWhenAnswered(OverlayNetwork network, String name) throws IOException {
+        while (true) {
+            try {
+                return network.attach(EndpointSpec.named(name).inMemory());
+            } catch (AllocationTimeoutException _) {
+                // The test's own timeout ends this if the owner never answers.
+            }
+        }
     }
 
     private OverlayNetwork start(boolean isCutOff) throws IOException {

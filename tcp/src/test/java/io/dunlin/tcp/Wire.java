@@ -79,4 +79,13 @@ final class Wire {
         server.tick(now);
         settle();
     }
+
+    /** Advances the time while the server is paused, and loses what the client sends meanwhile. */
+    void pauseServer(long nanos) {
+        for (long end = now + nanos; now < end; ) {
+            now = Math.min(end, client.due());
+            client.tick(now);
+            toServer.first = toServer.end;
+        }
+    }
 }

@@ -43,7 +43,14 @@ public final class ClusterView {
             byAddress.put(pod.address(), pod);
         }
         services.forEach((address, port) -> names.put(address.getAddress(), "service " + port.name()));
-        return new ClusterView(byAddress, new HashMap<>(services), names, Map.of());
+        var strictPorts = new HashMap<InetSocketAddress, String>();
+        services.forEach((address, port) -> {
+            if (port.members().stream().anyMatch(Pod::isStrict)) {
+                strictPorts.put(address, port.name());
+                strictPorts.put(new InetSocketAddress(address.getAddress(), UDP), port.name());
+            }
+        });
+        return new ClusterView(byAddress, new HashMap<>(services), names, strictPorts);
     }
 
     /** Returns the member at an address. If the address was reused, that is the pod that is not terminating. */

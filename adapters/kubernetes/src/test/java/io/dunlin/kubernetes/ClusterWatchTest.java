@@ -39,13 +39,15 @@ class ClusterWatchTest {
     private final BlockingQueue<ClusterView> views = new LinkedBlockingQueue<>();
 
     private ClusterWatch start(MockApiServer server, String... namespaces) {
-        return ClusterWatch.start(
+        var watch = ClusterWatch.start(
                 supervisor,
                 server.access(),
                 List.of(namespaces),
                 "uid-self",
                 directory.resolve("view.json"),
                 views::add);
+        watch.beginSaving();
+        return watch;
     }
 
     private static List<Thread> threads() {

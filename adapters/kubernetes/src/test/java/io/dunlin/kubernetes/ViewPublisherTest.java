@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.kubernetes.client.ApiFailure;
 import io.dunlin.kubernetes.client.Store;
+import io.dunlin.kubernetes.mock.Json;
 import io.dunlin.kubernetes.objects.ApiObject;
 import io.dunlin.kubernetes.objects.LimitException;
 import io.dunlin.kubernetes.objects.Port;
@@ -40,7 +41,7 @@ class ViewPublisherTest {
             Resource.Kind.SLICES,
             List.of(
                     slice("web-1", "web", HTTP, pod("a", "10.1.0.1")),
-                    slice("strict-1", Members.STRICT, "", pod("a", "10.1.0.1"))));
+                    slice("members-1", Members.PERMISSIVE, "", pod("a", "10.1.0.1"))));
 
     @TempDir
     Path directory;
@@ -56,6 +57,10 @@ class ViewPublisherTest {
         Consumer<ClusterView> listener = views::add;
         final ViewPublisher publisher =
                 new ViewPublisher(state, "uid-self", file(), view -> listener.accept(view), now);
+
+        Container() {
+            publisher.beginSaving();
+        }
 
         Container listed() throws LimitException {
             list(services, SERVICES);
@@ -108,6 +113,9 @@ class ViewPublisherTest {
         assertThat(container.views).isEmpty();
 
         container.fail(container.slices, UNAVAILABLE);
+        assertThat(container.hasFirstView()).as("after one failure").isFalse();
+        now += ClusterState.FIRST_PATIENCE.toNanos();
+        container.fail(container.slices, UNAVAILABLE);
         assertThat(container.hasFirstView()).isTrue();
         assertThat(container.views).isEmpty();
 
@@ -138,6 +146,7 @@ class ViewPublisherTest {
 
         assertThat(container.views).hasSize(1);
         assertThat(container.state.problems()).contains("UNAVAILABLE");
+        assertThat(container.state.staleness()).contains(Duration.ofHours(1));
     }
 
     @Test
@@ -175,7 +184,14 @@ class ViewPublisherTest {
         var container = new Container().listed();
         int ports = (int) (ApiObject.MAX_TOTAL_BYTES * 6 / 10 / 300);
         var large = new Service(
-                "large", List.of(), Collections.nCopies(ports, new Port("p".repeat(228), 1)), false, 0, false);
+                "large",
+                List.of(),
+                List.of(),
+                List.of(),
+                Collections.nCopies(ports, new Port("p".repeat(228), 1)),
+                false,
+                0,
+                false);
         container.services.put(large);
         container.services.beginList();
         container.services.addToList(large); // It replaces itself, so it fits.
@@ -227,6 +243,8 @@ class ViewPublisherTest {
     void aDamagedFileIsAProblemUntilItIsReplaced() throws Exception {
         Files.writeString(file(), "{\"version\":2}");
         var container = new Container().offline();
+        now += ClusterState.FIRST_PATIENCE.toNanos();
+        container.offline();
 
         assertThat(container.hasFirstView()).isTrue();
         assertThat(container.publisher.problems())
@@ -269,5 +287,48 @@ class ViewPublisherTest {
 
         assertThat(container.listed().hasFirstView()).isTrue();
         assertThat(container.publisher.problems()).singleElement().asString().contains("IllegalStateException: full");
+    }
+
+    @Test
+    void aServiceWithAStrictPodIsNeverWithdrawn() throws Exception {
+        var container = new Container().listed();
+        container.slices.put(parse(
+                        Resource.Kind.SLICES, List.of(slice("strict-1", Members.STRICT, "", pod("a", "10.1.0.1"))))
+                .getFirst());
+        container.fail(container.slices, REFUSED);
+        pass(30);
+        container.fail(container.slices, REFUSED);
+
+        assertThat(container.hasWeb()).isTrue();
+    }
+
+    @Test
+    void theOtherAddressesOfAStrictPodsServiceAreClaimedEvenAfterARestart() throws Exception {
+        var container = new Container();
+        container.list(
+                container.services,
+                parse(
+                        Resource.Kind.SERVICES,
+                        List.of(
+                                Json.object(
+                                        "'metadata':{'name':'web'}",
+                                        "'spec':{'clusterIPs':['10.96.0.1'],'externalIPs':['192.0.2.1'],'ports':[{'name':'http','port':80}]}",
+                                        "'status':{'loadBalancer':{'ingress':[{'ip':'192.0.2.2'},{'ip':'192.0.2.3','ipMode':'Proxy'},{'hostname':'a'}]}}"))));
+        container.list(
+                container.slices,
+                parse(
+                        Resource.Kind.SLICES,
+                        List.of(
+                                slice("by-hand", "web", HTTP, Json.object("'addresses':['10.1.0.1']")),
+                                slice("strict-1", Members.STRICT, "", pod("a", "10.1.0.1")))));
+        ClusterView view = new Container().offline().publisher.view();
+
+        assertThat(view).isEqualTo(container.publisher.view());
+        for (String address : List.of("10.96.0.1", "192.0.2.1", "192.0.2.2", "192.0.2.3")) {
+            assertThat(view.strictService(at(address, 80))).contains("web.shop");
+            assertThat(view.strictService(at(address, 81))).isEmpty();
+            assertThat(view.strictReceiver(ViewBuilderTest.ip(address))).isPresent();
+            assertThat(view.service(at(address, 80)).isPresent()).isEqualTo(!address.equals("192.0.2.3"));
+        }
     }
 }

@@ -61,13 +61,14 @@ public final class Launcher {
      * Returns the {@link CallerLookup} when the application can start. Otherwise, prints one message and exits.
      *
      * @param directory where the agent's jar is
+     * @param isFromExec whether a pod's JVM does not descend from its container's first process
      */
     public static BiFunction<InetSocketAddress, InetSocketAddress, Optional<Map<String, Object>>> launch(
-            String flag, Instrumentation instrumentation, Path directory) {
+            String flag, Instrumentation instrumentation, Path directory, boolean isFromExec) {
         PremainExit.install(instrumentation);
         try {
             if (PodOptions.isRequested(flag)) {
-                return PodLauncher.launch(flag, instrumentation, directory);
+                return PodLauncher.launch(flag, instrumentation, directory, isFromExec);
             }
             Set<String> properties = System.getProperties().stringPropertyNames();
             var launcher = new Launcher(instrumentation);

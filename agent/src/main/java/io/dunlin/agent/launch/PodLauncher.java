@@ -30,11 +30,13 @@ import java.util.function.BiFunction;
  *   <li>A permissive JVM that is known not to become the member steps aside before anything is patched.
  *   <li>Otherwise the JDK is patched. The sockets stay the kernel's until one claims the {@link PodMembership}.
  *   <li>A JVM that is likely to become the member loads the node before {@code main}, so that the program's timeouts do not
- *       include that. A probe beside a server does not.
+ *       include that. A script's JVM, which may be a launcher, loads it beside {@code main}, and its first socket waits
+ *       for the rest. A probe beside a server loads nothing.
  *   <li>Before the application's shutdown hooks, the member drains. After them, it delivers the remaining data and stops.
  * </ol>
  */
 final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddress, Optional<Map<String, Object>>> {
+
     private final PodOptions options;
     private final Instrumentation instrumentation;
     private final Path directory;
@@ -64,7 +66,8 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
      * @param directory the directory of the agent's jar, which is the pod's writable volume
      */
     static BiFunction<InetSocketAddress, InetSocketAddress, Optional<Map<String, Object>>> launch(
-            String flag, Instrumentation instrumentation, Path directory) throws InterruptedException {
+            String flag, Instrumentation instrumentation, Path directory, boolean isFromExec)
+            throws InterruptedException {
         JvmRoster roster = JvmRoster.open(directory);
         boolean hasMember = false;
         boolean hasServer = false;
@@ -72,22 +75,16 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
             hasMember |= other.role() == JvmRoster.Role.MEMBER;
             hasServer |= other.role() != JvmRoster.Role.ASIDE;
         }
-        boolean isVisitor = hasServer && PodProcess.isFromExec(Path.of("/proc"));
-        // The rest of this method would take longer than many a probe.
-        if (isVisitor && hasMember && flag.equals(PodOptions.PERMISSIVE)) {
-            PodMembership.announce(roster, PodMember.PORT_IS_TAKEN);
-            return (_, _) -> Optional.empty();
-        }
         PodOptions options =
                 PodOptions.parse(flag, System.getenv(), System.getProperties().stringPropertyNames());
         Console.setLevel(options.log());
         options.warnings().forEach(Console::warn);
         var launcher = new PodLauncher(options, instrumentation, directory, roster);
-        launcher.install(!isVisitor && !hasMember);
+        launcher.install(!hasMember && !(hasServer && isFromExec), isFromExec);
         return launcher;
     }
 
-    private void install(boolean loadsEarly) throws InterruptedException {
+    private void install(boolean loadsEarly, boolean isFromExec) throws InterruptedException {
         try {
             roster.enter(JvmRoster.Role.CANDIDATE, "");
             Optional<String> obstacle =
@@ -100,6 +97,9 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
             patch(loadsEarly);
             if (loadsEarly) {
                 membership.loadEarly();
+                if (isFromExec || !PodProcess.isChildOfShell(Path.of("/proc"))) {
+                    membership.awaitLoading();
+                }
             }
         } catch (IOException | ExecutionException | ReflectiveOperationException | RuntimeException | LinkageError e) {
             membership.stepAside(e);
@@ -142,6 +142,7 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
     }
 
     private Optional<Overlay> overlay() {
+        membership.awaitLoading();
         try {
             return membership.hasSteppedAside()
                     ? Optional.empty()

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -39,6 +40,7 @@ final class PodMembership implements Membership {
     private final Thread starter;
 
     private volatile @Nullable PodCandidate candidate;
+    private volatile Future<Boolean> loading = CompletableFuture.completedFuture(true);
     private volatile boolean hasSteppedAside;
 
     PodMembership(boolean isStrict, JvmRoster roster, AgentThreads threads, Callable<PodCandidate> candidates) {
@@ -54,35 +56,43 @@ final class PodMembership implements Membership {
         });
     }
 
-    /** Prepares the start, and returns when little is left for the first socket to do. */
-    void loadEarly() throws InterruptedException {
-        try {
-            threads.submit("dunlin-start", () -> {
-                        PodCandidate created = candidates.call();
-                        candidate = created;
-                        created.loadEarly();
-                        return created;
-                    })
-                    .get();
-        } catch (ExecutionException e) {
-            // A strict JVM that never uses the network may continue. Any other meets the same failure again.
-            if (!isStrict) {
-                stepAside(e);
+    /** Begins to prepare the start, so that little is left for the first socket to do. */
+    void loadEarly() {
+        loading = threads.submit("dunlin-start", () -> {
+            try {
+                PodCandidate created = candidates.call();
+                candidate = created;
+                created.loadEarly();
+            } catch (IOException | RuntimeException | LinkageError e) {
+                // A strict JVM that never uses the network may continue. Any other meets the same failure again.
+                if (!isStrict) {
+                    stepAside(e);
+                }
             }
-        }
+            return true;
+        });
     }
 
-    private PodMember start() throws Exception {
+    /** Waits for {@link #loadEarly}, if that has been called. */
+    void awaitLoading() {
+        await(loading);
+    }
+
+    private boolean start() throws Exception {
+        awaitLoading();
+        if (outcome.isDone()) {
+            return false;
+        }
         PodCandidate early = candidate;
         PodMember started = PodMember.start(early == null ? candidates.call() : early);
         if (!outcome.complete(Optional.of(started))) {
             started.close(); // The JVM has stepped aside meanwhile.
-            return started;
+            return false;
         }
         Console.notice(started.summary());
         started.onFatal(fault -> onFatal(started, fault));
         NativeHeap.link().ifPresent(heap -> heap.trimAfterStart(threads));
-        return started;
+        return true;
     }
 
     @Override
@@ -99,20 +109,27 @@ final class PodMembership implements Membership {
     @Override
     public Optional<PodMember> await() {
         claim();
+        await(outcome);
+        return member();
+    }
+
+    /** An interrupt stays set, and does not end the wait. */
+    private void await(Future<?> step) {
         boolean isInterrupted = false;
-        while (!outcome.isDone()) {
+        while (!step.isDone() && !outcome.isDone()) {
             try {
-                var _ = outcome.get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                var _ = step.get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             } catch (InterruptedException _) {
                 isInterrupted = true;
-            } catch (TimeoutException | ExecutionException _) {
+            } catch (ExecutionException e) {
+                stepAside(e);
+            } catch (TimeoutException _) {
                 stepAside("the node did not start within " + START_TIMEOUT.toSeconds() + " s");
             }
         }
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
-        return member();
     }
 
     @Override
@@ -149,6 +166,10 @@ final class PodMembership implements Membership {
 
     /** Steps aside, and also stops a member that has started, because its threads could not work in a sandbox. */
     void withdraw(String cause) {
+        awaitLoading();
+        if (isClaimed.get()) {
+            await(outcome);
+        }
         stepAside(cause);
         member().ifPresent(started ->
                 threads.runBounded("stopping the node", () -> stop(started), AgentThreads.STOP_TIMEOUT));
@@ -184,18 +205,13 @@ final class PodMembership implements Membership {
         }
         hasSteppedAside = true;
         try {
-            announce(roster, cause);
+            roster.enter(JvmRoster.Role.ASIDE, cause);
+            Console.warn("the agent steps aside, so this JVM's traffic is not encrypted: " + cause);
         } finally {
             PodCandidate unused = candidate;
             if (outcome.complete(Optional.empty()) && unused != null) {
                 unused.close();
             }
         }
-    }
-
-    /** Tells the log and the pod's status that this JVM has stepped aside. */
-    static void announce(JvmRoster roster, String cause) {
-        roster.enter(JvmRoster.Role.ASIDE, cause);
-        Console.warn("the agent steps aside, so this JVM's traffic is not encrypted: " + cause);
     }
 }

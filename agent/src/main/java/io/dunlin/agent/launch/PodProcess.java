@@ -9,29 +9,22 @@ import java.util.Optional;
 
 /** What can be seen before {@code main} of how a pod's JVM was started. */
 final class PodProcess {
-    private static final int MAX_ANCESTORS = 64;
-
     private PodProcess() {}
 
-    /**
-     * Returns whether this JVM comes from {@code exec}, as probes and hooks do, because it does not descend from the container's
-     * first process.
-     */
-    static boolean isFromExec(Path proc) {
-        String process = "self";
+    /** Returns whether a shell is waiting for this JVM, given the path of {@code /proc}. */
+    static boolean isChildOfShell(Path proc) {
         try {
-            for (int i = 0; i < MAX_ANCESTORS; i++) {
-                String stat = Files.readString(proc.resolve(process).resolve("stat"), StandardCharsets.ISO_8859_1);
-                // The state and the parent follow the command's name, which may contain anything.
-                process = stat.substring(stat.lastIndexOf(')') + 2).split(" ", 3)[1];
-                if (process.equals("0")) {
-                    return !stat.startsWith("1 ");
-                }
-            }
+            String stat = Files.readString(proc.resolve("self/stat"), StandardCharsets.ISO_8859_1);
+            String parent = stat.substring(stat.lastIndexOf(") ") + 2).split(" ", 3)[1];
+            // A script's process has the name of its file, so only the executable tells.
+            return !parent.equals("0")
+                    && Files.readSymbolicLink(proc.resolve(parent).resolve("exe"))
+                            .toString()
+                            .matches(".*/((ba|da|a|z|k)?sh|busybox)");
         } catch (IOException e) {
-            Console.log(Console.Level.DEBUG, "cannot read the ancestors of this process", e);
+            Console.log(Console.Level.DEBUG, "cannot read the parent of this process", e);
+            return false;
         }
-        return false;
     }
 
     /** Returns the sandbox that the JVM's options announce, and that {@code main} will enable. */

@@ -44,9 +44,6 @@ public record PodOptions(
     /** Begins the flag of this mode. There is no such variable, so that no existing JVM changes its mode by accident. */
     private static final String PREFIX = "kubernetes=";
 
-    /** The flag that the label gives a permissive pod. */
-    public static final String PERMISSIVE = PREFIX + "permissive";
-
     private static final String POD_IP = "DUNLIN_POD_IP";
     private static final String NODE_IP = "DUNLIN_NODE_IP";
     private static final String DIRECTORY = "DUNLIN_POD_DIRECTORY";

@@ -1,6 +1,5 @@
 package io.dunlin.agent.patch;
 
-
 import io.dunlin.agent.patch.bytecode.Hook;
 import io.dunlin.agent.patch.bytecode.JavaBase;
 import io.dunlin.agent.patch.bytecode.Patch;

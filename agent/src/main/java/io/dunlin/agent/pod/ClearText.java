@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClearText {
     private static final int MAX_TARGETS = 1024;
+    private static final int FIRST_EPHEMERAL_PORT = 32_768;
     private static final String NOT_ROUTED = "it did not use the overlay";
     private static final String NATIVE = "this JVM has a socket that bypasses the agent";
     private static final String NO_JVM = "another program of this pod has the socket";
@@ -138,15 +139,22 @@ final class ClearText {
             }
             List<InetSocketAddress> ends = List.of(row.local(), row.remote());
             current.add(ends);
-            Owner listener = listeners.get(row.local().getPort());
+            Owner owner = owners.getOrDefault(row.inode(), Owner.OTHER);
+            Owner listener = listeners.getOrDefault(row.local().getPort(), hasLostListener(row) ? owner : null);
             if (listener != null) {
                 reviewClient(row, listener, guarded, !reviewed.contains(ends));
             } else if (row.inode() != 0) {
-                reviewCall(
-                        row.remote(), owners.getOrDefault(row.inode(), Owner.OTHER), served, !reviewed.contains(ends));
+                reviewCall(row.remote(), owner, served, !reviewed.contains(ends));
             }
         }
         reviewed = current;
+    }
+
+    /** The table does not say which end has connected, so after the listener has closed, only the ports tell. */
+    private static boolean hasLostListener(Row row) {
+        return row.inode() != 0
+                && row.local().getPort() < FIRST_EPHEMERAL_PORT
+                && row.remote().getPort() >= FIRST_EPHEMERAL_PORT;
     }
 
     private boolean isWithinPod(Row row) {

@@ -58,9 +58,6 @@ public final class PodMember implements Closeable {
     /** The TCP and UDP port between members. Calico drops the pods' datagrams to VXLAN's. */
     private static final int PORT = 7948;
 
-    /** Why a further JVM of a permissive pod steps aside. */
-    public static final String PORT_IS_TAKEN = "another program of this pod, such as its first JVM, has port " + PORT;
-
     /** The TCP port of bulk links. */
     private static final int LINK_PORT = 4789;
 
@@ -193,7 +190,7 @@ public final class PodMember implements Closeable {
             return Optional.of(listener);
         } catch (BindException e) {
             if (!options.isStrict()) {
-                throw new IOException(PORT_IS_TAKEN, e);
+                throw new IOException("another program of this pod, such as its first JVM, has port " + PORT, e);
             }
             return Optional.empty();
         }

@@ -2,6 +2,8 @@ package io.dunlin.agent.pod;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -27,6 +29,8 @@ final class SocketOwners {
         ASIDE,
         OTHER
     }
+
+    private static final Owner UNLISTED = new Owner(Kind.ASIDE, "only the first JVM can be the member");
 
     private final Path self;
     private final Map<Long, Owner> known = new HashMap<>();
@@ -55,10 +59,32 @@ final class SocketOwners {
                 }
             }
         }
+        if (!unknown.isEmpty()) {
+            assignToUnlistedJvms(unknown, jvms);
+        }
         for (Long inode : unknown) {
             known.put(inode, rest);
         }
         return known;
+    }
+
+    /** A probe has no time to enter the roster, and an old Java cannot. */
+    private void assignToUnlistedJvms(Set<Long> unknown, List<JvmRoster.Entry> listed) throws IOException {
+        try (DirectoryStream<Path> processes = Files.newDirectoryStream(self.resolveSibling(""), "[0-9]*")) {
+            for (Path process : processes) {
+                if (isJvm(process) && listed.stream().noneMatch(jvm -> process.equals(jvm.process()))) {
+                    var _ = assign(unknown, process, UNLISTED);
+                }
+            }
+        }
+    }
+
+    private static boolean isJvm(Path process) {
+        try {
+            return Files.readSymbolicLink(process.resolve("exe")).endsWith("java");
+        } catch (IOException _) {
+            return false; // It has exited, or belongs to another user.
+        }
     }
 
     private boolean assign(Set<Long> unknown, Path process, Owner owner) throws IOException {

@@ -58,7 +58,7 @@ final class SocketTable {
             for (String line = lines.readLine(); line != null && rows.size() < limit; line = lines.readLine()) {
                 try {
                     parse(line, rows);
-                } catch (RuntimeException e) {
+                } catch (IOException | RuntimeException e) {
                     throw new IOException(file + " has an unknown format", e);
                 }
             }

@@ -61,4 +61,18 @@ class PodOptionsTest {
         assertThatThrownBy(() -> PodOptions.parse("kubernetes=strict", Map.of("DUNLIN_ALOW_FROM", "client"), Set.of()))
                 .hasMessageContaining("did you mean DUNLIN_ALLOW_FROM?");
     }
+
+    private static PodOptions parse(String variable, String value) {
+        return PodOptions.parse("kubernetes=strict", Map.of(variable, value), Set.of());
+    }
+
+    @Test
+    void commasAndAnySpaceSeparateProbesAndPorts() {
+        assertThat(parse("DUNLIN_PROBE", "8080/a,8080/b, 81/c\u00a082/").probes())
+                .containsOnly("8080/a", "8080/b", "8080/a,8080/b", "81/c", "82/");
+        assertThat(parse("DUNLIN_UNENCRYPTED_PORT", "80, 90-92").acknowledgedPorts())
+                .containsOnly(80, 90, 91, 92);
+        assertThatThrownBy(() -> parse("DUNLIN_PROBE", "80800/a")).hasMessageContaining("DUNLIN_PROBE: invalid port");
+        assertThatThrownBy(() -> parse("DUNLIN_UNENCRYPTED_PORT", "92-90")).isInstanceOf(BadInput.class);
+    }
 }

@@ -73,7 +73,12 @@ class PodExplainerTest implements Dispatcher.Agents {
     }
 
     @Override
-    public Answer ask(Pod pod, int port) {
+    public Answer ask(Pod pod, int port, long since) {
+        return peek(pod, port);
+    }
+
+    @Override
+    public Answer peek(Pod pod, int port) {
         return pod.equals(GOOD)
                 ? new Answer.Served(pod.uid(), false)
                 : new Answer.Unserved(Answer.Obstacle.WRONG_KEY, "it has another key", false);

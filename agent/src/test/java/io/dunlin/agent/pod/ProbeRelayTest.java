@@ -11,7 +11,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,8 +113,36 @@ class ProbeRelayTest {
         assertThat(oldest.isClosed).isTrue();
         assertThat(newest.isClosed).isFalse();
 
-        now += Duration.ofSeconds(3).toNanos();
+        now += ProbeRelay.REQUEST_TIMEOUT.toNanos() + 1;
         relay.tick();
         assertThat(newest.isClosed).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "down?a, /down?a, 503",
+        "/a/b, /a/b, 503",
+        "http://elsewhere.example/, '', 200",
+        "https://127.0.0.1/, '', 200"
+    })
+    void aRedirectionIsFollowedOnlyWithinThePod(String location, String path, int relayed) throws Exception {
+        var second = new FutureTask<>(() -> {
+            var _ = answer("302 X\r\nLocation: " + location);
+            return path.isEmpty() ? "" : answer("503 X");
+        });
+        new Thread(second).start();
+
+        Response response = connect("GET /ready HTTP/1.1\r\nHost: elsewhere.example\r\n\r\n");
+        tasks.remove().run();
+
+        assertThat(second.get()).startsWith(path.isEmpty() ? "" : "GET " + path + " ");
+        assertThat(response.toString(UTF_8)).startsWith("HTTP/1.1 " + relayed);
+    }
+
+    private String answer(String head) throws IOException {
+        try (Socket socket = application.accept()) {
+            socket.getOutputStream().write(("HTTP/1.1 " + head + "\r\n\r\n").getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
     }
 }

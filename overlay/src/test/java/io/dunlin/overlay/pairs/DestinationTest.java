@@ -12,40 +12,79 @@ class DestinationTest {
     private final List<Boolean> attempts = new ArrayList<>();
     private final Destination destination = new Destination("pod", 0, attempts::add);
 
-    private boolean waits(String workload, Duration at) {
-        return destination.prepare(workload, 80, at.toNanos()).isPresent();
+    private long now;
+
+    private Answer ask() {
+        return destination.ask("pod", 80, now, now);
+    }
+
+    private void pass(Duration time) {
+        now += time.toNanos() + 1;
+    }
+
+    private void fail(Obstacle obstacle) {
+        destination.onFailure(obstacle, "it is so", now);
     }
 
     @Test
-    void connectionsShareOneAttempt() {
-        assertThat(waits("pod", Duration.ZERO)).isTrue();
-        assertThat(waits("pod", Duration.ZERO)).isTrue();
+    void connectionsShareOneAttemptWhichBecomesOverdue() {
+        assertThat(ask()).isEqualTo(new Answer.Waiting(false));
+        pass(Destination.PROMPTLY);
 
+        assertThat(ask()).isEqualTo(new Answer.Waiting(true));
         assertThat(attempts).containsExactly(true);
     }
 
     @Test
-    void aBlockedPortDelaysOnlyTheFirstConnection() {
-        assertThat(waits("pod", Duration.ZERO)).isTrue();
-        destination.onFailure(Obstacle.TCP_BLOCKED, "blocked", 0);
+    void aBlockedPortDelaysOnlyTheFirstConnectionWhileItIsDialedInTheBackground() {
+        var _ = ask();
+        fail(Obstacle.TCP_BLOCKED);
+        assertThat(ask()).isEqualTo(new Answer.Unserved(Obstacle.TCP_BLOCKED, "it is so", true));
 
-        assertThat(waits("pod", Duration.ZERO)).isFalse();
-        assertThat(attempts).containsExactly(true);
-        assertThat(waits("pod", Destination.RETRY)).isFalse();
-        assertThat(attempts).containsExactly(true, false);
-        assertThat(destination.answer(80, 0)).isEqualTo(new Answer.Unserved(Obstacle.TCP_BLOCKED, "blocked", true));
-        assertThat(destination.answer(80, Destination.STARTING.toNanos()))
-                .isEqualTo(new Answer.Unserved(Obstacle.TCP_BLOCKED, "blocked", false));
-    }
-
-    @Test
-    void aPodWithoutAnAgentIsAskedAgainOnlyInItsFirstMinute() {
-        for (Duration at : List.of(Duration.ZERO, Destination.STARTING.minusSeconds(1))) {
-            assertThat(waits("pod", at)).isTrue();
-            destination.onFailure(Obstacle.NO_AGENT, "refused", at.toNanos());
+        for (int i = 0; i < 30; i++) {
+            pass(Destination.RETRY);
+            assertThat(destination.tick(now, () -> false)).isTrue();
+            fail(Obstacle.TCP_BLOCKED);
         }
 
-        assertThat(waits("pod", Destination.STARTING)).isFalse();
-        assertThat(waits("its successor", Destination.STARTING)).isTrue();
+        assertThat(ask()).isEqualTo(new Answer.Unserved(Obstacle.TCP_BLOCKED, "it is so", false));
+        assertThat(attempts).hasSize(31).containsOnlyOnce(true);
+    }
+
+    @Test
+    void aFailureThatHasNotBeenRenewedExpires() {
+        var _ = ask();
+        fail(Obstacle.TCP_BLOCKED);
+        pass(Destination.FAILURE_LIFETIME);
+
+        assertThat(ask()).isInstanceOf(Answer.Waiting.class);
+        assertThat(ask()).isInstanceOf(Answer.Waiting.class);
+        assertThat(attempts).containsExactly(true, true);
+    }
+
+    @Test
+    void aRefusalDecidesOnlyTheConnectionsThatBeganBeforeItsAttempt() {
+        for (int i = 0; i < 3; i++) {
+            assertThat(ask()).isEqualTo(new Answer.Waiting(false));
+            fail(Obstacle.NO_AGENT);
+            assertThat(ask()).isInstanceOf(Answer.Unserved.class);
+            pass(Destination.SLOWNESS);
+        }
+    }
+
+    @Test
+    void silenceIsAnAnswerOnlyAfterAMinuteOfIt() {
+        var _ = ask();
+        fail(Obstacle.NO_AGENT);
+        pass(Destination.SLOWNESS);
+        var _ = ask();
+        fail(Obstacle.SILENT);
+        assertThat(ask()).isEqualTo(new Answer.Waiting(true));
+
+        pass(Destination.SLOWNESS);
+        fail(Obstacle.SILENT);
+
+        assertThat(ask()).isInstanceOf(Answer.Unserved.class);
+        assertThat(destination.ask("its successor", 80, now, now)).isInstanceOf(Answer.Waiting.class);
     }
 }

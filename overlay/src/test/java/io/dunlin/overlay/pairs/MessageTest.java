@@ -32,6 +32,8 @@ class MessageTest {
                 .usingRecursiveComparison()
                 .isEqualTo(hello(Map.of("k", "v")));
         assertThat(Message.decode(hex.parseHex("030100020050ffffee"))).contains(offer);
+        assertThat(hex.formatHex(Message.encode(new Message.Rejection("a")))).isEqualTo("04000161");
+        assertThat(Message.decode(hex.parseHex("04000161"))).contains(new Message.Rejection("a"));
         assertThat(Message.decode(hex.parseHex("63ee"))).isEmpty();
     }
 

@@ -82,9 +82,11 @@ class PairingsPartitionTest {
         }
 
         Answer ask(End peer) {
-            return pairings.ask(
+            return Answers.await(
+                    pairings,
                     new InetSocketAddress(peer.address.toInetAddress(), 80),
-                    peer.workload().id());
+                    peer.workload().id(),
+                    clock);
         }
 
         /** Waits until only one session's keys are left. */

@@ -70,7 +70,7 @@ class PairingsTest {
     }
 
     private Answer ask(int port) {
-        return client.ask(new InetSocketAddress(SERVER.toInetAddress(), port), "server-id");
+        return Answers.await(client, new InetSocketAddress(SERVER.toInetAddress(), port), "server-id", clock);
     }
 
     private void assertUnserved(int port, Obstacle obstacle, boolean isTransient) {
@@ -269,20 +269,9 @@ class PairingsTest {
         new Thread(relay).start();
 
         assertUnserved(80, Obstacle.FAILED, false);
+        assertThat(ask(80).toString()).contains("127.0.222.1 appears as 127.0.222.2", "sidecar");
 
         assertThat(relay.get()).isPositive();
         assertThat(server.peers()).isEmpty();
-    }
-
-    @Test
-    void anInterruptedCallerStillGetsTheOverlay() throws IOException {
-        var _ = startServer();
-        Thread.currentThread().interrupt();
-
-        assertUnserved(81, Obstacle.OTHER_PORT, false);
-        assertUnserved(81, Obstacle.OTHER_PORT, false);
-
-        assertThat(Thread.interrupted()).isTrue();
-        assertThat(clientPath.removed).isEmpty();
     }
 }

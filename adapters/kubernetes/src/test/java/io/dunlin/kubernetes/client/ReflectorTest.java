@@ -120,7 +120,7 @@ class ReflectorTest {
     void aWatchThatBreaksInAnEventIsResumedBeforeIt() {
         step(ok(list("5")));
         step(broken(bookmark("6"), event("ADDED", A).replace("}]}}}", "")));
-        assertThat(calls).containsExactly("watching");
+        assertThat(calls).containsExactly("watching", "watching");
         assertNextWatchesFrom("6");
     }
 

@@ -18,8 +18,9 @@ class ReleasedViewTest {
     static Map<Resource, List<ApiObject>> objects() throws IOException {
         InetAddress ipv4 = InetAddress.getByName("10.96.0.5");
         InetAddress ipv6 = InetAddress.getByName("fd00:96::5");
-        var web = new Service("web", List.of(ipv4, ipv6), List.of(new Port("http", 80)), true, 600, false);
-        var headless = new Service("db", List.of(), List.of(new Port("", 5432)), false, 0, true);
+        var web = new Service(
+                "web", List.of(ipv4, ipv6), List.of(), List.of(), List.of(new Port("http", 80)), true, 600, false);
+        var headless = new Service("db", List.of(), List.of(), List.of(), List.of(new Port("", 5432)), false, 0, true);
         var slice = new EndpointSlice(
                 "web-x7k2p",
                 "web",

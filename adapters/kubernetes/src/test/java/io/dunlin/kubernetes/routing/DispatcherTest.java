@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -36,13 +37,18 @@ class DispatcherTest {
     private final List<Pod> asked = new ArrayList<>();
     private final Set<Pod> prepared = new HashSet<>();
     private long now;
-    private boolean isViewCurrent;
+    private boolean isViewCurrent = true;
     private final Dispatcher dispatcher = new Dispatcher(
             OWN.address(),
             new Dispatcher.Agents() {
                 @Override
-                public Answer ask(Pod pod, int port) {
+                public Answer ask(Pod pod, int port, long since) {
                     asked.add(pod);
+                    return peek(pod, port);
+                }
+
+                @Override
+                public Answer peek(Pod pod, int port) {
                     return answers.getOrDefault(pod, new Answer.Served(pod.uid(), false));
                 }
 
@@ -57,6 +63,10 @@ class DispatcherTest {
 
     private boolean isViewCurrent() {
         return isViewCurrent;
+    }
+
+    private Decision decide(ClusterView view, InetSocketAddress destination) {
+        return dispatcher.call(destination, now).decide(view);
     }
 
     private static InetAddress ip(String text) {
@@ -94,6 +104,8 @@ class DispatcherTest {
                 new Answer.Served(A.uid(), false),
                 new Answer.Served(A.uid(), true),
                 new Answer.Served("its successor", false),
+                new Answer.Waiting(false),
+                new Answer.Waiting(true),
                 new Answer.Unserved(Obstacle.NO_AGENT, "refused", false),
                 new Answer.Unserved(Obstacle.SILENT, "silent", true));
         answers.put(STRICT, new Answer.Unserved(Obstacle.WRONG_KEY, "another key", false));
@@ -106,11 +118,10 @@ class DispatcherTest {
                     view(backend(STRICT)),
                     view(backend(A), backend(B), PLAIN, backend(OWN)),
                     view(backend(STRICT), backend(A), backend(B)))) {
-                List<Decision> decided = Stream.generate(() -> dispatcher.decide(view, WEB))
-                        .limit(4)
-                        .toList();
+                List<Decision> decided =
+                        Stream.generate(() -> decide(view, WEB)).limit(4).toList();
 
-                assertThat(dispatcher.survey(view, WEB, 8).taken()).hasSameElementsAs(decided);
+                assertThat(dispatcher.survey(view, WEB, now, 8).taken()).hasSameElementsAs(decided);
             }
         }
     }
@@ -118,11 +129,11 @@ class DispatcherTest {
     @Test
     void aSurveyIsLimitedAndTakesNoTurn() {
         ClusterView view = view(backend(A), backend(B));
-        Decision before = dispatcher.decide(view, WEB);
+        Decision before = decide(view, WEB);
 
-        assertThat(dispatcher.survey(view, WEB, 1).taken()).hasSize(1);
+        assertThat(dispatcher.survey(view, WEB, now, 1).taken()).hasSize(1);
 
-        assertThat(dispatcher.decide(view, WEB)).isNotEqualTo(before);
+        assertThat(decide(view, WEB)).isNotEqualTo(before);
     }
 
     private static Answer unserved(Obstacle obstacle, boolean isTransient) {
@@ -131,7 +142,7 @@ class DispatcherTest {
 
     /** Counts where six connections go, such as "Encrypted 10.1.0.2". */
     private Map<String, Long> spread(ClusterView view, InetSocketAddress destination) {
-        return Stream.generate(() -> dispatcher.decide(view, destination))
+        return Stream.generate(() -> decide(view, destination))
                 .limit(6)
                 .collect(Collectors.groupingBy(DispatcherTest::describe, Collectors.counting()));
     }
@@ -144,6 +155,7 @@ class DispatcherTest {
             case Decision.Unencrypted other ->
                 other.reason().key() + " " + other.target().getAddress().getHostAddress();
             case Decision.Refused _ -> "refused";
+            case Decision.Undecided _ -> "undecided";
         };
     }
 
@@ -159,11 +171,13 @@ class DispatcherTest {
 
     @Test
     void aPodThatDoesNotServeIsCalledInClearTextUnlessItIsStrict() {
-        assertThat(dispatcher.decide(view(), at(STRICT))).isEqualTo(new Decision.Encrypted(at(STRICT)));
+        assertThat(decide(view(), at(STRICT))).isEqualTo(new Decision.Encrypted(at(STRICT)));
         answers.put(A, unserved(Obstacle.TCP_BLOCKED, false));
         answers.put(STRICT, unserved(Obstacle.TCP_BLOCKED, false));
 
         assertThat(spread(view(), at(A))).containsOnlyKeys("tcp-blocked 10.1.0.2");
+        assertThat(spread(view(), at(STRICT))).containsOnlyKeys("undecided");
+        answers.put(STRICT, unserved(Obstacle.WRONG_KEY, false));
         assertThat(spread(view(), at(STRICT))).containsOnlyKeys("refused");
         assertThat(spread(view(backend(STRICT)), WEB)).containsOnlyKeys("refused");
         assertThat(spread(view(backend(STRICT), backend(B)), WEB)).containsOnlyKeys("encrypted 10.1.0.3");
@@ -172,10 +186,10 @@ class DispatcherTest {
     @Test
     void eachBackendGetsItsShare() {
         assertThat(spread(view(backend(A), backend(OWN), PLAIN), WEB))
-                .isEqualTo(Map.of("encrypted 10.1.0.2", 2L, "local 10.1.0.1", 2L, "not-a-member 10.96.0.5", 2L));
+                .isEqualTo(Map.of("encrypted 10.1.0.2", 2L, "local 10.1.0.1", 2L, "not-a-member 10.1.0.9", 2L));
         answers.put(B, unserved(Obstacle.NO_AGENT, false));
         assertThat(spread(view(backend(A), backend(B)), WEB))
-                .isEqualTo(Map.of("encrypted 10.1.0.2", 3L, "no-agent 10.96.0.5", 3L));
+                .isEqualTo(Map.of("encrypted 10.1.0.2", 3L, "no-agent 10.1.0.3", 3L));
     }
 
     @Test
@@ -195,15 +209,57 @@ class DispatcherTest {
     }
 
     @Test
-    void aServiceWhoseMembersAreNotReadyIsRefusedUnlessTheViewIsOutOfDate() {
+    void aServiceWhoseMembersAreNotReadyMayHaveBackendsElsewhere() {
         ClusterView starting = ClusterView.of(
                 List.of(OWN, A), Map.of(WEB, new ServicePort("web.shop", List.of(), List.of(A), Duration.ZERO)));
+
         assertThat(spread(starting, WEB)).containsOnlyKeys("not-a-member 10.96.0.5");
+    }
 
-        isViewCurrent = true;
+    @Test
+    void kubeProxyKeepsAServiceThatNoAgentServes() {
+        answers.put(A, unserved(Obstacle.NO_AGENT, false));
 
-        assertThat(spread(starting, WEB)).containsOnlyKeys("refused");
-        assertThat(spread(view(), WEB)).containsOnlyKeys("not-a-member 10.96.0.5");
+        assertThat(spread(view(backend(A), PLAIN), WEB))
+                .containsOnlyKeys("no-agent 10.96.0.5", "not-a-member 10.96.0.5");
+    }
+
+    @Test
+    void anOldViewUsesTheKernelOnlyWhenNoBackendAnswers() {
+        isViewCurrent = false;
+        answers.put(A, unserved(Obstacle.NO_AGENT, false));
+        assertThat(spread(view(backend(A), backend(B)), WEB)).containsOnlyKeys("encrypted 10.1.0.3");
+
+        answers.put(B, unserved(Obstacle.TCP_BLOCKED, false));
+        assertThat(spread(view(backend(A), backend(B)), WEB))
+                .containsOnlyKeys("no-agent 10.96.0.5", "tcp-blocked 10.96.0.5");
+    }
+
+    @Test
+    void aCallKeepsItsTurnWhileItWaitsUnlessTheAnswerIsOverdue() {
+        ClusterView view = view(backend(A), backend(B));
+        answers.put(A, new Answer.Waiting(false));
+        List<Dispatcher.Call> calls = List.of(dispatcher.call(WEB, now), dispatcher.call(WEB, now));
+        Supplier<List<String>> decisions =
+                () -> calls.stream().map(call -> describe(call.decide(view))).toList();
+        assertThat(decisions.get()).containsExactlyInAnyOrder("undecided", "encrypted 10.1.0.3");
+
+        answers.put(A, new Answer.Waiting(true));
+        assertThat(decisions.get()).containsOnly("encrypted 10.1.0.3");
+        assertThat(spread(view(backend(A)), WEB)).containsOnlyKeys("undecided");
+
+        answers.clear();
+        assertThat(decisions.get()).containsExactlyInAnyOrder("encrypted 10.1.0.2", "encrypted 10.1.0.3");
+    }
+
+    @Test
+    void aServiceIsServedOnlyIfEveryBackendIs() {
+        assertThat(dispatcher.isServed(view(backend(A), backend(B)), WEB)).isTrue();
+        assertThat(dispatcher.isServed(view(backend(A), PLAIN), WEB)).isFalse();
+        assertThat(dispatcher.isServed(view(), WEB)).isFalse();
+
+        answers.put(A, unserved(Obstacle.NO_AGENT, false));
+        assertThat(dispatcher.isServed(view(), at(A))).isFalse();
     }
 
     @Test
@@ -235,14 +291,14 @@ class DispatcherTest {
     @Test
     void affinityHoldsUntilItExpiresOrItsBackendLeaves() {
         ClusterView view = view(Duration.ofHours(3), backend(A), backend(B));
-        Decision first = dispatcher.decide(view, WEB);
+        Decision first = decide(view, WEB);
         now += Duration.ofHours(2).toNanos();
         dispatcher.prepareCalled(view);
         assertThat(spread(view, WEB)).containsOnlyKeys(describe(first));
 
         Pod chosen = first.equals(new Decision.Encrypted(at(A))) ? A : B;
         answers.put(chosen, unserved(Obstacle.NO_AGENT, true));
-        Decision second = dispatcher.decide(view, WEB);
+        Decision second = decide(view, WEB);
         answers.clear();
         assertThat(second).isNotEqualTo(first);
         assertThat(spread(view, WEB)).containsOnlyKeys(describe(second));
@@ -250,7 +306,7 @@ class DispatcherTest {
         var later = new HashSet<Decision>();
         for (int i = 0; i < 2; i++) {
             now += Duration.ofHours(4).toNanos();
-            later.add(dispatcher.decide(view, WEB));
+            later.add(decide(view, WEB));
         }
         assertThat(later).hasSize(2);
     }
@@ -260,7 +316,7 @@ class DispatcherTest {
         dispatcher.prepareCalled(view(backend(A)));
         assertThat(prepared).isEmpty();
 
-        var _ = dispatcher.decide(view(backend(A)), WEB);
+        var _ = decide(view(backend(A)), WEB);
         dispatcher.prepareCalled(view(backend(A), backend(B), backend(OWN)));
         assertThat(prepared).containsOnly(A, B);
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.kubernetes.ClusterView;
 import io.dunlin.kubernetes.routing.UnencryptedPeers.Direction;
 import io.dunlin.vxlan.wire.IpAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +15,13 @@ class UnencryptedPeersTest {
     private final UnencryptedPeers peers = new UnencryptedPeers(() -> ClusterView.EMPTY, () -> now, warnings::add);
 
     private void add(int host, Reason reason) {
-        peers.add(Direction.TO, IpAddress.ofIpv4(0x0a00_0000 + host).toInetAddress(), 80, reason, "it is so");
+        peers.add(new UnencryptedPeers.Sighting(
+                Direction.TO,
+                IpAddress.ofIpv4(0x0a00_0000 + host).toInetAddress(),
+                80,
+                reason,
+                "it is so",
+                reason.isFault()));
     }
 
     @Test
@@ -29,20 +34,20 @@ class UnencryptedPeersTest {
                 .containsExactly(
                         "traffic is not encrypted to 10.0.0.2 on port 80, because it is so: give both pods the same Secret");
         assertThat(peers.entries()).extracting(UnencryptedPeers.Entry::count).containsExactly(2L, 1L);
-        assertThat(peers.faults(Duration.ofSeconds(1)))
-                .extracting(UnencryptedPeers.Entry::reason)
-                .containsExactly("wrong-key");
-        now += Duration.ofSeconds(2).toNanos();
-        assertThat(peers.faults(Duration.ofSeconds(1))).isEmpty();
+        assertThat(peers.faults()).extracting(UnencryptedPeers.Entry::reason).containsExactly("wrong-key");
+        now += UnencryptedPeers.FAULT_LIFETIME.toNanos() + 1;
+        assertThat(peers.faults()).isEmpty();
     }
 
     @Test
-    void thePeersThatAreInUseSurviveAFloodOfOthers() {
+    void faultsAndThePeersThatAreInUseSurviveAFloodOfOthers() {
+        add(0, Reason.WRONG_KEY);
         for (int host = 2; host < 1000; host++) {
             add(1, Reason.NOT_A_MEMBER);
             add(host, Reason.NOT_A_MEMBER);
         }
 
         assertThat(peers.entries()).hasSize(UnencryptedPeers.MAX_PEERS).anyMatch(entry -> entry.count() == 998);
+        assertThat(peers.faults()).hasSize(1);
     }
 }

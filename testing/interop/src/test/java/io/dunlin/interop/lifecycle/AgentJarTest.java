@@ -26,7 +26,7 @@ class AgentJarTest {
                     .allMatch(name ->
                             name.matches("META-INF/(MANIFEST.MF|LICENSE|NOTICE)|io/dunlin/agent/[\\w$]+\\.class"));
             assertThat(jar.stream().map(ZipEntry::getName).filter(name -> name.endsWith(".class")))
-                    .hasSizeLessThan(5);
+                    .hasSizeLessThan(6);
             assertThat(jar.stream().map(ZipEntry::getName))
                     .noneMatch(name ->
                             name.matches("META-INF/dunlin-agent/(17/)?io/(netty|dunlin/(engine|docker|runners))/.*"));

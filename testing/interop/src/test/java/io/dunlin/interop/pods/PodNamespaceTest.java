@@ -117,6 +117,12 @@ class PodNamespaceTest {
                 .orFail();
     }
 
+    private void signal(String name, Child program) {
+        lab.namespaces()
+                .run("web", "sh", "-c", "kill -" + name + " " + program.pid())
+                .orFail();
+    }
+
     /** Listens with each API, from port 8080 on. */
     private static void listenWithAll(Child server, String address) {
         for (int i = 0; i < APIS.size(); i++) {
@@ -248,7 +254,7 @@ class PodNamespaceTest {
         assertThat(diagnose(web, 0, "explain " + CLIENT + ":9000 --json"))
                 .contains("not encrypted to pod client.shop", "\"warning\"", "\"reachable\"");
         assertThat(diagnose(client, 2, "explain web")).contains("expected NAME:PORT");
-        assertThat(status(web)).contains("unencrypted: nothing");
+        assertThat(status(web)).doesNotContain("problem: traffic");
         assertThat(status(client)).contains("outgoing encrypted connections: 0");
     }
 
@@ -280,9 +286,6 @@ class PodNamespaceTest {
         var _ = ask(server, "listen socket 0.0.0.0:8080");
 
         assertThat(ask(caller, "call socket " + WEB + ":8080 /")).endsWith("unknown at " + CLIENT);
-        while (!caller.output().contains(finding)) { // On a busy machine, the first call may not wait for the verdict.
-            assertThat(ask(caller, "call socket " + WEB + ":8080 /")).endsWith("unknown at " + CLIENT);
-        }
 
         assertThat(status(client))
                 .contains("problem: traffic is not encrypted to pod web.shop", finding, "NetworkPolicy");
@@ -314,6 +317,8 @@ class PodNamespaceTest {
         prepare("permissive");
         Child supervisor = member(web, "permissive").start();
         var _ = ask(supervisor, "interfaces");
+        assertThat(ask(supervisor, "call socket " + WEB + ":9 /")).contains("Connection refused");
+        assertThat(ask(supervisor, "call channel 127.0.0.1:9 /")).contains("Connection refused");
         Child first = member(web, "permissive").start();
         var _ = ask(first, "listen socket 0.0.0.0:8080");
         Child second = member(web, "permissive").start();
@@ -325,6 +330,9 @@ class PodNamespaceTest {
         Child small = member(client, "permissive").options("-Xmx64m").start();
         assertThat(ask(small, "call channel " + WEB + ":8080 /")).endsWith("unknown at " + CLIENT);
         assertThat(small.output()).contains("steps aside", "the heap has only");
+        assertThat(diagnose(client, 1, "status --check")).contains("has stepped aside: the heap has only");
+        assertThat(diagnose(web, 1, "status --check"))
+                .contains("problem: traffic is not encrypted from pod client.shop");
 
         Files.delete(client.directory().resolve("cluster.key"));
         Child keyless = member(client, "permissive").start();
@@ -334,6 +342,44 @@ class PodNamespaceTest {
         strict.send("listen socket 0.0.0.0:8080");
         assertThat(strict.awaitExit()).isEqualTo(1);
         assertThat(strict.output()).contains("this pod is strict, but the agent cannot protect it", "cluster.key");
+    }
+
+    @Test
+    void theMemberReportsWhatThePodsOtherProgramsDo() throws IOException {
+        prepare("strict");
+        var _ = ask(member(web, "strict").start(), "listen socket 0.0.0.0:8080");
+        var _ = ask(web.java(PodProgram.class).start(), "listen socket 0.0.0.0:9404");
+        var _ = ask(web.java(PodProgram.class).start(), "listen socket 127.0.0.1:9405");
+        Child caller = member(client, "permissive").start();
+        awaitEncryptedCall(caller);
+        Child forked = member(client, "permissive").start();
+        var _ = ask(forked, "listen socket 0.0.0.0:7077");
+        web.java(PodProgram.class).start().send("call socket " + CLIENT + ":7077 /forever");
+        var _ = forked.awaitLine("holding a call");
+
+        assertThat(diagnose(web, 1, "status --check"))
+                .contains("serves anyone on port 9404")
+                .doesNotContain("9405", "port 8080");
+        assertThat(diagnose(client, 1, "status --check"))
+                .contains("from pod web.shop (" + WEB
+                        + ") on port 7077, because another JVM of this pod has stepped aside");
+    }
+
+    @Test
+    void aPausedPodTimesOutInsteadOfGettingClearText() throws IOException {
+        prepare("permissive");
+        Child server = member(web, "permissive").start();
+        var _ = ask(server, "listen socket 0.0.0.0:8080");
+        Child caller = member(client, "permissive").start();
+
+        signal("STOP", server);
+        try {
+            assertThat(ask(caller, "connect " + WEB + ":8080 1000")).contains("Connect timed out", "has not answered");
+        } finally {
+            signal("CONT", server);
+        }
+
+        assertThat(ask(caller, "call socket " + WEB + ":8080 /")).endsWith("client at " + CLIENT);
     }
 
     @Test

@@ -82,6 +82,12 @@ public final class PodProgram {
             case "fail-loops" -> PodFaults.failLoops();
             case "listen" -> listen(words[1], address(words[2]));
             case "call" -> call(connect(words[1], address(words[2])), words[3]);
+            case "connect" -> {
+                try (var socket = new Socket()) {
+                    socket.connect(address(words[1]), Integer.parseInt(words[2]));
+                }
+                yield "connected";
+            }
             case "call-from" -> {
                 InetSocketAddress remote = address(words[2]);
                 yield call(

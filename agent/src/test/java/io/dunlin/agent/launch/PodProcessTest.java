@@ -1,0 +1,32 @@
+package io.dunlin.agent.launch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PodProcessTest {
+    @ParameterizedTest
+    @CsvSource({"/usr/bin/bash, true", "/bin/busybox, true", "/sbin/tini, false", "/usr/bin/java, false"})
+    void aScriptIsRecognizedByItsInterpreter(Path parent, boolean isShell, @TempDir Path proc) throws IOException {
+        Files.writeString(Files.createDirectory(proc.resolve("self")).resolve("stat"), "9 (java) R 7 9");
+        Files.createSymbolicLink(Files.createDirectory(proc.resolve("7")).resolve("exe"), parent);
+
+        assertThat(PodProcess.isChildOfShell(proc)).isEqualTo(isShell);
+    }
+
+    @Test
+    void theSandboxesOfSearchEnginesAreRecognizedByTheirFlags() {
+        assertThat(PodProcess.sandbox(new String[] {"--patch-module=java.base=lib/entitlement-bridge/a.jar"}))
+                .isPresent();
+        assertThat(PodProcess.sandbox(new String[] {"-javaagent:agent/opensearch-agent.jar"}))
+                .isPresent();
+        assertThat(PodProcess.sandbox(new String[] {"-Dname=opensearch-agent", "--patch-module=a=b.jar"}))
+                .isEmpty();
+    }
+}
