@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Delivers what the application has written to its sockets when the JVM exits, as a kernel would. */
-public record Delivery(OverlayNetwork network, Endpoint endpoint) {
+public record Delivery(OverlayNetwork network, Endpoint endpoint, boolean hasWaitOption) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     /**
@@ -52,7 +52,7 @@ public record Delivery(OverlayNetwork network, Endpoint endpoint) {
             String limit =
                     stallLimit.toMillisPart() == 0 ? stallLimit.toSeconds() + " s" : stallLimit.toMillis() + " ms";
             Console.warn("reset " + reset + " connection(s) with undelivered data, because the peer read nothing for "
-                    + limit + " (the option wait sets the limit)");
+                    + limit + (hasWaitOption ? " (the option wait sets the limit)" : ""));
         }
     }
 

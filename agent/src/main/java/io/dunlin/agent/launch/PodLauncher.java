@@ -44,14 +44,16 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
     private final JvmAccess jvm;
     private final AgentThreads threads = new AgentThreads();
     private final PodMembership membership;
-    private volatile boolean isSandboxed;
+    private final boolean isFromExec;
 
     /** A step of the exit. */
     private interface Step {
         void run(PodMember member) throws IOException, InterruptedException;
     }
 
-    private PodLauncher(PodOptions options, Instrumentation instrumentation, Path directory, JvmRoster roster) {
+    private PodLauncher(
+            PodOptions options, Instrumentation instrumentation, Path directory, JvmRoster roster, boolean isFromExec) {
+        this.isFromExec = isFromExec;
         this.directory = directory;
         this.options = options;
         this.instrumentation = instrumentation;
@@ -79,12 +81,12 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
                 PodOptions.parse(flag, System.getenv(), System.getProperties().stringPropertyNames());
         Console.setLevel(options.log());
         options.warnings().forEach(Console::warn);
-        var launcher = new PodLauncher(options, instrumentation, directory, roster);
-        launcher.install(!hasMember && !(hasServer && isFromExec), isFromExec);
+        var launcher = new PodLauncher(options, instrumentation, directory, roster, isFromExec);
+        launcher.install(!hasMember && !(hasServer && isFromExec));
         return launcher;
     }
 
-    private void install(boolean loadsEarly, boolean isFromExec) throws InterruptedException {
+    private void install(boolean loadsEarly) throws InterruptedException {
         try {
             roster.enter(JvmRoster.Role.CANDIDATE, "");
             Optional<String> obstacle =
@@ -125,10 +127,7 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
                         }
                     }
                 };
-        var sandbox = new SandboxPatches(() -> {
-            membership.withdraw("the program has installed a security manager");
-            isSandboxed = true;
-        });
+        var sandbox = new SandboxPatches(() -> membership.withdraw("the program has installed a security manager"));
         JvmPatches patches = threads.submit(
                         "dunlin-patch",
                         () -> JvmPatches.prepareSockets(instrumentation, nativeUse, new SocketPatches(), sandbox))
@@ -164,12 +163,17 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
         return new PodCandidate(
                 options,
                 new PodCandidate.Environment(
-                        directory, roster, System.getenv(), new IsolatedTls(instrumentation), jvm::loadModule));
+                        directory,
+                        roster,
+                        isFromExec,
+                        System.getenv(),
+                        new IsolatedTls(instrumentation),
+                        jvm::loadModule));
     }
 
     private void onExit(String activity, Step step, Duration limit) {
         PodMember started = membership.member().orElse(null);
-        if (started == null || isSandboxed) {
+        if (started == null || membership.hasWithdrawn()) {
             return;
         }
         threads.runBounded(

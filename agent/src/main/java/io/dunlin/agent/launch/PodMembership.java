@@ -42,6 +42,7 @@ final class PodMembership implements Membership {
     private volatile @Nullable PodCandidate candidate;
     private volatile Future<Boolean> loading = CompletableFuture.completedFuture(true);
     private volatile boolean hasSteppedAside;
+    private volatile boolean hasWithdrawn;
 
     PodMembership(boolean isStrict, JvmRoster roster, AgentThreads threads, Callable<PodCandidate> candidates) {
         this.isStrict = isStrict;
@@ -91,6 +92,11 @@ final class PodMembership implements Membership {
         }
         Console.notice(started.summary());
         started.onFatal(fault -> onFatal(started, fault));
+        started.onClaimant(() -> {
+            threads.create("dunlin-stop", () -> withdraw("the pod's own program needs port 7948"))
+                    .start();
+            started.onClaimant(() -> {});
+        });
         NativeHeap.link().ifPresent(heap -> heap.trimAfterStart(threads));
         return true;
     }
@@ -164,15 +170,20 @@ final class PodMembership implements Membership {
         stepAside("thread " + fault.thread() + " has ended after " + fault.cause());
     }
 
-    /** Steps aside, and also stops a member that has started, because its threads could not work in a sandbox. */
+    /** Stops a member that has started, which frees its port and ends its threads, and then steps aside. */
     void withdraw(String cause) {
         awaitLoading();
         if (isClaimed.get()) {
             await(outcome);
         }
-        stepAside(cause);
         member().ifPresent(started ->
                 threads.runBounded("stopping the node", () -> stop(started), AgentThreads.STOP_TIMEOUT));
+        hasWithdrawn = true;
+        stepAside(cause);
+    }
+
+    boolean hasWithdrawn() {
+        return hasWithdrawn;
     }
 
     private static void stop(PodMember started) {

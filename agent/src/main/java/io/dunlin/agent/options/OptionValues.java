@@ -64,6 +64,11 @@ final class OptionValues {
         if (names.contains(name) || PodOptions.VARIABLES.contains(variable)) {
             return;
         }
+        String ofPod = PodOptions.UNENCRYPTED_PORT.substring(Option.VARIABLE_PREFIX.length());
+        if (Suggestion.of(name, List.of(ofPod)).isPresent()) {
+            throw new BadInput(
+                    "unknown environment variable " + variable + ": did you mean " + PodOptions.UNENCRYPTED_PORT + "?");
+        }
         Optional<Option> similar = Suggestion.of(name, names)
                 .map(Option::valueOf)
                 .or(() -> Arrays.stream(Option.values())

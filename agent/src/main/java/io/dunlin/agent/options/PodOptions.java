@@ -48,7 +48,7 @@ public record PodOptions(
     private static final String NODE_IP = "DUNLIN_NODE_IP";
     private static final String DIRECTORY = "DUNLIN_POD_DIRECTORY";
     private static final String PROBE = "DUNLIN_PROBE";
-    private static final String UNENCRYPTED_PORT = "DUNLIN_UNENCRYPTED_PORT";
+    static final String UNENCRYPTED_PORT = "DUNLIN_UNENCRYPTED_PORT";
 
     /** The variables that only this mode has. A JVM with its own agent gets them from the label too. */
     static final Set<String> VARIABLES = Set.of(POD_IP, NODE_IP, DIRECTORY, PROBE, UNENCRYPTED_PORT);

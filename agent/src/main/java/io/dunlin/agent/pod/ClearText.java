@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,9 @@ final class ClearText {
     /** The local and remote addresses of the connections at the last review. Guarded by this. */
     private Set<List<InetSocketAddress>> reviewed = Set.of();
 
+    /** Each has a member's address, and the port that it has called since the last review. */
+    private final Set<InetSocketAddress> misses = ConcurrentHashMap.newKeySet();
+
     private volatile Set<Integer> unguarded = Set.of();
 
     ClearText(
@@ -84,6 +88,13 @@ final class ClearText {
 
     void onClient(InetAddress client, int port) {
         peers.add(from(client, port, Reason.CALLED_WITHOUT_AGENT, NOT_ROUTED, true));
+    }
+
+    /** Notes that a member is about to call a port through the kernel. The connection may be too short for a review to see. */
+    void onMiss(InetAddress client, int port) {
+        if (!options.isStrict() && misses.size() < MAX_TARGETS) {
+            misses.add(new InetSocketAddress(client, port));
+        }
     }
 
     void onDatagram(Direction direction, InetAddress peer, int port) {
@@ -148,6 +159,13 @@ final class ClearText {
             }
         }
         reviewed = current;
+        for (InetSocketAddress miss : List.copyOf(misses)) {
+            misses.remove(miss);
+            Owner listener = listeners.get(miss.getPort());
+            if (listener != null && !guarded.contains(miss.getPort())) {
+                peers.renew(toUnguarded(miss.getAddress(), miss.getPort(), listener));
+            }
+        }
     }
 
     /** The table does not say which end has connected, so after the listener has closed, only the ports tell. */
@@ -173,13 +191,15 @@ final class ClearText {
             }
             return;
         }
-        record(
-                switch (listener.kind()) {
-                    case SELF -> from(client, port, Reason.NATIVE_SOCKET, NATIVE, true);
-                    case ASIDE -> from(client, port, Reason.STEPPED_ASIDE, describe(listener), true);
-                    case OTHER -> from(client, port, Reason.OTHER_PROGRAM, NO_JVM, false);
-                },
-                isNew);
+        record(toUnguarded(client, port, listener), isNew);
+    }
+
+    private Sighting toUnguarded(InetAddress client, int port, Owner listener) {
+        return switch (listener.kind()) {
+            case SELF -> from(client, port, Reason.NATIVE_SOCKET, NATIVE, true);
+            case ASIDE -> from(client, port, Reason.STEPPED_ASIDE, describe(listener), true);
+            case OTHER -> from(client, port, Reason.OTHER_PROGRAM, NO_JVM, false);
+        };
     }
 
     private void reviewCall(
@@ -194,13 +214,14 @@ final class ClearText {
             record(to(server, Reason.STEPPED_ASIDE, describe(owner), isToJvm), isNew);
         } else if (decision == null) {
             record(to(server, Reason.NATIVE_SOCKET, NATIVE, isToJvm), isNew);
+        } else if (isToJvm && !decision.reason().isFault()) {
+            peers.renew(to(decision.peer(), Reason.OLD_CONNECTION, "a connection is older than the pairing", true));
         } else {
-            String detail = isToJvm ? "a connection is still open from when " + decision.detail() : decision.detail();
             peers.renew(to(
                     decision.peer(),
                     decision.reason(),
-                    detail,
-                    isToJvm || decision.reason().isFault()));
+                    decision.detail(),
+                    decision.reason().isFault()));
         }
     }
 

@@ -32,6 +32,10 @@ public final class JvmRoster {
         CANDIDATE,
         /** It has the pairing port. */
         MEMBER,
+        /** It has the pairing port, but came from {@code exec}, and gives way to a claimant. */
+        VISITOR,
+        /** It is waiting for a visitor to release the pairing port. */
+        CLAIMANT,
         /** It is a further JVM of a strict pod. The detail lists the ports that it guards. */
         GUARD,
         /** It has stepped aside. The detail is the cause. */
@@ -94,6 +98,11 @@ public final class JvmRoster {
         } catch (IOException e) {
             Console.log(Console.Level.WARN, "cannot tell the pod's other JVMs what this agent does", e);
         }
+    }
+
+    /** Returns whether another running JVM has a role. */
+    public boolean has(Role role) {
+        return others().stream().anyMatch(other -> other.role() == role);
     }
 
     /** Returns the other JVMs that are running. */

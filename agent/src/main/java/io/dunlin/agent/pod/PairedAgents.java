@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  */
 record PairedAgents(Supplier<Optional<Pairings>> pairings) implements Dispatcher.Agents {
     private static final Answer UNPAIRED =
-            new Answer.Unserved(Answer.Obstacle.FAILED, "this JVM is not its pod's member", false);
+            new Answer.Unserved(Answer.Obstacle.FAILED, "this JVM is not its pod's member, as its log explains", false);
 
     @Override
     public Answer ask(Pod pod, int port, long since) {

@@ -49,11 +49,13 @@ public final class PodCandidate implements Closeable {
      * What a member takes from the JVM.
      *
      * @param directory the pod's writable directory, which outlives its containers
+     * @param isFromExec whether the JVM does not descend from its container's first process
      * @param modules loads a JDK module on demand, and returns whether the runtime has it
      */
     public record Environment(
             Path directory,
             JvmRoster roster,
+            boolean isFromExec,
             Map<String, String> variables,
             Supplier<Provider> tls,
             Predicate<String> modules) {}

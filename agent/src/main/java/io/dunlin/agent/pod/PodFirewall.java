@@ -41,11 +41,7 @@ final class PodFirewall {
         this.view = view;
         this.rules = rules;
         this.clearText = clearText;
-        this.relay = new ProbeRelay(
-                options.probes(),
-                client -> onRefusal(client.client(), client.local().getPort()),
-                threads,
-                System::nanoTime);
+        this.relay = new ProbeRelay(options.probes(), this::onRefusal, threads, System::nanoTime);
     }
 
     /** Returns whether the program gets a connection from another pod. If not, it must be {@linkplain #dismiss dismissed}. */
@@ -94,6 +90,14 @@ final class PodFirewall {
 
     private boolean isOpen(int port) {
         return options.openPorts().contains(port);
+    }
+
+    /** A member's request is refused only after it has crossed the network. */
+    private void onRefusal(RefusedClient client) {
+        if (view.get().member(client.client()).isPresent()) {
+            clearText.onClient(client.client(), client.local().getPort());
+        }
+        onRefusal(client.client(), client.local().getPort());
     }
 
     private void onRefusal(InetAddress client, int port) {

@@ -10,6 +10,7 @@ import io.dunlin.kubernetes.ClusterWatch;
 import io.dunlin.kubernetes.Pod;
 import io.dunlin.kubernetes.routing.Decision;
 import io.dunlin.kubernetes.routing.Dispatcher;
+import io.dunlin.kubernetes.routing.ProxyTrials;
 import io.dunlin.kubernetes.routing.UnencryptedPeers;
 import io.dunlin.node.Problem;
 import io.dunlin.overlay.input.BadInput;
@@ -28,7 +29,6 @@ import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -55,8 +55,7 @@ import java.util.stream.Collectors;
  * <p>A further JVM of a strict pod is a member without pairings, so that it too refuses outsiders. Thread-safe.
  */
 public final class PodMember implements Closeable {
-    /** The TCP and UDP port between members. Calico drops the pods' datagrams to VXLAN's. */
-    private static final int PORT = 7948;
+    private static final int PORT = PairingPort.NUMBER;
 
     /** The TCP port of bulk links. */
     private static final int LINK_PORT = 4789;
@@ -84,6 +83,7 @@ public final class PodMember implements Closeable {
     private final Supervisor supervisor;
     private final PodTasks tasks;
     private volatile boolean hasSteppedAside;
+    private volatile Runnable onClaimant = () -> {};
 
     // Confined to the pod's thread.
     private final Set<String> reported = new HashSet<>();
@@ -142,6 +142,7 @@ public final class PodMember implements Closeable {
         this.dispatcher = new Dispatcher(
                 address,
                 new PairedAgents(() -> hasSteppedAside ? Optional.empty() : pairings),
+                new ProxyTrials(this::tryKernel, System::nanoTime),
                 () -> !hasSteppedAside && watch.isCurrent(),
                 System::nanoTime,
                 new SplittableRandom());
@@ -155,6 +156,7 @@ public final class PodMember implements Closeable {
         this.calls = new OutgoingCalls(this::begin, clearText::onCall, System::nanoTime);
         this.firewall = new PodFirewall(options, watch::view, rules, clearText, tasks);
         pairings.ifPresent(sessions -> sessions.notifyOfAnswers(calls::onChange));
+        pairings.ifPresent(sessions -> sessions.notifyOfMisses(clearText::onMiss));
         node.node().health().include(() -> PodProblems.ofView(watch.problems(), watch.staleness()));
         node.node().health().include(audit::problems);
         node.node()
@@ -170,7 +172,7 @@ public final class PodMember implements Closeable {
         run("dunlin-pod-timer", this::step);
         run("dunlin-pod-calls", calls::step);
         if (listener.isPresent()) {
-            candidate.environment().roster().enter(JvmRoster.Role.MEMBER, "");
+
             watch.beginSaving();
             openStatus(candidate.environment());
         }
@@ -184,16 +186,13 @@ public final class PodMember implements Closeable {
     }
 
     private Optional<ServerSocketChannel> listen() throws IOException {
-        try {
-            ServerSocketChannel listener = Pairings.listen(new InetSocketAddress(address, PORT));
-            resources.add(listener);
-            return Optional.of(listener);
-        } catch (BindException e) {
-            if (!options.isStrict()) {
-                throw new IOException("another program of this pod, such as its first JVM, has port " + PORT, e);
-            }
-            return Optional.empty();
+        Optional<ServerSocketChannel> listener = PairingPort.take(address, candidate.environment());
+        if (listener.isPresent()) {
+            resources.add(listener.get());
+        } else if (!options.isStrict()) {
+            throw new IOException("another program of this pod, such as its first JVM, has port " + PORT);
         }
+        return listener;
     }
 
     /** Opens the status socket and port. The pod works without them. */
@@ -261,6 +260,10 @@ public final class PodMember implements Closeable {
         } else if (++ticks % TICKS_PER_AUDIT == 0) {
             tasks.execute(audit::run);
         }
+        PodCandidate.Environment jvm = candidate.environment();
+        if (jvm.isFromExec() && pairings.isPresent() && jvm.roster().has(JvmRoster.Role.CLAIMANT)) {
+            onClaimant.run();
+        }
         List<String> problems = watch.problems();
         reported.retainAll(problems);
         problems.stream().filter(reported::add).forEach(Console::warn);
@@ -284,6 +287,13 @@ public final class PodMember implements Closeable {
                 || ((row.remote().getPort() == PORT || row.remote().getPort() == LINK_PORT)
                         && watch.view().member(row.remote().getAddress()).isPresent())
                 || candidate.isApiServer(row.remote());
+    }
+
+    private void tryKernel(InetSocketAddress target, Consumer<ProxyTrials.Outcome> onOutcome) {
+        tasks.execute(() -> {
+            onOutcome.accept(KernelTrial.run(target));
+            calls.onChange();
+        });
     }
 
     private Supplier<Decision> begin(InetSocketAddress destination, long since) {
@@ -348,6 +358,11 @@ public final class PodMember implements Closeable {
                 problems);
     }
 
+    /** Sets what runs, every second, while this JVM from {@code exec} has the port that the pod's own program wants. */
+    public void onClaimant(Runnable handler) {
+        onClaimant = handler;
+    }
+
     /** Sets the reaction to the fatal failure of a thread, which {@link Supervisor#onFatal} describes. */
     public void onFatal(Consumer<Supervisor.Fault> handler) {
         supervisor.onFatal(handler);
@@ -378,7 +393,7 @@ public final class PodMember implements Closeable {
 
     /** Closes the program's connections, and waits as long as their peers keep accepting the remaining data. */
     public void deliver() throws InterruptedException {
-        new Delivery(node.network(), node.endpoint()).run(Progress.DEFAULT_LIMIT);
+        new Delivery(node.network(), node.endpoint(), false).run(Progress.DEFAULT_LIMIT);
     }
 
     @Override

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Both ends of the Unix socket through which {@code status} and {@code explain} ask a pod's member. The request is the
@@ -132,8 +133,11 @@ public final class StatusSocket {
 
     private static String whyNobodyAnswers(Path socket, SocketException failure) {
         String causes = JvmRoster.open(socket.resolveSibling("")).others().stream()
-                .filter(jvm -> jvm.role() == JvmRoster.Role.ASIDE)
-                .map(JvmRoster.Entry::detail)
+                .flatMap(jvm -> switch (jvm.role()) {
+                    case ASIDE -> Stream.of(jvm.detail());
+                    case GUARD -> Stream.of("another JVM had port " + PairingPort.NUMBER + " first: restart the pod");
+                    case CANDIDATE, MEMBER, VISITOR, CLAIMANT -> Stream.<String>empty();
+                })
                 .distinct()
                 .collect(Collectors.joining("; "));
         return causes.isEmpty()

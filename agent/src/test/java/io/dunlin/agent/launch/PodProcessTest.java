@@ -12,10 +12,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PodProcessTest {
     @ParameterizedTest
-    @CsvSource({"/usr/bin/bash, true", "/bin/busybox, true", "/sbin/tini, false", "/usr/bin/java, false"})
+    @CsvSource({"bash, true", "busybox, true", "tini, false", "java, false"})
     void aScriptIsRecognizedByItsInterpreter(Path parent, boolean isShell, @TempDir Path proc) throws IOException {
         Files.writeString(Files.createDirectory(proc.resolve("self")).resolve("stat"), "9 (java) R 7 9");
-        Files.createSymbolicLink(Files.createDirectory(proc.resolve("7")).resolve("exe"), parent);
+        Files.createSymbolicLink(Files.createDirectory(proc.resolve("7")).resolve("exe"), proc.resolve(parent));
 
         assertThat(PodProcess.isChildOfShell(proc)).isEqualTo(isShell);
     }

@@ -72,6 +72,7 @@ class PodOptionsTest {
                 .containsOnly("8080/a", "8080/b", "8080/a,8080/b", "81/c", "82/");
         assertThat(parse("DUNLIN_UNENCRYPTED_PORT", "80, 90-92").acknowledgedPorts())
                 .containsOnly(80, 90, 91, 92);
+        assertThatThrownBy(() -> parse("DUNLIN_UNENCRYPTED_PORTS", "80")).hasMessageContaining("did you mean");
         assertThatThrownBy(() -> parse("DUNLIN_PROBE", "80800/a")).hasMessageContaining("DUNLIN_PROBE: invalid port");
         assertThatThrownBy(() -> parse("DUNLIN_UNENCRYPTED_PORT", "92-90")).isInstanceOf(BadInput.class);
     }

@@ -116,4 +116,18 @@ class ClearTextTest {
 
         assertThat(clearText.unguardedPorts()).containsExactly(84, 85);
     }
+
+    @Test
+    void aCallThatWasTooShortToSeeIsKnownFromTheCallersQuestion() {
+        ClearText clearText = create("permissive");
+        clearText.onMiss(at(2, 0).getAddress(), 80);
+        clearText.onMiss(at(3, 0).getAddress(), 90);
+
+        clearText.review(List.of(listener(80, 2)), OWNERS, Set.of());
+
+        assertThat(peers.entries())
+                .isEqualTo(peers.faults())
+                .extracting(UnencryptedPeers.Entry::port)
+                .containsExactly(80);
+    }
 }

@@ -7,6 +7,7 @@ import io.dunlin.kubernetes.ClusterView;
 import io.dunlin.kubernetes.Pod;
 import io.dunlin.kubernetes.ServicePort;
 import io.dunlin.kubernetes.routing.Dispatcher;
+import io.dunlin.kubernetes.routing.ProxyTrials;
 import io.dunlin.node.Explanation;
 import io.dunlin.overlay.pairs.Answer;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -42,7 +43,8 @@ class PodExplainerTest implements Dispatcher.Agents {
     private final PodExplainer explainer = new PodExplainer(
             OWN.address(),
             () -> VIEW,
-            new Dispatcher(OWN.address(), this, () -> true, () -> 0, new Random(1)),
+            new Dispatcher(
+                    OWN.address(), this, new ProxyTrials((_, _) -> {}, () -> 0), () -> true, () -> 0, new Random(1)),
             target -> connect("overlay", target),
             target -> connect("kernel", target));
 

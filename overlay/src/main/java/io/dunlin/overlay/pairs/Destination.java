@@ -144,7 +144,7 @@ final class Destination {
             return known;
         }
         if (question == null) {
-            question = current.ask(SessionLoop.HANDSHAKE_TIMEOUT);
+            question = current.ask(port, SessionLoop.HANDSHAKE_TIMEOUT);
             askedAt = now;
         }
         if (missingSince.size() < MAX_MISSING_PORTS) {

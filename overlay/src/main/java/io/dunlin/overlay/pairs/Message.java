@@ -39,8 +39,12 @@ sealed interface Message {
     /** Takes the place of a {@link Hello} if the sender does not accept the session. */
     record Rejection(String cause) implements Message {}
 
-    /** Requests an {@link Offer}. */
-    record Ask() implements Message {}
+    /**
+     * Requests an {@link Offer}.
+     *
+     * @param port the port that the sender is about to call, or 0
+     */
+    record Ask(int port) implements Message {}
 
     /** The ports on which the sender listens. It is sent in reply to an {@link Ask}, and after each change. */
     record Offer(Set<Integer> ports, boolean isDraining, boolean isReply) implements Message {
@@ -58,7 +62,7 @@ sealed interface Message {
                     put(out.putInt(hello.mtu()).putInt(hello.spi()), hello.share());
                     put(out, hello.workload());
                 }
-                case Ask _ -> out.put((byte) 2);
+                case Ask(int port) -> out.put((byte) 2).putChar((char) port);
                 case Rejection(var cause) -> put(out.put((byte) 4), cause.getBytes(UTF_8));
                 case Offer offer -> {
                     out.put((byte) 3).put((byte) ((offer.isDraining() ? 1 : 0) | (offer.isReply() ? 2 : 0)));
@@ -91,7 +95,7 @@ sealed interface Message {
         try {
             return switch (in.get()) {
                 case 1 -> Optional.of(hello(in));
-                case 2 -> Optional.of(new Ask());
+                case 2 -> Optional.of(new Ask(in.remaining() < Character.BYTES ? 0 : in.getChar()));
                 case 3 -> Optional.of(offer(in));
                 case 4 -> Optional.of(new Rejection(text(in)));
                 default -> Optional.empty();

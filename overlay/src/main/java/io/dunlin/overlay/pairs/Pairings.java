@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -142,6 +143,11 @@ public final class Pairings implements Closeable {
     /** Sets what runs whenever an answer may have changed. It must not block. */
     public void notifyOfAnswers(Runnable listener) {
         loop.notifyOfAnswers(listener);
+    }
+
+    /** Sets what hears of a peer that wants a port on which this workload does not listen. It must not block. */
+    public void notifyOfMisses(ObjIntConsumer<InetAddress> listener) {
+        loop.notifyOfMisses(listener);
     }
 
     /** Pairs with an address in the background, so that a later {@link #ask} need not wait. */

@@ -98,12 +98,17 @@ final class Session {
     }
 
     /** Requests a new offer, unless one is on its way. The reply also shows that the peer has processed all earlier messages. */
-    synchronized Pending ask(Duration patience) {
+    Pending ask(Duration patience) {
+        return ask(0, patience);
+    }
+
+    /** Requests an offer for the sake of a port, which the peer learns unless an earlier request is on its way. */
+    synchronized Pending ask(int port, Duration patience) {
         Pending pending = asked;
         if (pending == null) {
             pending = new Pending(patience);
             asked = pending;
-            send(new Message.Ask());
+            send(new Message.Ask(port));
         }
         return pending;
     }

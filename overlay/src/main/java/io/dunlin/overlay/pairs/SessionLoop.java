@@ -8,6 +8,7 @@ import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.StandardSocketOptions;
@@ -26,6 +27,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -52,6 +54,7 @@ final class SessionLoop implements Closeable {
     private final Selector selector = Selector.open();
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
+    private volatile ObjIntConsumer<InetAddress> missListener = (_, _) -> {};
     private volatile Runnable answerListener = () -> {};
 
     // Confined to the loop's thread.
@@ -181,7 +184,7 @@ final class SessionLoop implements Closeable {
     private void read(Session session) {
         try {
             switch (session.messages().receive().orElse(null)) {
-                case Message.Ask _ -> session.send(offer(true));
+                case Message.Ask(int port) -> answer(session, port);
                 case Message.Offer offer -> session.onOffer(offer);
                 case Message.Hello _, Message.Rejection _ ->
                     throw new ProtocolException("the peer repeated its handshake");
@@ -192,6 +195,18 @@ final class SessionLoop implements Closeable {
             table.remove(session);
         }
         onAnswer();
+    }
+
+    private void answer(Session session, int port) {
+        Message.Offer offer = offer(true);
+        if (port != 0 && !offer.ports().contains(port)) {
+            missListener.accept(session.peer().address().toInetAddress(), port);
+        }
+        session.send(offer);
+    }
+
+    void notifyOfMisses(ObjIntConsumer<InetAddress> listener) {
+        missListener = listener;
     }
 
     void notifyOfAnswers(Runnable listener) {

@@ -34,6 +34,8 @@ class MessageTest {
         assertThat(Message.decode(hex.parseHex("030100020050ffffee"))).contains(offer);
         assertThat(hex.formatHex(Message.encode(new Message.Rejection("a")))).isEqualTo("04000161");
         assertThat(Message.decode(hex.parseHex("04000161"))).contains(new Message.Rejection("a"));
+        assertThat(hex.formatHex(Message.encode(new Message.Ask(80)))).isEqualTo("020050");
+        assertThat(Message.decode(hex.parseHex("02"))).as("as 0.6.0 sends it").contains(new Message.Ask(0));
         assertThat(Message.decode(hex.parseHex("63ee"))).isEmpty();
     }
 

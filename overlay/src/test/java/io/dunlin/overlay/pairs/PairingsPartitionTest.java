@@ -226,14 +226,14 @@ class PairingsPartitionTest {
     @Test
     void aCallerThatPausesInARenewalReceivesUnderThePreviousKey() throws IOException {
         var handshake = new SessionHandshake(client.workload(), client.address, 1400, key(), clock::get);
-        dial(handshake).send(new Message.Ask());
+        dial(handshake).send(new Message.Ask(0));
         OutboundSa previous = server.sending();
 
         Session paused = dial(handshake);
         assertThat(server.receiving()).hasSize(2);
         assertThat(server.sending()).isSameAs(previous);
 
-        paused.send(new Message.Ask());
+        paused.send(new Message.Ask(0));
         await(() -> server.sending().spi().equals(paused.inbound().sa().spi()));
 
         paused.close();

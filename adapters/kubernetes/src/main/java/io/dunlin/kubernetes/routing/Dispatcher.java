@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A backend that is exiting, slow or has just stopped answering is skipped, because the Service's list lags behind it.
  *   <li>A connection waits while its peer is being asked. One to a strict pod also waits while that pod does not respond.
  *   <li>Nothing reaches a strict pod in clear text, so kube-proxy is never used while a Service has one.
+ *   <li>A Service whose members are not ready is left to the kernel only after a {@linkplain ProxyTrials trial}.
  *   <li>Everything else goes to the kernel untouched.
  * </ol>
  */
@@ -39,6 +40,7 @@ public final class Dispatcher {
 
     private final InetAddress own;
     private final Agents agents;
+    private final ProxyTrials trials;
     private final BooleanSupplier isViewCurrent;
     private final LongSupplier nanoClock;
     private final RandomGenerator random;
@@ -95,12 +97,14 @@ public final class Dispatcher {
     public Dispatcher(
             InetAddress own,
             Agents agents,
+            ProxyTrials trials,
             BooleanSupplier isViewCurrent,
             LongSupplier nanoClock,
             RandomGenerator random) {
         this.isViewCurrent = isViewCurrent;
         this.own = own;
         this.agents = agents;
+        this.trials = trials;
         this.nanoClock = nanoClock;
         this.random = random;
     }
@@ -125,7 +129,21 @@ public final class Dispatcher {
                 return toPod(member.get(), destination, since);
             }
             ServicePort service = view.service(destination).orElse(null);
-            return service != null && isDispatched(service) ? toService(service) : toKernel(view, destination);
+            if (service != null && isDispatched(service)) {
+                return toService(service);
+            }
+            if (service == null
+                    || !service.backends().isEmpty()
+                    || service.members().isEmpty()
+                    || !isViewCurrent.getAsBoolean()) {
+                return toKernel(view, destination);
+            }
+            String message = "service " + service.name() + " has no ready pod";
+            return switch (trials.of(destination, since)) {
+                case ACCEPTED -> toKernel(view, destination);
+                case REFUSED -> new Decision.Refused(message, false);
+                case UNKNOWN -> new Decision.Undecided(message, false);
+            };
         }
 
         private Decision toService(ServicePort service) {
@@ -222,7 +240,7 @@ public final class Dispatcher {
         return new Survey(taken, skipped);
     }
 
-    /** Returns whether a Service is decided here. One without a ready member may have backends in another cluster. */
+    /** Returns whether a Service's backend is chosen here. */
     private static boolean isDispatched(ServicePort service) {
         return service.backends().stream().anyMatch(backend -> backend.member() != null) || hasStrictPod(service);
     }

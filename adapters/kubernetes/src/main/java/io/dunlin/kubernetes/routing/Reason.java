@@ -20,6 +20,7 @@ public enum Reason {
     SILENT("check whether it is paused, cut off or short of CPU"),
     OTHER_PORT("unless it is still starting, serve the port from the pod's first JVM"),
     FAILED("set DUNLIN_LOG=debug on both pods"),
+    OLD_CONNECTION("make the program connect again, or restart it"),
     STEPPED_ASIDE("remove that cause, or give that JVM a pod of its own"),
     NATIVE_SOCKET(
             "make the program use the JDK's sockets, such as Netty's NIO transport, and put Dunlin's agent before others"),

@@ -12,13 +12,16 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -36,6 +39,7 @@ class DispatcherTest {
     private final Map<Pod, Answer> answers = new HashMap<>();
     private final List<Pod> asked = new ArrayList<>();
     private final Set<Pod> prepared = new HashSet<>();
+    private final Queue<Consumer<ProxyTrials.Outcome>> trials = new ArrayDeque<>();
     private long now;
     private boolean isViewCurrent = true;
     private final Dispatcher dispatcher = new Dispatcher(
@@ -57,6 +61,7 @@ class DispatcherTest {
                     prepared.add(pod);
                 }
             },
+            new ProxyTrials((_, onOutcome) -> trials.add(onOutcome), () -> now),
             this::isViewCurrent,
             () -> now,
             new Random(1));
@@ -213,6 +218,20 @@ class DispatcherTest {
         ClusterView starting = ClusterView.of(
                 List.of(OWN, A), Map.of(WEB, new ServicePort("web.shop", List.of(), List.of(A), Duration.ZERO)));
 
+        assertThat(spread(starting, WEB)).containsOnlyKeys("undecided");
+        trials.remove().accept(ProxyTrials.Outcome.REFUSED);
+        assertThat(spread(starting, WEB)).containsOnlyKeys("refused");
+
+        now++;
+        assertThat(spread(starting, WEB)).containsOnlyKeys("undecided");
+        trials.remove().accept(ProxyTrials.Outcome.ACCEPTED);
+        assertThat(spread(starting, WEB)).as("while the view may lag").containsOnlyKeys("undecided");
+        now += ProxyTrials.VIEW_LAG.toNanos();
+        assertThat(spread(starting, WEB)).containsOnlyKeys("not-a-member 10.96.0.5");
+
+        now += ProxyTrials.LIFETIME.toNanos();
+        assertThat(spread(starting, WEB)).containsOnlyKeys("undecided");
+        isViewCurrent = false;
         assertThat(spread(starting, WEB)).containsOnlyKeys("not-a-member 10.96.0.5");
     }
 
