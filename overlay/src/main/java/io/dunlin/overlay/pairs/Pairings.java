@@ -1,6 +1,5 @@
 package io.dunlin.overlay.pairs;
 
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.Keys;
 import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -33,7 +32,7 @@ import java.util.function.Predicate;
  * </ol>
  */
 public final class Pairings implements Closeable {
-    private static final PrintableLog LOG = PrintableLog.of(Pairings.class);
+
     private static final int BACKLOG = 1024;
 
     private final LongSupplier nanoClock;

@@ -3,11 +3,14 @@ package io.dunlin.interop.pods;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
+import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
+import io.dunlin.interop.lab.MavenProject;
 import io.dunlin.interop.lab.ReleasedJars;
 import io.dunlin.testkit.Await;
 import java.io.IOException;
@@ -23,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs pods without a cluster. The API server is unreachable, so each agent starts from a saved view, in which the Service
@@ -380,6 +384,50 @@ class PodNamespaceTest {
         }
 
         assertThat(ask(caller, "call socket " + WEB + ":8080 /")).endsWith("client at " + CLIENT);
+    }
+
+    @Test
+    void aPermissiveProgramMayInsistOnEpoll() throws IOException {
+        prepare("permissive");
+        List<Path> netty = MavenProject.classPath("netty/4.1");
+
+        assertThat(ask(member(web, "permissive").libraries(netty).start(), "epoll"))
+                .isEqualTo("available: false");
+        assertThat(ask(
+                        member(client, "permissive")
+                                .options("-Xmx64m")
+                                .libraries(netty)
+                                .start(),
+                        "epoll"))
+                .isEqualTo("available: true");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSecurityManagerEndsTheAgentBeforeOrAfterTheFirstSocket(boolean isMember) throws IOException {
+        assumeTrue(Jdk.TESTED.feature() < 24, "later JDKs have no security manager");
+        prepare("permissive");
+        web.write(
+                "policy",
+                "grant { permission java.net.SocketPermission \"*\", \"listen,accept,connect,resolve\";"
+                        + " permission java.util.PropertyPermission \"*\", \"read\"; };");
+        String[] options = {
+            "-Djava.security.manager=allow",
+            "-Djava.security.policy=" + web.directory().resolve("policy")
+        };
+        Child program = member(web, "permissive").options(options).start();
+        if (isMember) {
+            var _ = ask(program, "listen channel 0.0.0.0:8081");
+        }
+
+        assertThat(ask(program, "sandbox")).isEqualTo("installed");
+
+        assertThat(ask(program, "listen socket 0.0.0.0:8080")).isEqualTo("listening");
+        assertThat(ask(program, "call channel " + WEB + ":8080 /")).endsWith("unknown at " + WEB);
+        assertThat(diagnose(web, 1, "status --check")).contains("has installed a security manager");
+        Child strict = member(web, "strict").options(options).start();
+        strict.send("sandbox");
+        assertThat(strict.awaitExit()).isEqualTo(1);
     }
 
     @Test

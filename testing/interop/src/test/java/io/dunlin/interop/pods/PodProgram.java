@@ -79,6 +79,8 @@ public final class PodProgram {
                         .map(NetworkInterface::getName)
                         .sorted()
                         .toList();
+            case "sandbox" -> sandbox();
+            case "epoll" -> epoll();
             case "fail-loops" -> PodFaults.failLoops();
             case "listen" -> listen(words[1], address(words[2]));
             case "call" -> call(connect(words[1], address(words[2])), words[3]);
@@ -103,6 +105,26 @@ public final class PodProgram {
             }
             default -> throw new IllegalArgumentException(words[0]);
         };
+    }
+
+    /** Installs a security manager with the policy that the command line names. */
+    private static String sandbox() throws ReflectiveOperationException {
+        Class<?> type = Class.forName("java.lang.SecurityManager");
+        System.class
+                .getMethod("setSecurityManager", type)
+                .invoke(null, type.getConstructor().newInstance());
+        return "installed";
+    }
+
+    /** Says whether Netty's epoll claims to be available, after using it regardless. */
+    private static String epoll() throws ReflectiveOperationException {
+        var _ = Class.forName("io.netty.channel.epoll.EpollEventLoopGroup")
+                .getConstructor(int.class)
+                .newInstance(1);
+        return "available: "
+                + Class.forName("io.netty.channel.epoll.Epoll")
+                        .getMethod("isAvailable")
+                        .invoke(null);
     }
 
     private static InetSocketAddress address(String text) {
