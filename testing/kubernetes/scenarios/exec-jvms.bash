@@ -18,7 +18,8 @@ status_of() { # POD TEXT
     kubectl exec "$1" --container main -- java -jar /dunlin/dunlin-agent.jar status 2>&1 | grep "$2"
 }
 
-in_web 'run Client http://other:8080/ >/tmp/visitor 2>&1 &'
+# An orphan would be adopted by the container's first process, so the command stays attached.
+start_on 1 visitor kubectl --kubeconfig=kubeconfig exec web --container main -- sh -c 'exec run Client http://other:8080/ >/tmp/visitor 2>&1'
 await "the visitor's encrypted calls" status_of web 'paired with: other'
 in_web 'touch /tmp/go'
 await "the server to become the member" has_logged web 'is permissive at'

@@ -91,7 +91,10 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
             roster.enter(JvmRoster.Role.CANDIDATE, "");
             Optional<String> obstacle =
                     options.isStrict() ? Optional.empty() : Headroom.ofThisJvm().shortage();
-            Optional<String> sandbox = PodProcess.sandbox(JvmArguments.read(instrumentation));
+            String[] arguments = JvmArguments.read(instrumentation);
+            PodProcess.lostCache(arguments, System.getProperty("java.vm.info", ""))
+                    .ifPresent(Console::warn);
+            Optional<String> sandbox = PodProcess.sandbox(arguments);
             if (sandbox.isPresent() || obstacle.isPresent()) {
                 membership.stepAside(sandbox.orElseGet(obstacle::get));
                 return;
@@ -119,7 +122,7 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
                         return !membership.hasSteppedAside();
                     }
 
-                    /** Only a member reports the clear text, and a program may open no other socket. */
+                    // Only a member reports the clear text, and a program may open no other socket.
                     @Override
                     public void onUse() {
                         if (isLikelyMember) {

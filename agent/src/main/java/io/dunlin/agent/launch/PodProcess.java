@@ -39,4 +39,16 @@ final class PodProcess {
         }
         return Optional.empty();
     }
+
+    /** Returns a warning if the JVM has discarded its AOT cache, given the property {@code java.vm.info}. */
+    static Optional<String> lostCache(String[] jvmArguments, String vmInfo) {
+        for (String argument : jvmArguments) {
+            if (argument.startsWith("-XX:AOTCache=") && !vmInfo.contains("sharing")) {
+                return Optional.of(
+                        "the JVM does not use its AOT cache, and so starts more slowly: with any agent, the cache"
+                                + " must be trained and used with --add-modules=java.instrument");
+            }
+        }
+        return Optional.empty();
+    }
 }

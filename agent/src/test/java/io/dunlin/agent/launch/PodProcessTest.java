@@ -29,4 +29,13 @@ class PodProcessTest {
         assertThat(PodProcess.sandbox(new String[] {"-Dname=opensearch-agent", "--patch-module=a=b.jar"}))
                 .isEmpty();
     }
+
+    @Test
+    void aDiscardedAotCacheIsReported() {
+        String[] arguments = {"-XX:AOTCache=app.aot"};
+
+        assertThat(PodProcess.lostCache(arguments, "mixed mode")).isPresent();
+        assertThat(PodProcess.lostCache(arguments, "mixed mode, sharing")).isEmpty();
+        assertThat(PodProcess.lostCache(new String[0], "mixed mode")).isEmpty();
+    }
 }
