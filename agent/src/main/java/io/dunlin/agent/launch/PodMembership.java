@@ -187,8 +187,8 @@ final class PodMembership implements Membership {
     }
 
     private static void stop(PodMember started) {
-        try (started) {
-            started.stepAside();
+        try {
+            started.withdraw();
         } catch (IOException e) {
             Console.log(Console.Level.WARN, "cannot stop the node", e);
         }

@@ -67,6 +67,11 @@ final class PodGate implements HostFirewall, SharedAddress {
     }
 
     @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
     public void prepareListener() {
         var _ = membership.await();
     }

@@ -381,6 +381,13 @@ public final class PodMember implements Closeable {
         }
     }
 
+    /** Leaves all further connections to the kernel, and closes. The pairing port is the last to become free. */
+    public void withdraw() throws IOException {
+        hasSteppedAside = true;
+        calls.decideWaiting();
+        close();
+    }
+
     /** Makes this pod its callers' last resort, and waits until its listeners can close without losing a call. */
     public void drain() throws InterruptedException {
         if (!hasSteppedAside && pairings.isPresent() && pairings.get().drain(DRAIN_PATIENCE)) {

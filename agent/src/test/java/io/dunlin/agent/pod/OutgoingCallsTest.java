@@ -15,7 +15,7 @@ class OutgoingCallsTest {
     private static final InetSocketAddress WEB = new InetSocketAddress(InetAddress.getLoopbackAddress(), 80);
 
     private final PendingRoute route =
-            new PendingRoute(choice -> new ConnectRoute(choice.isOverlay(), choice.target(), null));
+            new PendingRoute(choice -> new ConnectRoute(choice.isOverlay(), choice.target(), null), () -> 0);
     private Decision decision = new Decision.Undecided("it is blocked", true);
     private long now = route.since();
     private final OutgoingCalls calls = new OutgoingCalls((_, _) -> () -> decision, _ -> {}, () -> now);

@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The route of a TCP client, which a {@link SharedAddress} may decide later, on another thread. Thread-safe. */
@@ -18,25 +19,28 @@ public final class PendingRoute {
 
     private final Function<SharedAddress.Choice, ConnectRoute> routes;
     private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    private final long since = System.nanoTime();
+    private final LongSupplier nanoClock;
+    private final long since;
     private volatile String obstacle = "the agent is starting";
 
     private record Outcome(
             @Nullable ConnectRoute route, @Nullable IOException failure) {}
 
     /** Creates an undecided route, given what each choice leads to. */
-    public PendingRoute(Function<SharedAddress.Choice, ConnectRoute> routes) {
+    public PendingRoute(Function<SharedAddress.Choice, ConnectRoute> routes, LongSupplier nanoClock) {
         this.routes = routes;
+        this.nanoClock = nanoClock;
+        this.since = nanoClock.getAsLong();
     }
 
     /** Returns a route that is already decided. */
     public static PendingRoute of(ConnectRoute route) {
-        var decided = new PendingRoute(_ -> route);
+        var decided = new PendingRoute(_ -> route, () -> 0);
         decided.outcome.complete(new Outcome(route, null));
         return decided;
     }
 
-    /** Returns when the connection began, in {@link System#nanoTime}. */
+    /** Returns when the connection began. */
     public long since() {
         return since;
     }
@@ -82,7 +86,7 @@ public final class PendingRoute {
                 var _ = outcome.get();
             } else {
                 var _ = outcome.get(
-                        timeoutMillis * NANOS_PER_MILLI - (System.nanoTime() - since), TimeUnit.NANOSECONDS);
+                        timeoutMillis * NANOS_PER_MILLI - (nanoClock.getAsLong() - since), TimeUnit.NANOSECONDS);
             }
         } catch (TimeoutException _) {
             cancel();
@@ -96,7 +100,7 @@ public final class PendingRoute {
     public int remaining(int timeoutMillis) {
         return timeoutMillis == 0
                 ? 0
-                : (int) Math.max(1, timeoutMillis - (System.nanoTime() - since) / NANOS_PER_MILLI);
+                : (int) Math.max(1, timeoutMillis - (nanoClock.getAsLong() - since) / NANOS_PER_MILLI);
     }
 
     /**

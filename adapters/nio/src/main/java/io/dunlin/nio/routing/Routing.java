@@ -189,11 +189,13 @@ public final class Routing {
         if (shared == null || destination.getAddress().isLoopbackAddress()) {
             return PendingRoute.of(byAddress(destination, bound));
         }
-        var route = new PendingRoute(choice -> new ConnectRoute(
-                choice.isOverlay(),
-                choice.target(),
-                choice.isOverlay() ? onOverlay(choice.target(), bound).moved() : null,
-                destination));
+        var route = new PendingRoute(
+                choice -> new ConnectRoute(
+                        choice.isOverlay(),
+                        choice.target(),
+                        choice.isOverlay() ? onOverlay(choice.target(), bound).moved() : null,
+                        destination),
+                shared::nanoTime);
         shared.choose(destination, route);
         return route;
     }

@@ -26,6 +26,9 @@ public interface SharedAddress {
     /** Returns the supervisor for the channels' own threads. */
     Supervisor supervisor();
 
+    /** Returns the time by which connections wait, like {@link System#nanoTime}. */
+    long nanoTime();
+
     /** Starts the overlay for a listener that others can reach, and returns when it has started or never will. */
     void prepareListener();
 

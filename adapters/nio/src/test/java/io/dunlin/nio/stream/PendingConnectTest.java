@@ -85,6 +85,11 @@ class PendingConnectTest implements HostFirewall, SharedAddress {
     }
 
     @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
     public void prepareListener() {
         hasStarted = true;
     }
