@@ -45,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * at once, and the latter would include the application.
  */
 public final class AgentClassLoader extends ClassLoader {
+    /** A security manager would check each call of {@link #getParent}. */
+    private static final ClassLoader PLATFORM = getPlatformClassLoader();
+
     private static final String MODULE = "io.dunlin.agent";
     private static final String PREFIX = "META-INF/dunlin-agent/";
     private static final String SUFFIX = ".data";
@@ -70,7 +73,7 @@ public final class AgentClassLoader extends ClassLoader {
     private final ProtectionDomain domain = transparentDomain();
 
     private AgentClassLoader(URL location) throws IOException, URISyntaxException {
-        super("dunlin", getPlatformClassLoader());
+        super("dunlin", PLATFORM);
         this.location = location;
         this.jar = new ZipFile(new File(location.toURI()));
         try (InputStream in = jar.getInputStream(Objects.requireNonNull(jar.getEntry(PACKAGES), PACKAGES))) {
@@ -150,7 +153,7 @@ public final class AgentClassLoader extends ClassLoader {
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         if (!packages.contains(name.substring(0, Math.max(0, name.lastIndexOf('.'))))) {
-            return getParent().loadClass(name);
+            return PLATFORM.loadClass(name);
         }
         synchronized (getClassLoadingLock(name)) {
             Class<?> loaded = findLoadedClass(name);

@@ -1,6 +1,7 @@
 package io.dunlin.agent.launch;
 
 import io.dunlin.agent.log.Console;
+import io.dunlin.agent.pod.JvmRoster;
 import io.dunlin.agent.pod.StatusSocket;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.client.NodeSelection;
@@ -81,6 +82,7 @@ public final class DiagnosticCommand {
         return node.isEmpty()
                 && control.isEmpty()
                 && (Files.exists(StatusSocket.in(directory))
+                        || Files.exists(JvmRoster.in(directory))
                         || System.getenv().values().stream().anyMatch(value -> value.contains(".jar=kubernetes=")));
     }
 

@@ -62,9 +62,14 @@ public final class JvmRoster {
         this.pid = pid;
     }
 
+    /** Returns the file's path, given the pod's writable directory. */
+    public static Path in(Path directory) {
+        return directory.resolve("jvms");
+    }
+
     /** Opens the roster in the pod's writable directory, without entering this JVM. */
     public static JvmRoster open(Path directory) {
-        File path = directory.resolve("jvms").toFile();
+        File path = in(directory).toFile();
         try {
             if (path.createNewFile() && !(path.setWritable(true, false) && path.setReadable(true, false))) {
                 throw new IOException("cannot share it with the pod's other users");

@@ -44,7 +44,7 @@ final class OverlayAcceptor implements Closeable {
             if (connection != null || failure != null) {
                 return true;
             }
-            if (!isStarted) {
+            if (!isStarted && !router.isOverlayClosed()) {
                 start();
                 isStarted = true;
             }

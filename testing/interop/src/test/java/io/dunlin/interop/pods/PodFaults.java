@@ -3,6 +3,8 @@ package io.dunlin.interop.pods;
 import io.dunlin.agent.AgentCaller;
 import java.lang.reflect.Field;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** The fault that a {@link PodProgram} inflicts on its own JVM. */
 final class PodFaults {
@@ -12,7 +14,8 @@ final class PodFaults {
     static String failLoops() throws ReflectiveOperationException {
         Field lookup = AgentCaller.class.getDeclaredField("lookup");
         lookup.setAccessible(true);
-        Object node = call(field(field(lookup.get(null), "member"), "node"), "node");
+        var outcome = (CompletableFuture<?>) field(field(lookup.get(null), "membership"), "outcome");
+        Object node = call(field(((Optional<?>) outcome.join()).orElseThrow(), "node"), "node");
         for (Object loop : (List<?>) call(call(node, "supervisor"), "loops")) {
             loop.getClass().getMethod("inject", Error.class).invoke(loop, new AssertionError("injected"));
         }

@@ -327,6 +327,7 @@ class PodNamespaceTest {
         var _ = ask(first, "listen socket 0.0.0.0:8080");
         Child second = member(web, "permissive").start();
         assertThat(ask(second, "call socket " + WEB + ":8080 /")).endsWith("unknown at " + WEB);
+        assertThat(ask(second, "call socket " + CLIENT + ":9 /")).contains("Connection refused");
         assertThat(supervisor.output()).doesNotContain("dunlin:");
         assertThat(first.output()).contains("dunlin: pod web is permissive at " + WEB);
         assertThat(second.output()).contains("steps aside", "such as its first JVM, has port 7948");

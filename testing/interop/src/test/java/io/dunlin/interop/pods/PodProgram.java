@@ -118,7 +118,7 @@ public final class PodProgram {
 
     /** Says whether Netty's epoll claims to be available, after using it regardless. */
     private static String epoll() throws ReflectiveOperationException {
-        var _ = Class.forName("io.netty.channel.epoll.EpollEventLoopGroup")
+        Class.forName("io.netty.channel.epoll.EpollEventLoopGroup")
                 .getConstructor(int.class)
                 .newInstance(1);
         return "available: "
