@@ -62,9 +62,9 @@ public final class Caller {
         return !isSuspended && WALKER.walk(stack -> isAgent(stack, type -> type.getClassLoader() == null, List.of()));
     }
 
-    /** Returns whether {@link #WALKER} may be used. */
-    public static boolean mayLook() {
-        return !isSuspended;
+    /** Returns whether a security manager has ended the agent, which forbids {@link #WALKER} and reflection. */
+    public static boolean isSandboxed() {
+        return isSuspended;
     }
 
     /** Like {@link #isAgent()}, but attributes a call from the agent's channels and sockets to their user. */

@@ -31,7 +31,7 @@ public final class SandboxPatches implements PatchGroup {
         return INSTALL.isEmpty()
                 ? Map.of()
                 : Map.of(INSTALL.getFirst(), values -> {
-                    if (values[0] != null && Caller.mayLook()) {
+                    if (values[0] != null && !Caller.isSandboxed()) {
                         onManager.run();
                         Caller.suspend();
                     }

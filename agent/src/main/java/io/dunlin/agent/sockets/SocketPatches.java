@@ -123,7 +123,9 @@ public final class SocketPatches implements PatchGroup {
         /** A client socket looks for its caller only when it is about to use the overlay, which spares the host's. */
         @Nullable
         SocketImpl createSocket(boolean isServer, SocketImpl jdkSocket) {
-            return isServer && Caller.isAgent() ? null : platform.newRoutedSocket(router, jdkSocket, isServer);
+            return Caller.isSandboxed() || (isServer && Caller.isAgent())
+                    ? null
+                    : platform.newRoutedSocket(router, jdkSocket, isServer);
         }
 
         /**
@@ -142,7 +144,7 @@ public final class SocketPatches implements PatchGroup {
         /** Replaces the JDK's new delegate. The JDK then sets the initial options and binds it. */
         @Nullable
         DatagramSocket createDatagramSocket(DatagramSocket jdkSocket) throws IOException {
-            if (Caller.isAgent()) {
+            if (Caller.isSandboxed() || Caller.isAgent()) {
                 return null;
             }
             jdkSocket.close();
@@ -155,7 +157,9 @@ public final class SocketPatches implements PatchGroup {
             if (selector == null || selector.getClass().getName().equals("sun.net.spi.DefaultProxySelector")) {
                 return null;
             }
-            return Caller.mayLook() && OverlayBypass.isAskedByJdkClient() ? new OverlayBypass(selector, router) : null;
+            return !Caller.isSandboxed() && OverlayBypass.isAskedByJdkClient()
+                    ? new OverlayBypass(selector, router)
+                    : null;
         }
 
         /** Overrides the system properties and the system's proxy settings. */
