@@ -78,7 +78,7 @@ final class Destination {
     private final Map<Integer, Long> missingSince = new HashMap<>();
     private final Set<Integer> servedPorts = new HashSet<>();
 
-    /** Starts an attempt, which must end with {@link #onSuccess} or {@link #onFailure}. */
+    /** Starts an attempt, which must end with {@link #onSuccess}, {@link #onFailure} or {@link #endAttempt}. */
     interface Dialer {
         /** Returns false if the attempt has to wait for others, which never happens to an urgent one. */
         boolean dial(boolean isUrgent);
@@ -245,7 +245,8 @@ final class Destination {
         endAttempt(now);
     }
 
-    private void endAttempt(long now) {
+    /** Allows the next attempt. It allocates nothing, so that it also works with a full heap. */
+    synchronized void endAttempt(long now) {
         attemptedAt = now;
         isDialing = false;
     }

@@ -18,8 +18,8 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /** The addresses that this workload calls. It makes the attempts that each {@link Destination} decides on. Thread-safe. */
@@ -52,7 +52,9 @@ final class Destinations {
     private final DataPath dataPath;
     private final LongSupplier nanoClock;
     private final Map<IpAddress, Destination> destinations = new ConcurrentHashMap<>();
-    private final AtomicInteger attempts = new AtomicInteger();
+
+    /** The destinations that are being dialed. */
+    private final Set<Destination> attempts = ConcurrentHashMap.newKeySet();
 
     /** When each handshake began. */
     private final Map<SocketChannel, Long> dialing = new ConcurrentHashMap<>();
@@ -111,6 +113,7 @@ final class Destinations {
         destinations.forEach((address, destination) -> {
             if (!destination.tick(now, () -> dataPath.isCalling(address))) {
                 destinations.remove(address);
+                attempts.remove(destination);
                 destination.session().ifPresent(table::remove);
             }
         });
@@ -118,21 +121,19 @@ final class Destinations {
 
     private boolean start(IpAddress address, boolean isUrgent) {
         Destination destination = destinations.get(address);
-        if (destination == null || (!isUrgent && attempts.get() >= MAX_BACKGROUND_ATTEMPTS)) {
+        if (destination == null || (!isUrgent && attempts.size() >= MAX_BACKGROUND_ATTEMPTS)) {
             return false;
         }
-        attempts.incrementAndGet();
-        loop.spawn(
-                () -> attempt(address, destination),
-                failure -> fail(address, destination, Obstacle.FAILED, failure.toString()));
+        attempts.add(destination);
+        loop.spawn(() -> attempt(address, destination), failure -> abandon(address, destination, failure));
         return true;
     }
 
     private void attempt(IpAddress address, Destination destination) {
         try {
             Session session = open(address, destination.session().isPresent());
+            attempts.remove(destination);
             destination.onSuccess(session, nanoClock.getAsLong()).ifPresent(table::remove);
-            attempts.decrementAndGet();
             loop.onAnswer();
         } catch (Obstructed e) {
             fail(address, destination, e.obstacle, String.valueOf(e.getMessage()));
@@ -141,9 +142,16 @@ final class Destinations {
         }
     }
 
+    /** Ends an attempt after an unexpected failure. With a full heap, describing it fails too, so that comes last. */
+    private void abandon(IpAddress address, Destination destination, Throwable failure) {
+        attempts.remove(destination);
+        destination.endAttempt(nanoClock.getAsLong());
+        fail(address, destination, Obstacle.FAILED, failure.toString());
+    }
+
     private void fail(IpAddress address, Destination destination, Obstacle obstacle, String detail) {
         LOG.debug("cannot pair with {}: {}", address, detail);
-        attempts.decrementAndGet();
+        attempts.remove(destination);
         destination.onFailure(obstacle, detail, nanoClock.getAsLong());
         loop.onAnswer();
     }

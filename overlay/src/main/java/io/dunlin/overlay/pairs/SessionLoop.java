@@ -117,7 +117,10 @@ final class SessionLoop implements Closeable {
 
     /** Runs a blocking task on a new thread. The other argument is called if that cannot start, or the task throws. */
     void spawn(Runnable task, Consumer<Throwable> onFailure) {
-        post(() -> guarded(onFailure, () -> supervisor.spawn("dunlin-handshake", () -> guarded(onFailure, task))));
+        // The loop must allocate nothing before the guard, or a full heap would lose the task without a report.
+        Runnable guardedTask = () -> guarded(onFailure, task);
+        Runnable start = () -> supervisor.spawn("dunlin-handshake", guardedTask);
+        post(() -> guarded(onFailure, start));
     }
 
     private static void guarded(Consumer<Throwable> onFailure, Runnable task) {

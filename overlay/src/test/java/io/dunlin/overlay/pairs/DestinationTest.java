@@ -52,6 +52,15 @@ class DestinationTest {
     }
 
     @Test
+    void anAttemptThatEndsWithoutAResultDecidesNothingAndIsRepeated() {
+        var _ = ask();
+        destination.endAttempt(now);
+
+        assertThat(ask()).isInstanceOf(Answer.Waiting.class);
+        assertThat(attempts).containsExactly(true, true);
+    }
+
+    @Test
     void aFailureThatHasNotBeenRenewedExpires() {
         var _ = ask();
         fail(Obstacle.TCP_BLOCKED);
