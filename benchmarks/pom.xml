@@ -74,6 +74,15 @@
     </dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource>
+        <!-- The benchmarks run with the daemon's flags, which decide what the JIT compiler inlines. -->
+        <directory>../cli</directory>
+        <includes>
+          <include>jvm.options</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -7,7 +7,6 @@ import pathlib
 import re
 import shutil
 import signal
-import statistics
 import subprocess
 from collections.abc import Callable, Iterator
 
@@ -19,7 +18,9 @@ from .overlays import OVERLAY, Overlay
 SERVER = OVERLAY["B"]
 IPERF_PORT, FLOOD_PORT, FIRST_SOCKPERF_PORT, REDIS_PORT, HTTP_PORT, POSTGRESQL_PORT = 5201, 9100, 20_000, 6379, 8080, 5432
 PAYLOAD = 64
-PAGE_SIZE = 600
+# Only packets of equal length share a send, so one size would flatter Dunlin.
+SIZES = range(100, 1001, 10)
+LONGEST_QUERY = 196
 # redis-benchmark takes a number of requests instead of a duration.
 REDIS_REQUESTS_PER_SECOND = 30_000
 # PostgreSQL refuses to run as root.
@@ -48,14 +49,15 @@ def client(overlay: Overlay, seconds: int, *command: object) -> str:
     return overlay.hosts.inside(overlay.workloads["A"], *overlay.pinned("A"), *map(str, command), timeout=10 * seconds + 60)
 
 
-def is_listening(overlay: Overlay, port: int) -> bool:
-    return bool(overlay.hosts.inside(overlay.workloads["B"], "ss", "-Hlntu", f"sport = :{port}"))
+def is_listening(overlay: Overlay, port: int, host: str = "B") -> bool:
+    return bool(overlay.hosts.inside(overlay.workloads[host], "ss", "-Hlntu", f"sport = :{port}"))
 
 
-def start_server(overlay: Overlay, port: int, *command: object) -> subprocess.Popen[bytes]:
+def start_server(overlay: Overlay, port: int, *command: object, host: str = "B") -> subprocess.Popen[bytes]:
     """Starts a server that runs until the overlay is taken down, and waits until it listens."""
-    process = overlay.hosts.start(overlay.workloads["B"], f"{port}.log", *overlay.pinned("B"), *map(str, command))
-    overlay.hosts.await_(f"a server on port {port}", lambda: is_listening(overlay, port))
+    log = f"{port}.log" if host == "B" else f"{host}-{port}.log"
+    process = overlay.hosts.start(overlay.workloads[host], log, *overlay.pinned(host), *map(str, command))
+    overlay.hosts.await_(f"a server on port {port}", lambda: is_listening(overlay, port, host))
     return process
 
 
@@ -132,16 +134,28 @@ def round_trip(flows: int) -> Load:
 def redis(overlay: Overlay, seconds: int) -> Result:
     if not is_listening(overlay, REDIS_PORT):
         start_server(overlay, REDIS_PORT, "redis-server", "--save", "", "--protected-mode", "no", "--dir", overlay.hosts.directory)
-    count = REDIS_REQUESTS_PER_SECOND * seconds
-    report = client(overlay, seconds, "redis-benchmark", "-h", SERVER, "-c", 50, "-n", count, "-t", "set,get", "--csv")
-    rate = statistics.harmonic_mean([number(rf'"{command}","([\d.]+)"', report) for command in ("SET", "GET")])
-    return Result(rate, 2 * count / 1e6, 2 * count)
+        fill = f"for i = 0, {len(SIZES) - 1} do redis.call('set', string.format('key:%012d', i), string.rep('x', {SIZES.start} + {SIZES.step} * i)) end"
+        client(overlay, seconds, "redis-cli", "-e", "-h", SERVER, "eval", fill, 0)
+    count = 2 * REDIS_REQUESTS_PER_SECOND * seconds
+    report = client(overlay, seconds, "redis-benchmark", "-h", SERVER, "-c", 50, "-n", count, "-r", len(SIZES), "--csv", "GET", "key:__rand_int__")
+    return Result(number(r'"GET [^"]*","([\d.]+)"', report), count / 1e6, count)
 
 
 def nginx(overlay: Overlay, seconds: int) -> Result:
+    script = overlay.hosts.directory / "requests.lua"
     if not is_listening(overlay, HTTP_PORT):
-        start_server(overlay, HTTP_PORT, *overlay.hosts.nginx_command("x" * PAGE_SIZE))
-    report = client(overlay, seconds, "wrk", "-t1", "-c64", f"-d{seconds}s", f"http://{SERVER}:{HTTP_PORT}/")
+        command = overlay.hosts.nginx_command({f"= /{size}": "x" * size for size in SIZES})
+        for host in overlay.backends:
+            start_server(overlay, HTTP_PORT, *command, host=host)
+        script.write_text(f"""local all = {{}}
+            function init()
+                for i = 1, 1000 do
+                    local size = {SIZES.start} + {SIZES.step} * math.random(0, {len(SIZES) - 1})
+                    all[i] = wrk.format(nil, "/" .. size .. "?" .. string.rep("q", math.random(0, {LONGEST_QUERY})))
+                end
+            end
+            function request() return all[math.random(#all)] end""")
+    report = client(overlay, seconds, "wrk", "-t1", "-c64", f"-d{seconds}s", "-s", script, f"http://{overlay.server}:{HTTP_PORT}/")
     if "Socket errors" in report or "Non-2xx" in report:
         raise RuntimeError(f"wrk reports failed requests: {report}")
     requests = number(r"(\d+) requests in", report)
@@ -181,7 +195,7 @@ LOADS = {
     "sendto1000": sendto(1000),
     "rtt1": round_trip(1),
     "rtt1000": round_trip(1000),
-    "redis": Load("requests/s", "million requests", ("redis-server", "redis-benchmark"), redis),
+    "redis": Load("requests/s", "million requests", ("redis-server", "redis-benchmark", "redis-cli"), redis),
     "nginx": Load("requests/s", "million requests", ("nginx", "wrk"), nginx),
     "pgbench": Load("transactions/s", "million transactions", ("setpriv",), pgbench, programs.postgresql),
 }

@@ -22,7 +22,8 @@ from typing import Any
 from hosts import machine_ticks
 
 from .loads import LOADS, Result
-from .overlays import OVERLAYS, Overlay, Settings
+from .names import OVERLAYS
+from .overlays import Overlay, Settings
 
 TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
 KERNEL_THREADS_PARENT = 2

@@ -38,6 +38,8 @@ class Overlay:
     tools: tuple[str, ...] = ()
     warm_up_seconds = 1  # how long each load runs before it is measured
     workloads = {"A": "A", "B": "B"}  # the namespace of each host's workload
+    backends = "B"  # the hosts that run a server
+    server = OVERLAY["B"]  # the address that the client calls
 
     def __init__(self, name: str, directory: pathlib.Path, underlay: str, settings: Settings) -> None:
         self.name, self.underlay, self.settings = name, underlay, settings
@@ -53,7 +55,7 @@ class Overlay:
 
     def create_hosts(self, directory: pathlib.Path) -> Hosts:
         (directory / self.name).mkdir()
-        return Hosts(directory / self.name, f"{self.settings.prefix}-{self.name}-", sorted({"A", "B", "W", *self.workloads.values()}))
+        return Hosts(directory / self.name, f"{self.settings.prefix}-{self.name}-", sorted({"W", *self.workloads, *self.workloads.values()}))
 
     def up(self) -> None:
         hosts, has_wire = self.hosts, self.underlay == "wire"
@@ -77,7 +79,7 @@ class Overlay:
 
     def is_connected(self) -> bool:
         """Port 9 is closed, so a refused connection proves that packets pass both ways. Some kernels answer no ping."""
-        probe = f"LC_ALL=C timeout 0.3 bash -c ': </dev/tcp/{OVERLAY['B']}/9' 2>&1"
+        probe = f"LC_ALL=C timeout 0.3 bash -c ': </dev/tcp/{self.server}/9' 2>&1"
         return "refused" in self.hosts.inside(self.workloads["A"], "bash", "-c", probe, check=False)
 
     def is_warm(self) -> bool:
@@ -289,12 +291,3 @@ def parse_scalar(text: str) -> object:
 def write_secret(file: pathlib.Path, text: str) -> None:
     file.touch(0o600)
     file.write_text(text)
-
-
-OVERLAYS: dict[str, type[Overlay]] = {
-    "dunlin": Dunlin, "dunlin-encrypted": EncryptedDunlin, "dunlin-relayed": RelayedDunlin,
-    "before": EarlierDunlin, "before-encrypted": EarlierEncryptedDunlin,
-    "kernel": KernelVxlan, "docker": DockerVxlan,
-    "c-relay": CRelay, "c-relay-encrypted": EncryptingCRelay,
-    "wireguard-go": WireGuardGo, "nebula-relayed": RelayedNebula,
-}

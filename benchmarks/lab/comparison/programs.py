@@ -14,7 +14,7 @@ SOURCES = HOME / "benchmarks/lab/native"
 BUILT = HOME / "benchmarks/target/lab"
 PEERS = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "dunlin/lab/peers"
 DEBIAN_PACKAGES = {"ip": "iproute2", "nft": "nftables", "wg": "wireguard-tools", "nginx": "nginx-light",
-                   "redis-benchmark": "redis-tools", "setpriv": "util-linux"}
+                   "redis-benchmark": "redis-tools", "redis-cli": "redis-tools", "setpriv": "util-linux"}
 
 
 def require(*names: str) -> None:

@@ -14,7 +14,8 @@ from hosts import run
 from . import programs
 from .loads import LOADS
 from .measurement import Row, Sample, Schedule
-from .overlays import OVERLAYS, Settings
+from .names import OVERLAYS
+from .overlays import Settings
 
 NOISE_LIMIT = 0.1  # of a core
 

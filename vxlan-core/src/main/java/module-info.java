@@ -10,6 +10,8 @@ module io.dunlin.vxlan {
     exports io.dunlin.vxlan.errors to
             io.dunlin.daemon,
             io.dunlin.node;
+    exports io.dunlin.vxlan.grouping to
+            io.dunlin.node;
     exports io.dunlin.vxlan.host to
             io.dunlin.cluster,
             io.dunlin.daemon,

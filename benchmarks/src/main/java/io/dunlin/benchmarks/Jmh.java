@@ -4,11 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.benchmarks.Arguments.RunLength;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.openjdk.jmh.profile.GCProfiler;
@@ -35,8 +39,6 @@ final class Jmh {
             "--sun-misc-unsafe-memory-access=allow", // Required by JMH.
             "-Xms512m",
             "-Xmx512m",
-            "-XX:+UseSerialGC",
-            "-XX:-UsePerfData",
             "--enable-native-access=ALL-UNNAMED");
 
     private final Arguments arguments;
@@ -101,7 +103,21 @@ final class Jmh {
     }
 
     List<String> jvmFlags() {
-        return Stream.concat(JVM.stream(), arguments.jvm().stream()).toList();
+        return Stream.of(daemonFlags(), JVM, arguments.jvm())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Returns the flags of {@code cli/jvm.options}, except those that size the heap, which is larger here. */
+    private static List<String> daemonFlags() {
+        try (InputStream file = Objects.requireNonNull(Jmh.class.getResourceAsStream("/jvm.options"), "jvm.options")) {
+            return new String(file.readAllBytes(), UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith("-XX:"))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     Options options(Case measured, RunLength length) {

@@ -16,8 +16,16 @@ class JmhTest {
     private final Jmh jmh = new Jmh(Arguments.of("HotLoop"));
 
     @Test
-    void comparesBothDirectionsForThreeKindsOfTrafficOnOneAndTwoThreads() {
-        assertThat(jmh.cases()).filteredOn(Case::isCompared).hasSize(2 * 3 * 2).doesNotHaveDuplicates();
+    void comparesBothDirectionsForFourKindsOfTrafficOnOneAndTwoThreads() {
+        assertThat(jmh.cases()).filteredOn(Case::isCompared).hasSize(2 * 4 * 2).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void usesTheDaemonsCompilerFlagsWithItsOwnHeap() {
+        assertThat(jmh.jvmFlags())
+                .contains("-XX:CompileCommand=dontinline,io.dunlin.node.packet.path.OutboundPath::run")
+                .filteredOn(flag -> flag.startsWith("-Xm"))
+                .containsExactly("-Xms512m", "-Xmx512m");
     }
 
     @Test

@@ -93,7 +93,7 @@ public final class OutboundSa {
         return sequence > earlier.before && sequence - earlier.before <= Math.max(1, earlier.used());
     }
 
-    /** Returns the IV for a sequence number. Different numbers have different IVs. */
+    /** Returns the IV for a sequence number. It is the number XOR a constant, so different numbers have different IVs. */
     long iv(long sequence) {
         return sequence ^ ivMask;
     }

@@ -73,6 +73,27 @@ class EspMisuseTest {
     }
 
     @Test
+    void aRunUsesNumbersThatNothingElseCanUse() {
+        int stride = EspSeal.sealedLength(8);
+        Memory run = Memory.allocate(2 * stride);
+        int[] offsets = {EspHeader.LENGTH, stride + EspHeader.LENGTH};
+        long reserved = sender.take(1);
+
+        assertThat(sender.sealAll(run, offsets, new int[] {8, 8}, 2, UDP)).isTrue();
+        assertThat(List.of(EspHeader.iv(run, 0), EspHeader.iv(run, stride))).containsExactly(2L, 3L);
+        try (var receiver = new EspOpen(inbound, BEST)) {
+            assertThat(receiver.open(run, stride, stride, UDP)).isEqualTo(8);
+        }
+        assertThatThrownBy(() -> sender.sealAll(run, offsets, new int[] {8, 12}, 2, UDP))
+                .isInstanceOf(IndexOutOfBoundsException.class);
+
+        assertThat(isAccepted(sender, 2)).isFalse();
+        assertThat(isAccepted(sender, 4)).isFalse();
+        assertThat(isAccepted(sender, reserved)).isTrue();
+        assertThat(sender.take(1)).isEqualTo(6);
+    }
+
+    @Test
     void aWipedArrayIsNotAKey() {
         var boot = new byte[KeyDerivation.BOOT_ID_LENGTH];
         assertThatThrownBy(() -> new SaKey(keyBytes)).hasMessageContaining("zeros");

@@ -134,8 +134,7 @@ final class AddressRewrite {
     }
 
     private static void writePorts(Memory memory, int transport, FiveTuple to) {
-        UdpHeader.setSourcePort(memory, transport, to.sourcePort);
-        UdpHeader.setDestinationPort(memory, transport, to.destinationPort);
+        memory.i32(transport, to.sourcePort << 16 | to.destinationPort);
     }
 
     private static int ports(FiveTuple tuple) {

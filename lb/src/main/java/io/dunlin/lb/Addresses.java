@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.Ipv4Header;
@@ -37,8 +38,11 @@ final class Addresses {
      */
     void write(Memory memory, int ip) {
         if (IpHeader.version(memory, ip) == 4) {
-            Ipv4Header.setSource(memory, ip, (int) sourceLow);
-            Ipv4Header.setDestination(memory, ip, (int) destinationLow);
+            long after = sourceLow << 32 | destinationLow & 0xffff_ffffL;
+            int before = OnesComplement.fold(memory.i64(ip + Ipv4Header.SOURCE));
+            int at = ip + Ipv4Header.CHECKSUM;
+            memory.u16(at, InternetChecksum.update(memory.u16(at), before, OnesComplement.fold(after)));
+            memory.i64(ip + Ipv4Header.SOURCE, after);
         } else {
             Ipv6Header.setSource(memory, ip, sourceHigh, sourceLow);
             Ipv6Header.setDestination(memory, ip, destinationHigh, destinationLow);
@@ -71,8 +75,11 @@ final class Addresses {
 
     /** Returns the one's complement sum of the 16-bit words of both addresses, for incremental checksum updates. */
     int sum() {
-        return OnesComplement.add(
-                OnesComplement.add(OnesComplement.fold(sourceHigh), OnesComplement.fold(sourceLow)),
-                OnesComplement.add(OnesComplement.fold(destinationHigh), OnesComplement.fold(destinationLow)));
+        return OnesComplement.fold(
+                halves(sourceHigh) + halves(sourceLow) + halves(destinationHigh) + halves(destinationLow));
+    }
+
+    private static long halves(long word) {
+        return (word & 0xffff_ffffL) + (word >>> 32);
     }
 }

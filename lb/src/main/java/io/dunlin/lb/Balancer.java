@@ -421,7 +421,7 @@ public final class Balancer {
         }
         return switch (kind) {
             case FLOW ->
-                translateReply(batch, index, vni, nowNanos)
+                mayBeReply(batch) && translateReply(batch, index, vni, nowNanos)
                         ? rewrite(batch, index, vni, nowNanos)
                         : pass(batch, index, vni, nowNanos);
             case ERROR -> icmpErrors.errorToClient(batch, index, packet, vni) ? Verdict.REWRITTEN : Verdict.PASSED;
@@ -431,6 +431,18 @@ public final class Balancer {
                         : Verdict.PASSED;
             case OTHER -> pass(batch, index, vni, nowNanos);
         };
+    }
+
+    /**
+     * Returns false for most traffic that no service has balanced, which then locks no shard. A SYN that was sent to another
+     * backend can be answered before any flow has used that backend.
+     */
+    private boolean mayBeReply(PacketBatch batch) {
+        return mayBeFromBackend()
+                || packet.protocol == IpProtocol.TCP
+                        && (TcpHeader.flags(batch.memory(), packet.transport)
+                                        & (TcpHeader.FLAG_SYN | TcpHeader.FLAG_RST))
+                                != 0;
     }
 
     private boolean mayBeFromBackend() {

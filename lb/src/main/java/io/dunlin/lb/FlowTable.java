@@ -22,7 +22,8 @@ import java.util.random.RandomGenerator;
  * The failed attempt may stall workers for half a second.
  *
  * <p>Thread-safe. The table has {@value #SHARDS} shards. The shard is selected by the client's address and port,
- * because these appear in packets in both directions. Each packet locks one shard for the duration of a lookup.
+ * because these appear in packets in both directions. Each packet to a virtual IP or from a backend locks one shard
+ * for the duration of a lookup.
  */
 public final class FlowTable {
     /** The default limit on established flows. */
@@ -55,8 +56,8 @@ public final class FlowTable {
     private final FlowShard[] shards = new FlowShard[SHARDS];
     private final FragmentTable fragments = new FragmentTable();
     /**
-     * A Bloom filter that contains the address of every backend ever selected for a flow. IP fragments from any other
-     * address bypass fragment tracking.
+     * A Bloom filter that contains the address of every backend ever selected for a flow. Packets from any other
+     * address bypass the lookup and fragment tracking.
      */
     private final AtomicLongArray backends = new AtomicLongArray(BACKEND_BITS / Long.SIZE);
 

@@ -13,8 +13,8 @@ final class OnesComplement {
 
     /** Returns the one's complement sum of the four 16-bit words of a long. */
     static int fold(long words) {
-        long sum = (words & 0xffff) + (words >>> 16 & 0xffff) + (words >>> 32 & 0xffff) + (words >>> 48);
-        sum = (sum & 0xffff) + (sum >>> 16);
-        return (int) ((sum & 0xffff) + (sum >>> 16));
+        // Adding a rotated copy leaves the sum of both halves, with its carry, in the upper half.
+        int half = (int) ((words + Long.rotateLeft(words, 32)) >>> 32);
+        return (half + Integer.rotateLeft(half, 16)) >>> 16;
     }
 }

@@ -32,7 +32,8 @@ public final class NodeOptions {
             null,
             false,
             Duration.ofSeconds(15),
-            "");
+            "",
+            50);
 
     private final @Nullable IpAddress advertise;
     private final GatewayRules gateway;
@@ -48,6 +49,7 @@ public final class NodeOptions {
     private final boolean isSelfAssigning;
     private final Duration gracePeriod;
     private final String clusterName;
+    private final int paddingPercent;
 
     private NodeOptions(
             @Nullable IpAddress advertise,
@@ -60,7 +62,9 @@ public final class NodeOptions {
             @Nullable Path policyFile,
             boolean isSelfAssigning,
             Duration gracePeriod,
-            String clusterName) {
+            String clusterName,
+            int paddingPercent) {
+        this.paddingPercent = paddingPercent;
         this.clusterName = clusterName;
         this.gracePeriod = gracePeriod;
         this.isSelfAssigning = isSelfAssigning;
@@ -90,7 +94,8 @@ public final class NodeOptions {
                 policyFile,
                 isSelfAssigning,
                 gracePeriod,
-                clusterName);
+                clusterName,
+                paddingPercent);
     }
 
     /** Returns the egress rules of the node's gateways. */
@@ -122,7 +127,8 @@ public final class NodeOptions {
                 policyFile,
                 isSelfAssigning,
                 gracePeriod,
-                clusterName);
+                clusterName,
+                paddingPercent);
     }
 
     /**
@@ -165,7 +171,8 @@ public final class NodeOptions {
                 policyFile,
                 isSelfAssigning,
                 gracePeriod,
-                clusterName);
+                clusterName,
+                paddingPercent);
     }
 
     /**
@@ -185,7 +192,8 @@ public final class NodeOptions {
                 policyFile,
                 true,
                 gracePeriod,
-                clusterName);
+                clusterName,
+                paddingPercent);
     }
 
     /** Returns whether the node is {@linkplain #selfAssigning independent} of its networks' owners. */
@@ -215,7 +223,8 @@ public final class NodeOptions {
                 policyFile,
                 isSelfAssigning,
                 period,
-                clusterName);
+                clusterName,
+                paddingPercent);
     }
 
     /** Returns how long load-balanced connections to a failed node stay open. */
@@ -243,12 +252,51 @@ public final class NodeOptions {
                 policyFile,
                 isSelfAssigning,
                 gracePeriod,
-                name.toLowerCase(Locale.ROOT));
+                name.toLowerCase(Locale.ROOT),
+                paddingPercent);
     }
 
     /** Returns the name of the node's cluster, if it has been given one. */
     public Optional<String> clusterName() {
         return clusterName.isEmpty() ? Optional.empty() : Optional.of(clusterName);
+    }
+
+    /**
+     * Limits the padding of encrypted datagrams. A worker that is the bottleneck pads those for one peer to equal lengths, because
+     * Linux then sends them together, at a fraction of the cost. Where that does not raise the packet rate, as on a
+     * full link, it pads only in short trials, and a worker with time to spare adds nothing. Use 0 if bytes
+     * on the underlay cost more than CPU time. The default is 50.
+     *
+     * @param percent the most padding, relative to the bytes of the datagrams that are sent together, from 0 to 100
+     * @throws IllegalArgumentException if the value is outside that range
+     * @since 0.7.0
+     */
+    public NodeOptions padding(int percent) {
+        if (percent < 0 || percent > 100) {
+            throw new IllegalArgumentException("invalid padding of " + percent + " percent: expected 0 to 100");
+        }
+        return new NodeOptions(
+                advertise,
+                gateway,
+                drainTimeout,
+                bufferLimit,
+                ports,
+                relay,
+                links,
+                policyFile,
+                isSelfAssigning,
+                gracePeriod,
+                clusterName,
+                percent);
+    }
+
+    /**
+     * Returns the {@linkplain #padding(int) limit on padding}, in percent.
+     *
+     * @since 0.7.0
+     */
+    public int padding() {
+        return paddingPercent;
     }
 
     /** Sets whether the node may listen on free ports. The default is {@link PortPolicy#AUTO}. */
@@ -264,7 +312,8 @@ public final class NodeOptions {
                 policyFile,
                 isSelfAssigning,
                 gracePeriod,
-                clusterName);
+                clusterName,
+                paddingPercent);
     }
 
     /** Returns whether the node may listen on free ports. */
@@ -285,7 +334,8 @@ public final class NodeOptions {
                 policyFile,
                 isSelfAssigning,
                 gracePeriod,
-                clusterName);
+                clusterName,
+                paddingPercent);
     }
 
     /** Returns the limits on the traffic that the node relays between other members. */
@@ -306,7 +356,8 @@ public final class NodeOptions {
                 policyFile,
                 isSelfAssigning,
                 gracePeriod,
-                clusterName);
+                clusterName,
+                paddingPercent);
     }
 
     /** Returns the settings for TCP links. */
@@ -335,7 +386,8 @@ public final class NodeOptions {
                 Objects.requireNonNull(file),
                 isSelfAssigning,
                 gracePeriod,
-                clusterName);
+                clusterName,
+                paddingPercent);
     }
 
     /** Returns the file in which the node stores access policies, or empty if it stores none. */
@@ -372,7 +424,8 @@ public final class NodeOptions {
                 policyFile,
                 isSelfAssigning,
                 gracePeriod,
-                clusterName);
+                clusterName,
+                paddingPercent);
     }
 
     /**
@@ -426,6 +479,7 @@ public final class NodeOptions {
                 && bufferLimit == that.bufferLimit
                 && gracePeriod.equals(that.gracePeriod)
                 && clusterName.equals(that.clusterName)
+                && paddingPercent == that.paddingPercent
                 && ports == that.ports
                 && isSelfAssigning == that.isSelfAssigning
                 && relay.equals(that.relay)
@@ -446,7 +500,8 @@ public final class NodeOptions {
                 policyFile,
                 isSelfAssigning,
                 gracePeriod,
-                clusterName);
+                clusterName,
+                paddingPercent);
     }
 
     @Override
@@ -460,6 +515,7 @@ public final class NodeOptions {
                 + (policyFile == null ? "" : ", policy file " + policyFile)
                 + (gracePeriod.equals(DEFAULT.gracePeriod) ? "" : ", grace period " + gracePeriod)
                 + (clusterName.isEmpty() ? "" : ", cluster " + clusterName)
+                + (paddingPercent == DEFAULT.paddingPercent ? "" : ", padding " + paddingPercent + " %")
                 + (isSelfAssigning ? ", self-assigning" : "");
     }
 }

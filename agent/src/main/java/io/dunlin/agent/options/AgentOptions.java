@@ -54,6 +54,7 @@ import java.util.regex.Pattern;
  * @param host how the JVM uses the host's networks
  * @param cipherDirectory a further directory in which to look for ipsec-mb
  * @param gracePeriod how long connections to an unreachable backend stay open
+ * @param padding the limit on the padding of encrypted datagrams, in percent
  * @param waitLimit how long to wait for the endpoint to become usable, and at the exit for a peer that has stopped reading
  * @param log the least severe messages to print
  * @param isSecondJvm whether the options are {@linkplain #ofSecondJvm inherited} from another JVM, which keeps the node's ports
@@ -81,6 +82,7 @@ public record AgentOptions(
         HostPolicy host,
         Optional<Path> cipherDirectory,
         Optional<Duration> gracePeriod,
+        Optional<Integer> padding,
         Optional<Duration> waitLimit,
         Console.Level log,
         boolean isSecondJvm) {
@@ -136,6 +138,7 @@ public record AgentOptions(
                 host,
                 values.one(Option.CIPHER_DIRECTORY, AgentOptions::path),
                 values.one(Option.GRACE_PERIOD, text -> MemberValues.gracePeriod(duration(text))),
+                values.one(Option.PADDING, MemberValues::padding),
                 values.one(Option.WAIT, AgentOptions::duration),
                 values.one(Option.LOG, AgentOptions::level).orElse(Console.Level.WARN),
                 isSecondJvm);
@@ -155,6 +158,7 @@ public record AgentOptions(
                     Option.ADVERTISE,
                     Option.DATA_PATH_PORT,
                     Option.GRACE_PERIOD,
+                    Option.PADDING,
                     Option.SUBNET);
             if (state.isEmpty() && tokenFile.isEmpty()) {
                 reject(values, Option.CONFIG, advice, Option.JOIN);
@@ -208,6 +212,7 @@ public record AgentOptions(
         NodeTuning tuning = dataPathPort.isPresent() ? NodeTuning.NONE.port(dataPathPort.get()) : NodeTuning.NONE;
         tuning = isSecondJvm ? tuning.freePorts() : tuning;
         tuning = gracePeriod.map(tuning::gracePeriod).orElse(tuning);
+        tuning = padding.map(tuning::padding).orElse(tuning);
         return advertise.map(tuning::advertise).orElse(tuning);
     }
 

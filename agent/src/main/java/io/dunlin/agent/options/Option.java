@@ -32,6 +32,7 @@ enum Option {
     LISTEN("overlay"),
     CIPHER_DIRECTORY("/dunlin"),
     GRACE_PERIOD("15s"),
+    PADDING("0"),
     WAIT("30s"),
     LOG("info");
 

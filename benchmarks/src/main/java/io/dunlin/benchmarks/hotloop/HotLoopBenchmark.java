@@ -21,7 +21,7 @@ import org.openjdk.jmh.infra.ThreadParams;
 
 /**
  * Measures the whole loop, in nanoseconds per packet on the wire. With two threads, the result is the time that a packet
- * takes on each of them, so it equals that of one thread if the loop scales perfectly.
+ * takes on each of them, so it equals that of one thread if the loop scales perfectly. Packets of mixed sizes are padded, as under full load.
  * <pre>{@code benchmarks/run HotLoop}</pre>
  */
 @ComparedWithBaseline
@@ -46,7 +46,7 @@ public class HotLoopBenchmark {
 
         @Setup
         public void build() {
-            node = new LoopNode(stages, AeadEngines.load(cipher));
+            node = new LoopNode(stages, Scale.ONE_BATCH, AeadEngines.load(cipher));
         }
     }
 

@@ -11,8 +11,12 @@ import io.dunlin.lb.Backend;
 import io.dunlin.lb.FlowTable;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServiceTable;
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.AccessRule;
 import io.dunlin.node.packet.path.EspContexts;
 import io.dunlin.node.packet.path.ServiceFlows;
+import io.dunlin.node.packet.policy.Guards;
+import io.dunlin.node.state.identity.IdentityTable;
 import io.dunlin.node.state.services.ServedNetworks;
 import io.dunlin.testkit.Frames;
 import io.dunlin.vxlan.ForwardingTable;
@@ -20,86 +24,116 @@ import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
 
 /**
- * What the workers of a node share: the flow table, a service with three backends, and the security associations. All
- * backends are on one peer, so the workers contend for one sequence counter and one replay window. Thread-safe.
+ * What the workers of a node share: the flow table, a service, the access rules and the security associations. If all backends
+ * are on one peer, the workers contend for one sequence counter and one replay window. Thread-safe.
  */
 final class LoopNode {
     static final int VNI = 4096;
     static final int MTU = 1400;
     static final IpAddress ADDRESS = IpAddress.parse("192.0.2.1");
-    static final IpAddress PEER = IpAddress.parse("192.0.2.2");
 
     private static final Vni NETWORK = new Vni(VNI);
     private static final String VIP = "10.0.0.80";
-    private static final List<String> BACKENDS = List.of("10.0.0.3", "10.0.0.4", "10.0.0.5");
-    private static final Spi TO_PEER = new Spi(0x8000_0001);
-    private static final Spi FROM_PEER = new Spi(0x8000_0002);
+    private static final int FIRST_BACKEND = 0x0a00_0103; // 10.0.1.3
+    private static final int FIRST_PEER = 0xc612_0001; // 198.18.0.1
 
     /** The size that key rotation gives a replay window. */
     private static final int WINDOW = 524_224;
 
     final Stages stages;
+    final Scale scale;
     final ServiceFlows services;
 
     private final AeadEngine engine;
-    private final OutboundSa outbound = new OutboundSa(TO_PEER, key(TO_PEER), true, Long.MAX_VALUE);
-    private final InboundSa inbound = new InboundSa(FROM_PEER, key(FROM_PEER), true, true, WINDOW);
+    private final List<IpAddress> backends;
+    private final SecurityAssociations associations;
+    private final Map<IpAddress, OutboundSa> ofPeers = new HashMap<>();
 
-    /** It skips numbers, so that the replay window grows at once, and not whenever a worker is preempted. */
-    private final OutboundSa ofPeer = new OutboundSa(FROM_PEER, key(FROM_PEER), true, WINDOW, 1L << 62, 0);
-
-    LoopNode(Stages stages, AeadEngine engine) {
+    LoopNode(Stages stages, Scale scale, AeadEngine engine) {
         this.stages = stages;
+        this.scale = scale;
         this.engine = engine;
+        this.backends = IntStream.range(0, scale.backends)
+                .mapToObj(i -> IpAddress.ofIpv4(FIRST_BACKEND + i))
+                .toList();
+        this.associations = associate();
         var networks = new ServedNetworks();
         if (stages.hasVirtualIp()) {
             networks.add(VNI);
         }
+        Service web = Service.named(NETWORK, "web")
+                .vip(VIP)
+                .backends(backends.stream()
+                        .map(each -> Backend.of("web." + each, "peer", each))
+                        .toList());
         this.services = new ServiceFlows(
-                new FlowTable(FlowTable.DEFAULT_MAX_FLOWS, new Random(1)),
-                new AtomicReference<>(ServiceTable.empty("node").with(edit -> edit.putService(service()))),
-                networks);
+                        new FlowTable(FlowTable.DEFAULT_MAX_FLOWS, new Random(1)),
+                        new AtomicReference<>(ServiceTable.empty("node").with(edit -> edit.putService(web))),
+                        networks)
+                .with(new Guards(() -> IdentityTable.EMPTY, 1));
+    }
+
+    private SecurityAssociations associate() {
+        var outbound = new ArrayList<SecurityAssociations.Outbound>();
+        var inbound = new ArrayList<SecurityAssociations.Inbound>();
+        for (int i = 0; i < scale.peers; i++) {
+            IpAddress peer = IpAddress.ofIpv4(FIRST_PEER + i);
+            var to = new Spi(0x8000_0001 + 2 * i);
+            var from = new Spi(0x8000_0002 + 2 * i);
+            outbound.add(new SecurityAssociations.Outbound(peer, 0, new OutboundSa(to, key(to), true, Long.MAX_VALUE)));
+            inbound.add(new SecurityAssociations.Inbound(peer, new InboundSa(from, key(from), true, true, WINDOW)));
+            // A single peer skips numbers, so that the replay window grows at once, and not whenever a worker is
+            // preempted.
+            ofPeers.put(peer, new OutboundSa(from, key(from), true, scale.peers == 1 ? WINDOW : 1, 1L << 62, 0));
+        }
+        return new SecurityAssociations(outbound, inbound);
     }
 
     /** Returns the address that clients call. */
     String server() {
-        return stages.hasVirtualIp() ? VIP : BACKENDS.getFirst();
+        return stages.hasVirtualIp() ? VIP : backends.getFirst().toString();
+    }
+
+    IpAddress peerOf(IpAddress backend) {
+        return IpAddress.ofIpv4(FIRST_PEER + ((int) backend.low() - FIRST_BACKEND) % scale.peers);
+    }
+
+    /** Gives a client the scale's rules, if it has any. None of them allows a backend, so only replies pass. */
+    void guard(String client) {
+        if (scale.rules > 0) {
+            var policy = AccessPolicy.of(IntStream.range(0, scale.rules)
+                    .mapToObj(i -> AccessRule.parse("other" + i))
+                    .toList());
+            services.guards().put(NETWORK, List.of(IpAddress.parse(client)), Map.of("client", policy), Set::of);
+        }
     }
 
     ForwardingTable routes(String client, PacketDevice device) {
         return ForwardingTable.empty().with(edit -> {
             edit.putNetwork(new ForwardingTable.Network(NETWORK, MTU, stages.isEncrypted(), null, null));
             edit.putRoute(NETWORK, IpAddress.parse(client), new Route.Local(device, Frames.macOf(client)));
-            BACKENDS.forEach(backend -> edit.putRoute(NETWORK, IpAddress.parse(backend), new Route.Remote(PEER)));
+            backends.forEach(backend -> edit.putRoute(NETWORK, backend, new Route.Remote(peerOf(backend))));
         });
     }
 
     void installKeys(EspContexts worker) {
-        worker.adopt(
-                new SecurityAssociations(
-                        List.of(new SecurityAssociations.Outbound(PEER, 0, outbound)),
-                        List.of(new SecurityAssociations.Inbound(PEER, inbound))),
-                engine);
+        worker.adopt(associations, engine);
     }
 
-    /** Returns a context that encrypts as the peer does, or null if the network is not encrypted. */
-    @Nullable
-    EspSeal newPeerSeal() {
-        return stages.isEncrypted() ? new EspSeal(ofPeer, engine) : null;
-    }
-
-    private static Service service() {
-        Service web = Service.named(NETWORK, "web").vip(VIP);
-        for (int i = 0; i < BACKENDS.size(); i++) {
-            web = web.backend(Backend.of("web." + i, "peer", IpAddress.parse(BACKENDS.get(i))));
-        }
-        return web;
+    /** Returns a context that encrypts as a peer does. */
+    EspSeal newPeerSeal(IpAddress peer) {
+        return new EspSeal(Objects.requireNonNull(ofPeers.get(peer)), engine);
     }
 
     private static SaKey key(Spi spi) {

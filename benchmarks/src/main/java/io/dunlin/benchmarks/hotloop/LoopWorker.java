@@ -2,10 +2,12 @@ package io.dunlin.benchmarks.hotloop;
 
 import static io.dunlin.benchmarks.hotloop.Traffic.PACKETS;
 
+import io.dunlin.node.NodeOptions;
 import io.dunlin.node.packet.path.EspContexts;
 import io.dunlin.node.packet.path.IcmpErrorLimit;
 import io.dunlin.node.packet.path.InboundPath;
 import io.dunlin.node.packet.path.OutboundPath;
+import io.dunlin.node.packet.path.Padding;
 import io.dunlin.node.packet.path.PathMtus;
 import io.dunlin.node.packet.path.ProbeStage;
 import io.dunlin.node.packet.path.ServiceStage;
@@ -18,13 +20,12 @@ import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import java.io.IOException;
-import java.util.List;
-import java.util.stream.IntStream;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Random;
 
 /** One worker of a {@link LoopNode}, with both packet paths and a client of its own. Confined to one thread. */
 final class LoopWorker implements AutoCloseable {
-    private static final int FIRST_PORT = 40_000;
-
     private final PacketBatch outboundBatch = new PacketBatch(PACKETS, 65_535);
     private final PacketBatch inboundBatch = new PacketBatch(PACKETS, 65_535);
     private final EspContexts esp = new EspContexts();
@@ -46,23 +47,32 @@ final class LoopWorker implements AutoCloseable {
         var services = new ServiceStage(node.services, counters, limit);
         var _ = services.enableRedispatch(PACKETS);
         String client = "10.0.0." + (100 + number);
-        List<Connection> connections = IntStream.range(0, traffic.connections)
-                .mapToObj(i -> Connection.open(client, FIRST_PORT + i, node.server(), services))
-                .toList();
+        node.guard(client);
+        var connections = new ArrayList<Connection>();
+        for (int i = 0; i < node.scale.flows(traffic); i++) {
+            connections.add(Connection.open(i, client, node.server(), services, outboundBatch));
+        }
+        Collections.shuffle(connections, new Random(1));
         this.device = new ClientDevice(traffic, connections);
-        this.socket = new PeerSocket(traffic, connections, node.newPeerSeal());
+        this.socket = new PeerSocket(traffic, connections, node);
         this.table = node.routes(client, device);
         node.installKeys(esp);
         var transit = Transit.unused(socket, counters);
         var probes = new ProbeStage(LoopNode.ADDRESS, ProbeStage.Prober.answering(1));
         this.outbound = new OutboundPath(
                 outboundBatch, number, socket, transit, esp, services, counters, limit, new PathMtus(), null);
+        outbound.setPadding(new Padding(NodeOptions.DEFAULT.padding(), () -> traffic == Traffic.MIXED));
         this.inbound = new InboundPath(inboundBatch, number, socket, transit, esp, services, counters, limit, probes);
     }
 
     /** Takes one batch from the device to the socket. */
     int send() throws IOException {
         return outbound.run(device, LoopNode.VNI, table, null, sentBatches++);
+    }
+
+    /** Makes the next batch take further connections. Without this call, it repeats the last one. */
+    void prepareRequests() {
+        device.prepare();
     }
 
     /** Does the peer's work, which must precede each call of {@link #receive}. */

@@ -7,68 +7,110 @@ import io.dunlin.ipsec.EspSeal;
 import io.dunlin.ipsec.wire.EspHeader;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 import io.dunlin.vxlan.wire.VxlanHeader;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket that copies the peer's replies into every batch, and discards what is sent to it. As with UDP GRO, the
+ * A socket that copies the peers' prepared replies into each batch, and discards what is sent to it. As with UDP GRO, the
  * datagrams of one connection arrive in one buffer.
  */
 final class PeerSocket extends AlwaysReady implements UdpBatchSocket {
     private static final int SOURCE_PORT = 49_152;
 
-    private final Traffic traffic;
-    private final @Nullable EspSeal seal;
-    private final byte[][] replies = new byte[PACKETS][];
-    private final int datagramBytes;
-    private final Memory wire;
-
-    PeerSocket(Traffic traffic, List<Connection> connections, @Nullable EspSeal seal) {
-        this.traffic = traffic;
-        this.seal = seal;
-        int segments = traffic.segmentsPerConnection();
-        for (int i = 0; i < PACKETS; i++) {
-            int offset = i % segments * traffic.segmentBytes();
-            replies[i] = connections.get(i / segments).reply(offset, traffic.segmentBytes());
+    /**
+     * The VXLAN packets with which a backend answers, which are equally long.
+     *
+     * @param seal encrypts as its peer does, or is null if the network is not encrypted
+     */
+    private record Reply(IpAddress peer, @Nullable EspSeal seal, byte[][] segments) {
+        int datagramBytes() {
+            return seal == null ? segments[0].length : EspSeal.sealedLength(UdpHeader.LENGTH + segments[0].length);
         }
-        int vxlanBytes = replies[0].length;
-        this.datagramBytes = seal == null ? vxlanBytes : EspSeal.sealedLength(UdpHeader.LENGTH + vxlanBytes);
-        this.wire = Memory.allocate(PACKETS * datagramBytes);
+    }
+
+    private final List<Reply> replies;
+    private final Map<IpAddress, EspSeal> seals = new HashMap<>();
+    private final int segments;
+
+    // The datagrams of the next batch, and the properties of each connection's.
+    private final Memory wire = Memory.allocate(PACKETS * 1500);
+    private final int[] datagramBytes;
+    private final long[] peers;
+    private int next;
+
+    PeerSocket(Traffic traffic, List<Connection> connections, LoopNode node) {
+        this.segments = traffic.segmentsPerConnection();
+        this.datagramBytes = new int[traffic.connections];
+        this.peers = new long[traffic.connections];
+        this.replies = connections.stream()
+                .map(each -> reply(each, traffic.segmentBytes(each.number()), node))
+                .toList();
+    }
+
+    private Reply reply(Connection connection, int bytes, LoopNode node) {
+        IpAddress peer = node.peerOf(IpAddress.parse(connection.backend()));
+        EspSeal seal = node.stages.isEncrypted() ? seals.computeIfAbsent(peer, node::newPeerSeal) : null;
+        return new Reply(
+                peer,
+                seal,
+                IntStream.range(0, segments)
+                        .mapToObj(k -> connection.reply(k * bytes, bytes))
+                        .toArray(byte[][]::new));
     }
 
     /** Writes the datagrams of the next batch. The replay window accepts an ESP packet only once. */
     void prepare() {
-        long sequence = seal == null ? 0 : seal.take(PACKETS);
-        for (int i = 0; i < PACKETS; i++) {
-            int at = i * datagramBytes;
-            if (seal == null) {
-                wire.put(at, replies[i]);
-            } else {
-                int udp = at + EspHeader.LENGTH;
-                int length = UdpHeader.LENGTH + replies[i].length;
-                UdpHeader.writeUnsummed(wire, udp, SOURCE_PORT, VxlanHeader.PORT, length);
-                wire.put(udp + UdpHeader.LENGTH, replies[i]);
-                seal.seal(wire, udp, length, at, sequence + i, IpProtocol.UDP);
+        int at = 0;
+        for (int i = 0; i < peers.length; i++) {
+            Reply reply = replies.get(next);
+            next = (next + 1) % replies.size();
+            datagramBytes[i] = reply.datagramBytes();
+            peers[i] = reply.peer().low();
+            for (byte[] segment : reply.segments()) {
+                write(at, segment, reply.seal());
+                at += datagramBytes[i];
             }
         }
     }
 
+    private void write(int at, byte[] vxlan, @Nullable EspSeal seal) {
+        if (seal == null) {
+            wire.put(at, vxlan);
+            return;
+        }
+        int udp = at + EspHeader.LENGTH;
+        int length = UdpHeader.LENGTH + vxlan.length;
+        UdpHeader.writeUnsummed(wire, udp, SOURCE_PORT, VxlanHeader.PORT, length);
+        wire.put(udp + UdpHeader.LENGTH, vxlan);
+        seal.seal(wire, udp, length, at, seal.take(1), IpProtocol.UDP);
+    }
+
     @Override
     public int receive(PacketBatch batch) {
-        int bytes = traffic.segmentsPerConnection() * datagramBytes;
-        for (int i = 0; i < traffic.connections; i++) {
-            wire.copyTo(batch.memory(), i * bytes, batch.nextStart(), bytes);
-            batch.append(bytes, datagramBytes);
-        }
-        for (int i = 0; i < PACKETS; i++) {
-            batch.setPeer(i, LoopNode.PEER.high(), LoopNode.PEER.low());
+        int at = 0;
+        for (int i = 0; i < peers.length; i++) {
+            int bytes = segments * datagramBytes[i];
+            wire.copyTo(batch.memory(), at, batch.nextStart(), bytes);
+            at += bytes;
+            for (int index = batch.append(bytes, datagramBytes[i]); index < batch.count(); index++) {
+                batch.setPeer(index, 0, peers[i]);
+            }
         }
         return PACKETS;
+    }
+
+    @Override
+    public int lane(long peerHigh, long peerLow, int peerPort, int flow) {
+        return 0;
     }
 
     @Override
@@ -86,8 +128,6 @@ final class PeerSocket extends AlwaysReady implements UdpBatchSocket {
 
     @Override
     public void close() {
-        if (seal != null) {
-            seal.close();
-        }
+        seals.values().forEach(EspSeal::close);
     }
 }

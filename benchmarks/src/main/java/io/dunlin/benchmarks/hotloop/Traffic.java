@@ -8,13 +8,18 @@ public enum Traffic {
     /** IP packets of 1,400 bytes, each of another connection. */
     BYTES_1400(1400, Traffic.PACKETS),
 
+    /** IP packets of 100 to 1,000 bytes, each of another connection. */
+    MIXED(550, Traffic.PACKETS),
+
     /** One GSO packet, which is segmented into IP packets of 1,400 bytes, or coalesced from them. */
     GSO(1400, 1);
 
     /** The number of full-size ESP packets that fit into one UDP GSO send. */
     static final int PACKETS = 44;
 
+    /** The mean size of an IP packet. */
     final int packetBytes;
+
     final int connections;
 
     Traffic(int packetBytes, int connections) {
@@ -22,8 +27,10 @@ public enum Traffic {
         this.connections = connections;
     }
 
-    int segmentBytes() {
-        return packetBytes - Connection.HEADERS;
+    /** Returns the payload of each segment of the connection with this number. */
+    int segmentBytes(int connection) {
+        int deviation = this == MIXED ? connection * 17 % PACKETS * 900 / (PACKETS - 1) - 450 : 0;
+        return packetBytes + deviation - Connection.HEADERS;
     }
 
     int segmentsPerConnection() {

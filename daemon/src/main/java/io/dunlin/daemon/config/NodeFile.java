@@ -175,6 +175,7 @@ public final class NodeFile {
                 "workers",
                 "offloads",
                 "aead",
+                "padding",
                 "maxFlows");
         var named = NodeConfig.named(name);
         var address = path.required(
@@ -183,6 +184,7 @@ public final class NodeFile {
                 text -> InterfaceAddress.isName(text) ? interfaces.apply(text) : IpAddress.parse(text));
         var advertised = path.optional("advertise", "203.0.113.1", NodeOptions.DEFAULT::advertise)
                 .orElse(NodeOptions.DEFAULT)
+                .padding(path.integer("padding", 0, NodeOptions.DEFAULT.padding(), NodeOptions.DEFAULT::padding))
                 .gateway(GatewayReader.read(top));
         int port = path.integer("port", NodeConfig.VXLAN_PORT, NodeConfig.VXLAN_PORT, named::port);
         int mtu = path.integer("mtu", 1500, 0, named::underlayMtu);

@@ -8,6 +8,7 @@ dataPath:
   workers: 1                 # data-path threads; default: chosen for the machine
   offloads: true             # GSO and GRO; false is several times slower
   aead: auto                 # AES-GCM engine: auto, ipsec-mb, openssl or jdk
+  padding: 50                # most padding in percent, with which a busy worker saves CPU time; 0 for none
   maxFlows: 1048576          # maximum tracked service connections, 1024 to 16777216; 110 bytes each
 gossip:                      # discovers nodes and endpoints; if omitted, only remotes are known
   join: [192.168.39.2]       # seed members, HOST[:PORT]; if omitted, waits for others to join

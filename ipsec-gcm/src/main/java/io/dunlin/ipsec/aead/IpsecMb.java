@@ -4,7 +4,6 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.dunlin.vxlan.wire.Memory;
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
@@ -83,20 +82,29 @@ final class IpsecMb implements AeadEngine {
     }
 
     private static final class KeyedCipher implements Aead {
+        // The offsets in the block. Struct gcm_context_data has 88 bytes, and the key data must start on a cache line.
+        private static final int CONTEXT = 0;
+        private static final int TAG = 96;
+        private static final int KEY_DATA = 128;
+
         private final boolean isAes256;
         private boolean isClosed;
-        // Closing a shared arena would interrupt every thread of the JVM, once for each peer and key.
-        private final Arena arena = Arena.ofAuto();
-        private final MemorySegment keyData = arena.allocate(Functions.VERSION.keyDataSize(), Functions.ALIGNMENT);
-        private final MemorySegment context = arena.allocate(Functions.CONTEXT_SIZE, Functions.ALIGNMENT);
-        private final Memory tag = Memory.allocate(TAG_LENGTH);
+
+        /**
+         * The context, the computed tag and the expanded key. With many peers, each further object would be a cache miss. No arena
+         * is closed, which would interrupt every thread of the JVM, once for each peer and key.
+         */
+        private final Memory block = Memory.allocate(KEY_DATA + (int) Functions.VERSION.keyDataSize());
+
+        private final long base = block.address();
 
         KeyedCipher(MemorySegment key) {
             isAes256 = KeyLength.of(key) == KeyLength.AES_256;
             try {
-                Functions.prepare(isAes256, NativeAddresses.keyAddress(key), keyData.address());
+                Functions.prepare(isAes256, NativeAddresses.keyAddress(key), base + KEY_DATA);
             } finally {
                 Reference.reachabilityFence(key);
+                Reference.reachabilityFence(this);
             }
         }
 
@@ -104,17 +112,10 @@ final class IpsecMb implements AeadEngine {
         public synchronized void seal(Memory memory, int from, int length, int to, Memory parameters, int aadLength) {
             try {
                 EncryptionBounds.check(memory, from, length, to);
-                long base = NativeAddresses.base(memory, isClosed);
+                long text = NativeAddresses.base(memory, isClosed);
                 long nonce = NativeAddresses.parametersAddress(parameters, aadLength);
                 Functions.encrypt(
-                        isAes256,
-                        keyData.address(),
-                        context.address(),
-                        base + to,
-                        base + from,
-                        length,
-                        nonce,
-                        aadLength);
+                        isAes256, base + KEY_DATA, base + CONTEXT, text + to, text + from, length, nonce, aadLength);
             } finally {
                 Reference.reachabilityFence(memory);
                 Reference.reachabilityFence(parameters);
@@ -128,7 +129,7 @@ final class IpsecMb implements AeadEngine {
                 long text = NativeAddresses.address(memory, at, length, isClosed);
                 long nonce = NativeAddresses.parametersAddress(parameters, aadLength);
                 Functions.decrypt(
-                        isAes256, keyData.address(), context.address(), text, length, nonce, aadLength, tag.address());
+                        isAes256, base + KEY_DATA, base + CONTEXT, text, length, nonce, aadLength, base + TAG);
                 return matchesTag(memory, at + length);
             } finally {
                 Reference.reachabilityFence(memory);
@@ -142,8 +143,8 @@ final class IpsecMb implements AeadEngine {
          * a timing side channel.
          */
         private boolean matchesTag(Memory memory, int at) {
-            long difference =
-                    (tag.hostI64(0) ^ memory.hostI64(at)) | (tag.hostI64(Long.BYTES) ^ memory.hostI64(at + Long.BYTES));
+            long difference = (block.hostI64(TAG) ^ memory.hostI64(at))
+                    | (block.hostI64(TAG + Long.BYTES) ^ memory.hostI64(at + Long.BYTES));
             return difference == 0;
         }
 
@@ -151,8 +152,7 @@ final class IpsecMb implements AeadEngine {
         public synchronized void close() {
             if (!isClosed) {
                 isClosed = true;
-                keyData.fill((byte) 0);
-                context.fill((byte) 0);
+                block.segment().fill((byte) 0);
             }
         }
     }
@@ -162,8 +162,7 @@ final class IpsecMb implements AeadEngine {
      * has been checked.
      */
     private static final class Functions {
-        // Field offsets in struct IMB_MGR and the size of struct gcm_context_data, which are the same in all supported
-        // versions (intel-ipsec-mb.h).
+        // Field offsets in struct IMB_MGR, which are the same in all supported versions (intel-ipsec-mb.h).
         private static final long GCM128_ENC = 256;
         private static final long GCM256_ENC = 272;
         private static final long GCM128_DEC = 280;
@@ -171,9 +170,6 @@ final class IpsecMb implements AeadEngine {
         private static final long GCM128_PRE = 448;
         private static final long GCM256_PRE = 464;
         private static final long MANAGER_SIZE = 472;
-
-        static final long CONTEXT_SIZE = 88;
-        static final long ALIGNMENT = 64;
 
         /**
          * The native signature of the encrypt and decrypt functions: {@code void (key data, context, out, in, length,

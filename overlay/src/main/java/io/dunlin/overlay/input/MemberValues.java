@@ -27,6 +27,14 @@ public final class MemberValues {
         return NodeOptions.DEFAULT.gracePeriod(period).gracePeriod();
     }
 
+    /** Returns a limit on padding, in percent. */
+    public static int padding(String text) {
+        if (!text.matches("\\d{1,9}")) {
+            throw new IllegalArgumentException("invalid padding \"" + text + "\": expected a number from 0 to 100");
+        }
+        return NodeOptions.DEFAULT.padding(Integer.parseInt(text)).padding();
+    }
+
     /** Returns the name of a network. */
     public static String network(String text) {
         LegalName.check("network", text);

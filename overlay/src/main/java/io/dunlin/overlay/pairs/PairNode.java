@@ -78,8 +78,9 @@ public final class PairNode implements DataPath, Closeable {
                 .dataPath(IpAddress.of(own.getAddress()).toString())
                 .port(own.getPort())
                 .workers(1); // One worker is enough for one endpoint.
-        OverlayNode node =
-                OverlayNode.start(config, NodeOptions.DEFAULT.selfAssigning().sharedHeap());
+        // A pod has no setting with which to refuse padding.
+        OverlayNode node = OverlayNode.start(
+                config, NodeOptions.DEFAULT.selfAssigning().sharedHeap().padding(0));
         try {
             var started = new PairNode(node);
             node.supervisor()

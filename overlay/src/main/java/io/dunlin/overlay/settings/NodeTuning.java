@@ -31,6 +31,11 @@ public record NodeTuning(UnaryOperator<NodeConfig> config, UnaryOperator<GossipC
         return new NodeTuning(config, gossip, options.gracePeriod(period));
     }
 
+    /** Returns a copy with another {@linkplain NodeOptions#padding(int) limit on padding}. */
+    public NodeTuning padding(int percent) {
+        return new NodeTuning(config, gossip, options.padding(percent));
+    }
+
     /** Returns a copy whose data path uses another UDP port. */
     public NodeTuning port(int port) {
         return new NodeTuning(base -> config.apply(base).port(port), gossip, options);

@@ -10,6 +10,13 @@ import java.util.List;
  * to the worker thread; never blocks.
  */
 public interface UdpBatchSocket extends Pollable, AutoCloseable {
+    /**
+     * The {@linkplain #lane lane} of a datagram that is always sent by itself.
+     *
+     * @since 0.7.0
+     */
+    int NO_LANE = -1;
+
     /** Returns the address and port to which the socket is bound. */
     InetSocketAddress localAddress();
 
@@ -42,6 +49,17 @@ public interface UdpBatchSocket extends Pollable, AutoCloseable {
      * {@code UNDERLAY_TOO_BIG}, {@code UNDERLAY_UNREACHABLE}, {@code UNDERLAY_REFUSED}).
      */
     void send(PacketBatch batch, int from, int to);
+
+    /**
+     * Returns the lane that a datagram would take now, or {@link #NO_LANE}. Datagrams of equal length, for one peer and in
+     * one lane, are sent as one message, which costs much less than sending each. The arguments are the packet's properties
+     * of the same names in its {@link PacketBatch}.
+     *
+     * @since 0.7.0
+     */
+    default int lane(long peerHigh, long peerLow, int peerPort, int flow) {
+        return NO_LANE;
+    }
 
     /**
      * Sends packets like {@link #send}, but with another TTL or hop limit. Each packet must have an explicit

@@ -43,7 +43,8 @@ public enum Counter {
     MULTICAST_COPIES("copies made of multicast and broadcast packets, for local endpoints and for other nodes"),
     GROUP_REPORTS("IGMP and MLD membership reports accepted from endpoints"),
     SYNS_REDISPATCHED("TCP SYNs sent to another backend, because one refused them or did not answer"),
-    SYNS_UNTRACKED("TCP SYNs that could not be redispatched, because too many handshakes were in progress");
+    SYNS_UNTRACKED("TCP SYNs that could not be redispatched, because too many handshakes were in progress"),
+    ESP_PADDING_BYTES("bytes of padding that a busy worker added, so that datagrams could share a send");
 
     private final String description;
 

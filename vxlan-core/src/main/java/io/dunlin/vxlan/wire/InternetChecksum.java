@@ -199,10 +199,8 @@ public final class InternetChecksum {
     }
 
     private static int fold(long sum) {
-        long folded = (sum & LOW_HALF) + (sum >>> 32);
-        folded = (folded & 0xffff) + (folded >>> 16);
-        folded = (folded & 0xffff) + (folded >>> 16);
-        folded = (folded & 0xffff) + (folded >>> 16);
-        return (int) folded;
+        // Adding a rotated copy leaves the sum of both halves, with its carry, in the upper half.
+        int half = (int) ((sum + Long.rotateLeft(sum, 32)) >>> 32);
+        return (half + Integer.rotateLeft(half, 16)) >>> 16;
     }
 }

@@ -3,6 +3,7 @@ package io.dunlin.vxlan.wire;
 import io.dunlin.vxlan.host.DirectBuffers;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -10,8 +11,8 @@ import java.nio.ByteOrder;
  * A region of memory for packets or system call arguments. It provides unaligned access to integers in network byte
  * order (big-endian) or host byte order, and bulk copies. All header fields are read and written through this class.
  *
- * <p>The class keeps two views of the same bytes. Fields are accessed through a byte buffer, because segment accesses
- * take 2.5 times as long to JIT-compile, and compilation dominates a node's first seconds (docs/adr/0013). Bulk
+ * <p>Where the JVM allows it, fields of {@linkplain #allocate allocated} memory are accessed by address, after one bounds check.
+ * Otherwise they are accessed through a byte buffer, which also checks that an arena is still open (docs/adr/0106). Bulk
  * operations use the segment, because only those loops are vectorized (docs/adr/0011).
  *
  * <p>Offsets are in bytes from the start of the region. All methods throw {@link IndexOutOfBoundsException} for
@@ -21,13 +22,24 @@ public final class Memory {
     private static final int CACHE_LINE = 64;
     private static final boolean IS_NETWORK_ORDER = ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN;
 
+    /** Without native access, {@link AddressSpace} would print a warning. */
+    private static final boolean USES_ADDRESSES =
+            Runtime.version().feature() >= 25 && Memory.class.getModule().isNativeAccessEnabled();
+
     private final MemorySegment segment;
     // Use one buffer in host byte order and swap bytes explicitly. A second, big-endian buffer would double the number
     // of buffer fields that accesses have to load.
     private final ByteBuffer buffer;
     private final boolean isNative;
 
-    private Memory(MemorySegment segment, ByteBuffer buffer) {
+    private final long base;
+
+    /** The number of bytes at {@link #base} that may be accessed by address: all or none. */
+    private final int addressable;
+
+    private Memory(MemorySegment segment, ByteBuffer buffer, boolean isAddressable) {
+        this.base = isAddressable ? segment.address() : 0;
+        this.addressable = isAddressable ? buffer.capacity() : 0;
         this.segment = segment;
         this.buffer = buffer.order(ByteOrder.nativeOrder());
         this.isNative = buffer.isDirect();
@@ -43,7 +55,8 @@ public final class Memory {
         ByteBuffer buffer = DirectBuffers.allocate(bytes + 2 * CACHE_LINE)
                 .alignedSlice(CACHE_LINE)
                 .slice(0, bytes);
-        return new Memory(MemorySegment.ofBuffer(buffer), buffer);
+        MemorySegment segment = MemorySegment.ofBuffer(buffer);
+        return new Memory(segment, buffer, USES_ADDRESSES && AddressSpace.contains(segment));
     }
 
     /** Returns an off-heap copy of {@code content} that is valid until {@code arena} is closed. */
@@ -60,7 +73,7 @@ public final class Memory {
 
     /** Wraps a segment of at most 2^31 - 1 bytes. The result is valid as long as the segment is. */
     public static Memory of(MemorySegment segment) {
-        return new Memory(segment, segment.asByteBuffer());
+        return new Memory(segment, segment.asByteBuffer(), false);
     }
 
     public MemorySegment segment() {
@@ -73,6 +86,9 @@ public final class Memory {
      * @throws IllegalStateException if the memory is on the heap, or is that of a closed packet batch
      */
     public long address() {
+        if (addressable != 0) {
+            return base;
+        }
         if (!isNative) {
             throw new IllegalStateException(
                     "memory on the heap or of a closed batch has no address: expected memory from Memory.allocate");
@@ -87,32 +103,32 @@ public final class Memory {
 
     /** Reads an unsigned byte. */
     public int u8(int at) {
-        return buffer.get(at) & 0xff;
+        return getByte(at) & 0xff;
     }
 
     /** Writes the low 8 bits of a value. */
     public void u8(int at, int value) {
-        buffer.put(at, (byte) value);
+        putByte(at, (byte) value);
     }
 
     /** Reads an unsigned 16-bit value in network byte order. */
     public int u16(int at) {
-        return IS_NETWORK_ORDER ? buffer.getShort(at) & 0xffff : Short.reverseBytes(buffer.getShort(at)) & 0xffff;
+        return IS_NETWORK_ORDER ? getShort(at) & 0xffff : Short.reverseBytes(getShort(at)) & 0xffff;
     }
 
     /** Writes a 16-bit value in network byte order. */
     public void u16(int at, int value) {
-        buffer.putShort(at, IS_NETWORK_ORDER ? (short) value : Short.reverseBytes((short) value));
+        putShort(at, IS_NETWORK_ORDER ? (short) value : Short.reverseBytes((short) value));
     }
 
     /** Reads a 32-bit value in network byte order. */
     public int i32(int at) {
-        return IS_NETWORK_ORDER ? buffer.getInt(at) : Integer.reverseBytes(buffer.getInt(at));
+        return IS_NETWORK_ORDER ? getInt(at) : Integer.reverseBytes(getInt(at));
     }
 
     /** Writes a 32-bit value in network byte order. */
     public void i32(int at, int value) {
-        buffer.putInt(at, IS_NETWORK_ORDER ? value : Integer.reverseBytes(value));
+        putInt(at, IS_NETWORK_ORDER ? value : Integer.reverseBytes(value));
     }
 
     /** Reads an unsigned 48-bit value, such as a MAC address, in network byte order. */
@@ -128,37 +144,37 @@ public final class Memory {
 
     /** Reads a 64-bit value in network byte order. */
     public long i64(int at) {
-        return IS_NETWORK_ORDER ? buffer.getLong(at) : Long.reverseBytes(buffer.getLong(at));
+        return IS_NETWORK_ORDER ? getLong(at) : Long.reverseBytes(getLong(at));
     }
 
     /** Writes a 64-bit value in network byte order. */
     public void i64(int at, long value) {
-        buffer.putLong(at, IS_NETWORK_ORDER ? value : Long.reverseBytes(value));
+        putLong(at, IS_NETWORK_ORDER ? value : Long.reverseBytes(value));
     }
 
     /** Reads an unsigned 16-bit value like {@link #u16(int)}, but in host byte order. */
     public int hostU16(int at) {
-        return buffer.getShort(at) & 0xffff;
+        return getShort(at) & 0xffff;
     }
 
     public void hostU16(int at, int value) {
-        buffer.putShort(at, (short) value);
+        putShort(at, (short) value);
     }
 
     public int hostI32(int at) {
-        return buffer.getInt(at);
+        return getInt(at);
     }
 
     public void hostI32(int at, int value) {
-        buffer.putInt(at, value);
+        putInt(at, value);
     }
 
     public long hostI64(int at) {
-        return buffer.getLong(at);
+        return getLong(at);
     }
 
     public void hostI64(int at, long value) {
-        buffer.putLong(at, value);
+        putLong(at, value);
     }
 
     /**
@@ -222,5 +238,84 @@ public final class Memory {
     /** Copies the {@code bytes} bytes at offset {@code at} into an array, starting at index {@code to}. */
     public void get(int at, byte[] target, int to, int bytes) {
         buffer.get(at, target, to, bytes);
+    }
+
+    /** If this is false, the buffer serves the access, or rejects it. */
+    private boolean isAddressable(int at, int bytes) {
+        return USES_ADDRESSES && at >= 0 && at <= addressable - bytes;
+    }
+
+    // The fences keep the buffer, and so the memory, from being freed during an access. They compile to nothing.
+
+    private byte getByte(int at) {
+        if (!isAddressable(at, Byte.BYTES)) {
+            return buffer.get(at);
+        }
+        byte value = AddressSpace.getByte(base + at);
+        Reference.reachabilityFence(this);
+        return value;
+    }
+
+    private void putByte(int at, byte value) {
+        if (isAddressable(at, Byte.BYTES)) {
+            AddressSpace.putByte(base + at, value);
+            Reference.reachabilityFence(this);
+        } else {
+            buffer.put(at, value);
+        }
+    }
+
+    private short getShort(int at) {
+        if (!isAddressable(at, Short.BYTES)) {
+            return buffer.getShort(at);
+        }
+        short value = AddressSpace.getShort(base + at);
+        Reference.reachabilityFence(this);
+        return value;
+    }
+
+    private void putShort(int at, short value) {
+        if (isAddressable(at, Short.BYTES)) {
+            AddressSpace.putShort(base + at, value);
+            Reference.reachabilityFence(this);
+        } else {
+            buffer.putShort(at, value);
+        }
+    }
+
+    private int getInt(int at) {
+        if (!isAddressable(at, Integer.BYTES)) {
+            return buffer.getInt(at);
+        }
+        int value = AddressSpace.getInt(base + at);
+        Reference.reachabilityFence(this);
+        return value;
+    }
+
+    private void putInt(int at, int value) {
+        if (isAddressable(at, Integer.BYTES)) {
+            AddressSpace.putInt(base + at, value);
+            Reference.reachabilityFence(this);
+        } else {
+            buffer.putInt(at, value);
+        }
+    }
+
+    private long getLong(int at) {
+        if (!isAddressable(at, Long.BYTES)) {
+            return buffer.getLong(at);
+        }
+        long value = AddressSpace.getLong(base + at);
+        Reference.reachabilityFence(this);
+        return value;
+    }
+
+    private void putLong(int at, long value) {
+        if (isAddressable(at, Long.BYTES)) {
+            AddressSpace.putLong(base + at, value);
+            Reference.reachabilityFence(this);
+        } else {
+            buffer.putLong(at, value);
+        }
     }
 }

@@ -8,6 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -109,6 +110,27 @@ class MemoryTest {
                 assertThatThrownBy(() -> memory.i64(before)).isInstanceOf(IndexOutOfBoundsException.class);
             }
             assertThatThrownBy(() -> memory.i64(Integer.MAX_VALUE)).isInstanceOf(IndexOutOfBoundsException.class);
+        }
+    }
+
+    /** Allocated memory has its own bounds checks, because it is accessed by address. */
+    @Test
+    void allocatedMemoryRejectsEachAccessThatLeavesIt() {
+        for (int size : new int[] {0, 1, 7, SIZE}) {
+            Memory memory = Memory.allocate(size);
+            Map<Integer, List<Consumer<Integer>>> accesses = Map.of(
+                    1, List.of(memory::u8, at -> memory.u8(at, -1)),
+                    2, List.of(memory::u16, at -> memory.u16(at, -1)),
+                    4, List.of(memory::i32, at -> memory.i32(at, -1)),
+                    8, List.of(memory::i64, at -> memory.i64(at, -1)));
+            accesses.forEach((width, both) -> both.forEach(access -> {
+                if (size >= width) {
+                    access.accept(size - width);
+                }
+                for (int at : new int[] {Integer.MIN_VALUE, -1, size - width + 1, Integer.MAX_VALUE}) {
+                    assertThatThrownBy(() -> access.accept(at)).isInstanceOf(IndexOutOfBoundsException.class);
+                }
+            }));
         }
     }
 

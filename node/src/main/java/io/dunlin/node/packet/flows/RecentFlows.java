@@ -47,17 +47,20 @@ public final class RecentFlows {
     private static final int FREE = 0;
     private static final int NONE = -1;
 
-    // Guarded by this.
-    private final FlowRow[] rows = new FlowRow[CAPACITY];
-    private boolean hasEvicted;
+    /** Each lock guards the rows and the pair hashes of one set, so that workers seldom meet. */
+    private final Object[] locks = new Object[CAPACITY / WAYS];
 
-    /** The pair hash of each row, or {@link #FREE}. A lookup reads only the rows whose hash matches. Guarded by this. */
+    private final FlowRow[] rows = new FlowRow[CAPACITY];
+
+    /** The pair hash of each row, or {@link #FREE}. A lookup reads only the rows whose hash matches. */
     private final int[] pairs = new int[CAPACITY];
 
+    private volatile boolean hasEvicted;
     private volatile boolean isSampled;
 
     public RecentFlows() {
         Arrays.setAll(rows, _ -> new FlowRow());
+        Arrays.setAll(locks, _ -> new Object());
     }
 
     /**
@@ -65,8 +68,14 @@ public final class RecentFlows {
      *
      * @param isNew false for a further datagram of a flow that has been counted
      */
-    synchronized void add(FlowRow call, boolean isNew, long nowNanos) {
+    void add(FlowRow call, boolean isNew, long nowNanos) {
         int pair = call.pairHash();
+        synchronized (lockOf(firstSlot(pair))) {
+            addToSet(pair, call, isNew, nowNanos);
+        }
+    }
+
+    private void addToSet(int pair, FlowRow call, boolean isNew, long nowNanos) {
         int slot = find(pair, call, call.port);
         if (slot == NONE) {
             slot = vacate(pair, call);
@@ -86,8 +95,14 @@ public final class RecentFlows {
      *
      * @param isPassed whether the node has passed the reply on
      */
-    synchronized boolean answer(FlowRow call, boolean isPassed, long nowNanos) {
+    boolean answer(FlowRow call, boolean isPassed, long nowNanos) {
         int pair = call.pairHash();
+        synchronized (lockOf(firstSlot(pair))) {
+            return answerInSet(pair, call, isPassed, nowNanos);
+        }
+    }
+
+    private boolean answerInSet(int pair, FlowRow call, boolean isPassed, long nowNanos) {
         boolean isKnown = false;
         for (int slot = firstSlot(pair), end = slot + WAYS; slot < end; slot++) {
             FlowRow row = rows[slot];
@@ -107,6 +122,10 @@ public final class RecentFlows {
     /** Notes that a worker has left datagrams unexamined. */
     void markSampled() {
         isSampled = true;
+    }
+
+    private Object lockOf(int slot) {
+        return locks[slot / WAYS];
     }
 
     private static int firstSlot(int pair) {
@@ -152,7 +171,9 @@ public final class RecentFlows {
     /** Adds a row to the pair's sum of many ports, or turns it into that sum. */
     private void sumUp(int pair, int slot, long probeNanos) {
         FlowRow row = rows[slot];
-        hasEvicted |= row.isAnswered;
+        if (row.isAnswered) {
+            hasEvicted = true;
+        }
         int sum = find(pair, row, Flow.MANY_PORTS);
         long start = probeNanos - Math.min(probeNanos - row.firstNanos, SCAN_LEAD_NANOS);
         if (sum == NONE) {
@@ -209,10 +230,12 @@ public final class RecentFlows {
     }
 
     /** Removes the rows of a network that the node has left, because another network may get its VNI. */
-    public synchronized void forget(int vni) {
+    public void forget(int vni) {
         for (int slot = 0; slot < CAPACITY; slot++) {
-            if (rows[slot].vni == vni) {
-                pairs[slot] = FREE;
+            synchronized (lockOf(slot)) {
+                if (rows[slot].vni == vni) {
+                    pairs[slot] = FREE;
+                }
             }
         }
     }
@@ -229,7 +252,10 @@ public final class RecentFlows {
         var flows = new ArrayList<Flow>();
         var row = new FlowRow();
         for (int slot = 0; slot < CAPACITY; slot++) {
-            String network = copy(slot, row, networks);
+            String network;
+            synchronized (lockOf(slot)) { // Workers wait for one row at most.
+                network = copy(slot, row, networks);
+            }
             if (network != null) {
                 flows.add(new Flow(
                         node,
@@ -248,16 +274,14 @@ public final class RecentFlows {
             }
         }
         Set<Gap> gaps = isSampled ? EnumSet.of(Gap.SAMPLED) : EnumSet.noneOf(Gap.class);
-        synchronized (this) {
-            if (hasEvicted) {
-                gaps.add(Gap.EVICTED);
-            }
+        if (hasEvicted) {
+            gaps.add(Gap.EVICTED);
         }
         return new TableSnapshot(node, flows, since, gaps);
     }
 
-    /** Copies a row and returns its network, or null if there is none. Workers wait for one row at most. */
-    private synchronized @Nullable String copy(int slot, FlowRow into, Map<Integer, String> networks) {
+    /** Copies a row and returns its network, or null if there is none. */
+    private @Nullable String copy(int slot, FlowRow into, Map<Integer, String> networks) {
         if (pairs[slot] == FREE) {
             return null;
         }

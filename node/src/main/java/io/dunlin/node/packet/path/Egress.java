@@ -39,6 +39,7 @@ final class Egress {
     private final UdpBatchSocket underlay;
     private final Transit transit;
     private final EspOutbound esp;
+    private final EspRuns runs;
     private final PathEgress paths;
     private final Counters counters;
 
@@ -48,6 +49,9 @@ final class Egress {
      * incorrectly on that check, and then has to recompile the whole data path.
      */
     private final Route.@Nullable Local[] destination;
+
+    /** The key of each packet for the underlay that is still to be encrypted, or null if the packet is sent as it is. */
+    private final EspContexts.@Nullable Outbound[] keys;
 
     /** Null if the worker has no bulk links. */
     private @Nullable BulkEgress bulk;
@@ -67,6 +71,8 @@ final class Egress {
         this.underlay = underlay;
         this.transit = transit;
         this.esp = esp;
+        this.runs = new EspRuns(esp, underlay, counters);
+        this.keys = new EspContexts.Outbound[capacity];
         this.paths = new PathEgress(transit, esp, capacity);
         this.counters = counters;
         this.destination = new Route.Local[capacity];
@@ -119,12 +125,17 @@ final class Egress {
      * to no network.
      */
     void toUnderlayUnencrypted(int index) {
+        toSocket(index, null);
+    }
+
+    private void toSocket(int index, EspContexts.@Nullable Outbound key) {
         destination[index] = null;
+        keys[index] = key;
         disposition[index] = SEND;
     }
 
     /**
-     * Sends an overlay packet to the underlay; all overlay packets must pass through this method. If the network is
+     * Sends an overlay packet to the underlay; all must pass through this method or {@link #toBulkLink}. If the network is
      * encrypted or the path is not direct, the packet is encrypted, queued until a security association exists, or dropped.
      */
     void toUnderlay(PacketBatch batch, int index, ForwardingTable.Network network, long nowNanos) {
@@ -139,11 +150,21 @@ final class Egress {
     void encryptToUnderlay(PacketBatch batch, int index, long nowNanos) {
         destination[index] = null;
         PeerPath path = paths.pathOf(batch, index);
-        if (path == null) {
-            disposition[index] = esp.seal(batch, index, 0, nowNanos) ? SEND : HELD;
-        } else {
+        if (path != null) {
             disposition[index] = paths.add(batch, index, path, nowNanos) ? ON_PATH : HELD;
+            return;
         }
+        EspContexts.Outbound key = esp.keyFor(batch, index);
+        if (key != null) {
+            toSocket(index, key);
+        } else {
+            esp.hold(batch, index, nowNanos);
+            disposition[index] = HELD;
+        }
+    }
+
+    void setPadding(Padding padding) {
+        runs.setPadding(padding);
     }
 
     void enableBulkLinks(BulkLinks links) {
@@ -164,8 +185,7 @@ final class Egress {
     void invite(PacketBatch batch, IpAddress vtep, Invitation invitation) {
         int index = esp.append(batch, vtep, invitation);
         if (index != PacketBatch.NO_PACKET) {
-            destination[index] = null;
-            disposition[index] = SEND;
+            toSocket(index, null);
         }
     }
 
@@ -201,6 +221,7 @@ final class Egress {
                 to++; // Coalesced segments go to the same destination as their first segment.
             }
             if (endpoint == null) {
+                runs.seal(batch, from, to, keys);
                 underlay.send(batch, from, to);
             } else {
                 PacketDevice device = endpoint.device().queue(worker);

@@ -14,6 +14,7 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 import io.dunlin.vxlan.wire.VxlanHeader;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stage that encrypts the packets of encrypted networks, with ESP in transport mode around the VXLAN UDP datagram
@@ -36,40 +37,39 @@ final class EspOutbound {
         this.counters = counters;
     }
 
+    /** Returns the key for a packet's VTEP, or null if there is none yet. */
+    EspContexts.@Nullable Outbound keyFor(PacketBatch batch, int index) {
+        return contexts.outbound(batch.peerHigh(index), batch.peerLow(index));
+    }
+
+    /** Queues a packet that has no key, or drops it if the queue is full. The caller must not send it. */
+    void hold(PacketBatch batch, int index, long nowNanos) {
+        if (contexts.held().hold(batch, index, nowNanos)) {
+            counters.add(Counter.ESP_HELD_BACK, batch.segments(index));
+        } else {
+            batch.drop(index, DropReason.NO_SECURITY_ASSOCIATION);
+        }
+    }
+
     /**
-     * Encrypts a VXLAN packet for its destination VTEP. If the packet is a segmented GSO packet, each segment is
-     * encrypted.
+     * Encrypts or drops a VXLAN packet. If it is a segmented GSO packet, each segment is encrypted.
      *
      * @param header the number of uninitialized bytes to leave in front of each ESP packet, for a relay header
-     * @return false if the packet was queued because there is no security association yet; the caller must then neither
-     *     send it nor count it as dropped
      */
-    boolean seal(PacketBatch batch, int index, int header, long nowNanos) {
+    void seal(EspContexts.Outbound to, PacketBatch batch, int index, int header) {
         int datagrams = batch.segments(index);
-        EspContexts.Outbound to = contexts.outbound(batch.peerHigh(index), batch.peerLow(index));
-        if (to == null) {
-            if (contexts.held().hold(batch, index, nowNanos)) {
-                counters.add(Counter.ESP_HELD_BACK, datagrams);
-                return false;
-            }
-            batch.drop(index, DropReason.NO_SECURITY_ASSOCIATION);
-            return true;
-        }
         long sequence = to.seal().take(datagrams);
         if (sequence == 0) {
             batch.drop(index, DropReason.SECURITY_ASSOCIATION_USED_UP);
-            return true;
+            return;
         }
-        batch.setPeerPort(index, to.port());
-        int sourcePort = sourcePort(batch.flow(index));
         if (!batch.isCut(index)) {
-            sealInPlace(to.seal(), batch, index, sourcePort, sequence);
+            sealInPlace(to.seal(), batch, index, sequence);
             batch.prepend(index, header);
         } else {
-            sealSegments(to.seal(), batch, index, header, sourcePort, sequence);
+            sealSegments(to.seal(), batch, index, header, sequence);
         }
         counters.add(Counter.ESP_SEALED, datagrams);
-        return true;
     }
 
     boolean hasKey(IpAddress vtep) {
@@ -78,22 +78,21 @@ final class EspOutbound {
 
     /** Encrypts a VXLAN packet that stands for the given number of segments. Its VTEP must {@linkplain #hasKey have a key}. */
     void sealWhole(PacketBatch batch, int index, int segments) {
-        EspContexts.Outbound to =
-                Objects.requireNonNull(contexts.outbound(batch.peerHigh(index), batch.peerLow(index)));
+        EspContexts.Outbound to = Objects.requireNonNull(keyFor(batch, index));
         long sequence = to.seal().takeForLarge(segments);
         if (sequence == 0) {
             batch.drop(index, DropReason.SECURITY_ASSOCIATION_USED_UP);
         } else {
-            sealInPlace(to.seal(), batch, index, sourcePort(batch.flow(index)), sequence);
+            sealInPlace(to.seal(), batch, index, sequence);
             counters.add(Counter.ESP_SEALED, 1);
         }
     }
 
-    private static void sealInPlace(EspSeal context, PacketBatch batch, int index, int sourcePort, long sequence) {
+    private static void sealInPlace(EspSeal context, PacketBatch batch, int index, long sequence) {
         int packet = batch.length(index);
         int at = batch.prepend(index, EspRoom.BEFORE);
         batch.resize(index, EspRoom.sealed(packet));
-        seal(context, batch.memory(), at + EspHeader.LENGTH, packet, at, sourcePort, sequence);
+        seal(context, batch.memory(), at + EspHeader.LENGTH, packet, at, batch.flow(index), sequence);
     }
 
     /** Appends an encrypted invitation. Returns its index, or {@link PacketBatch#NO_PACKET} if the VTEP has no key. */
@@ -119,8 +118,7 @@ final class EspOutbound {
      * next segment, which are saved and restored. The AEAD engine therefore receives each segment as one contiguous
      * buffer in a single call.
      */
-    private static void sealSegments(
-            EspSeal context, PacketBatch batch, int index, int header, int sourcePort, long sequence) {
+    private static void sealSegments(EspSeal context, PacketBatch batch, int index, int header, long sequence) {
         Memory memory = batch.memory();
         int datagrams = batch.segments(index);
         int headerLength = batch.headLength(index);
@@ -133,7 +131,7 @@ final class EspOutbound {
             int udp = batch.gather(index, k, UdpHeader.LENGTH);
             int end = udp + UdpHeader.LENGTH + packet;
             long saved = memory.hostI64(end);
-            seal(context, memory, udp, packet, batch.datagram(index, k) + header, sourcePort, sequence + k);
+            seal(context, memory, udp, packet, batch.datagram(index, k) + header, batch.flow(index), sequence + k);
             memory.hostI64(end, saved);
         }
     }
@@ -144,11 +142,14 @@ final class EspOutbound {
      * @param udp the offset at which to write the inner UDP header, directly before the VXLAN packet
      * @param to the offset at which the ESP packet starts
      */
-    private static void seal(
-            EspSeal context, Memory memory, int udp, int packet, int to, int sourcePort, long sequence) {
-        int length = UdpHeader.LENGTH + packet;
-        UdpHeader.writeUnsummed(memory, udp, sourcePort, VxlanHeader.PORT, length);
-        context.seal(memory, udp, length, to, sequence, IpProtocol.UDP);
+    private static void seal(EspSeal context, Memory memory, int udp, int packet, int to, int flow, long sequence) {
+        writeUdpHeader(memory, udp, flow, packet);
+        context.seal(memory, udp, UdpHeader.LENGTH + packet, to, sequence, IpProtocol.UDP);
+    }
+
+    /** Writes the inner UDP header for a VXLAN packet of {@code packet} bytes. */
+    static void writeUdpHeader(Memory memory, int at, int flow, int packet) {
+        UdpHeader.writeUnsummed(memory, at, sourcePort(flow), VxlanHeader.PORT, UdpHeader.LENGTH + packet);
     }
 
     private static int sourcePort(int flow) {

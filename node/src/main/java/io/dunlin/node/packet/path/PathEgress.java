@@ -51,11 +51,15 @@ final class PathEgress {
         path.markActive();
         PeerPath relay = path.relay();
         int header = relay == null ? 0 : PathFrame.RELAY_HEADER;
+        EspContexts.Outbound key = esp.keyFor(batch, index);
         if (!path.isUsable()) {
             batch.drop(index, DropReason.NO_PATH);
         } else if (!batch.isCut(index) && !makeRoom(batch, index, header)) {
             batch.drop(index, DropReason.TOO_BIG);
-        } else if (!esp.seal(batch, index, header, nowNanos)) {
+        } else if (key != null) {
+            esp.seal(key, batch, index, header);
+        } else {
+            esp.hold(batch, index, nowNanos);
             return false;
         }
         if (batch.isDropped(index)) {

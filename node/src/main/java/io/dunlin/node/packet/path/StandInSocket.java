@@ -137,6 +137,20 @@ public final class StandInSocket implements UdpBatchSocket {
     }
 
     @Override
+    public int lane(long peerHigh, long peerLow, int peerPort, int flow) {
+        int ownPort = isOnFreePort ? clusterPort : 0;
+        if (!StandInAddress.is(peerHigh)) {
+            return socket.lane(peerHigh, peerLow, peerPort != 0 ? peerPort : ownPort, flow);
+        }
+        StandIns.Snapshot snapshot = standIns.snapshot();
+        StandIns.Entry peer = snapshot == null ? null : snapshot.ofStandIn(peerHigh, peerLow);
+        return peer == null
+                ? NO_LANE
+                : socket.lane(
+                        peer.address().high(), peer.address().low(), peer.port() != 0 ? peer.port() : ownPort, flow);
+    }
+
+    @Override
     public InetSocketAddress localAddress() {
         return socket.localAddress();
     }

@@ -61,6 +61,9 @@ final class Worker implements AutoCloseable {
     private Alarm[] alarms;
     private boolean stopped;
 
+    /** Used while that lock is held. */
+    private final PaddingBenefit padding;
+
     // Confined to the worker's thread.
     private final BusyPolling busyPolling = new BusyPolling();
     private long nextTimeout;
@@ -77,6 +80,7 @@ final class Worker implements AutoCloseable {
         this.nanoClock = nanoClock;
         this.alarms = alarms.toArray(Alarm[]::new);
         this.errors = errors;
+        this.padding = new PaddingBenefit(nanoClock.getAsLong());
         // The duty cycle handles the failures of its sources and tasks. One that escapes it is therefore fatal.
         this.loop = errors.supervisor()
                 .platformLoop("dunlin-" + name, Loop.OnFailure.FATAL, this::runUntilStopped)
@@ -176,6 +180,11 @@ final class Worker implements AutoCloseable {
         });
     }
 
+    /** Returns whether {@linkplain PaddingBenefit padding pays} now. Only a duty may call this. */
+    boolean shouldPad() {
+        return padding.isPadding();
+    }
+
     boolean isCurrentThread() {
         return Thread.currentThread().equals(thread);
     }
@@ -204,7 +213,8 @@ final class Worker implements AutoCloseable {
             }
             long now = nanoClock.getAsLong();
             long timeout = timeout(now);
-            duty.run(now);
+            int packets = duty.run(now);
+            padding.add(now, nanoClock.getAsLong(), packets);
             if (timeout(now) != timeout) {
                 wake();
             }
@@ -315,10 +325,13 @@ final class Worker implements AutoCloseable {
             for (Alarm alarm : alarms) {
                 fire(alarm, now);
             }
+            int packets = 0;
             for (int i = 0; i < ready; i++) {
-                run(poller.ready(i), now);
+                packets += run(poller.ready(i), now);
             }
-            nextTimeout = timeout(nanoClock.getAsLong());
+            long end = nanoClock.getAsLong();
+            padding.add(ready == 0 ? end : now, end, packets);
+            nextTimeout = timeout(end);
         } finally {
             running.unlock();
         }
@@ -341,12 +354,15 @@ final class Worker implements AutoCloseable {
         }
     }
 
-    /** Runs a duty. Failures are caught, so that a failing source cannot starve those behind it. */
-    private void run(Poller.Duty duty, long now) {
+    /** Runs a duty, and returns its number of packets. Failures are caught, so that a failing source cannot starve those behind it. */
+    private int run(Poller.Duty duty, long now) {
         try {
-            busyPolling.onPackets(duty, duty.run(now), now);
+            int packets = duty.run(now);
+            busyPolling.onPackets(duty, packets, now);
+            return packets;
         } catch (IOException | RuntimeException | Error e) {
             errors.record("worker", e);
+            return 0;
         }
     }
 

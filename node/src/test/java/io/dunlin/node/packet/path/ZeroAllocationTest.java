@@ -134,6 +134,11 @@ class ZeroAllocationTest {
         public void send(PacketBatch batch, int from, int to) {}
 
         @Override
+        public int lane(long peerHigh, long peerLow, int peerPort, int flow) {
+            return 0;
+        }
+
+        @Override
         public void close() {}
     }
 
@@ -213,6 +218,7 @@ class ZeroAllocationTest {
 
     private static long outbound(List<byte[]> packets, boolean isEncrypted) {
         try (var bench = bench(new RepeatingSocket(), isEncrypted)) {
+            bench.outbound.setPadding(new Padding(100, () -> true));
             var buffers = packets.stream().map(ByteBuffer::wrap).toList();
             var into = ByteBuffer.allocate(2048);
             long least = minAllocation(() -> {

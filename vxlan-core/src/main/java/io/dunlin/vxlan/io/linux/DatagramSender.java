@@ -74,6 +74,10 @@ final class DatagramSender {
         return segmenting;
     }
 
+    boolean isSegmenting(long peerHigh, long peerLow) {
+        return segmenting && !nonGsoPeers.peek(peerHigh, peerLow);
+    }
+
     /** Starts a new set of messages to be sent from {@code socket}. */
     void begin(int socket) {
         this.socket = socket;

@@ -1,5 +1,6 @@
 package io.dunlin.vxlan.io.linux;
 
+import io.dunlin.vxlan.grouping.PacketGroups;
 import io.dunlin.vxlan.io.Signal;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.DropReason;
@@ -18,13 +19,13 @@ import java.util.StringJoiner;
  * others send, each from its own port, so that routers and receivers can spread flows by outer source port (RFC 7348
  * section 5, {@link PortSpread}). A flow stays on one socket, which preserves packet order.
  *
- * <p>Packets with an explicit {@linkplain PacketBatch#peerPort peer port} are sent from the data-path port, in batch
- * order. This is needed for ESP to Linux peers: Linux reports a changed NAT mapping for every other source port, and
+ * <p>Packets with an explicit {@linkplain PacketBatch#peerPort peer port} are sent from the data-path port, each peer's in
+ * batch order. This is needed for ESP to Linux peers: Linux reports a changed NAT mapping for every other source port, and
  * drops packets whose sequence numbers arrive too late.
  *
  * <p><b>Offloads.</b> If the kernel supports it, received datagrams of a flow are coalesced (UDP_GRO, Linux 5.0) and
  * sent datagrams are segmented by the kernel (UDP_SEGMENT, Linux 4.18). Dozens of datagrams then cost little more than
- * one.
+ * one. Only neighbors can share such a message, so each socket's packets are grouped by peer.
  *
  * <p>Rejected alternative: a raw socket could use any source port, but needs CAP_NET_RAW and a checksum computed in
  * user space. The sockets are unconnected because there are many peers, and kernel VXLAN peers send from varying ports.
@@ -50,6 +51,7 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
     private final boolean forbidsFragments;
     private final MessageArray incoming;
     private final DatagramSender sender;
+    private final PacketGroups byPeer = new PacketGroups();
     private final ReceiveLimits limits = new ReceiveLimits();
     private int receiving;
 
@@ -354,9 +356,10 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         sender.begin(receiving == NO_DESCRIPTOR ? NO_DESCRIPTOR : sending.descriptor(socket));
         for (int i = from; i < to; i++) {
             if (!batch.isDropped(i) && batch.peerPort(i) == 0 && PortSpread.socketOf(batch.flow(i), used) == socket) {
-                sender.add(batch, i);
+                add(batch, i);
             }
         }
+        addGrouped(batch);
         sender.flush(batch);
     }
 
@@ -364,10 +367,35 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         sender.begin(receiving);
         for (int i = from; i < to; i++) {
             if (!batch.isDropped(i) && batch.peerPort(i) != 0) {
-                sender.add(batch, i);
+                add(batch, i);
             }
         }
+        addGrouped(batch);
         sender.flush(batch);
+    }
+
+    private void add(PacketBatch batch, int index) {
+        byPeer.add(batch.peerHigh(index) ^ batch.peerLow(index) ^ (long) batch.peerPort(index) << Integer.SIZE, index);
+        if (byPeer.isFull()) {
+            addGrouped(batch);
+        }
+    }
+
+    private void addGrouped(PacketBatch batch) {
+        int count = byPeer.drain();
+        for (int k = 0; k < count; k++) {
+            sender.add(batch, byPeer.packet(k));
+        }
+    }
+
+    @Override
+    public int lane(long peerHigh, long peerLow, int peerPort, int flow) {
+        if (!sender.isSegmenting(peerHigh, peerLow)) {
+            return NO_LANE;
+        }
+        return peerPort != 0
+                ? 0
+                : 1 + PortSpread.socketOf(flow, sending.spread().used());
     }
 
     @Override

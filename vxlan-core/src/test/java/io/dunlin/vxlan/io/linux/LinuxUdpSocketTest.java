@@ -3,8 +3,10 @@ package io.dunlin.vxlan.io.linux;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -70,6 +72,35 @@ class LinuxUdpSocketTest {
         Packets.receive(one, one::receive, sent, 1);
         assertThat(Packets.text(sent, 0)).isEqualTo("packet 0");
         assertThat(Packets.peer(sent, 0)).isEqualTo(TWO);
+    }
+
+    @Test
+    void interleavedPeersGetTheirPacketsInOrderAlsoBeyondOneGrouping() throws IOException {
+        try (var three = LinuxUdpSocket.open(THREE, one.localAddress().getPort());
+                var large = new PacketBatch(300, 2048)) {
+            for (int i = 0; i < 300; i++) {
+                Packets.append(large, i % 2 == 0 ? TWO : THREE, "packet " + (100 + i / 2));
+            }
+            one.send(large, 0, large.count());
+
+            for (LinuxUdpSocket peer : List.of(two, three)) {
+                received.clear();
+                Packets.receive(peer, peer::receive, received, 150);
+                for (int i = 0; i < 150; i++) {
+                    assertThat(Packets.text(received, i)).isEqualTo("packet " + (100 + i));
+                }
+            }
+        }
+    }
+
+    @Test
+    void aLaneIsASendingSocketThatCanSegment() throws IOException {
+        assumeFalse(one.kind().contains("no UDP_SEGMENT"), "the kernel has no UDP GSO");
+        assertThat(one.lane(TWO.high(), TWO.low(), 0, 1)).isNotEqualTo(one.lane(TWO.high(), TWO.low(), 0, 2));
+        assertThat(one.lane(TWO.high(), TWO.low(), 4500, 1)).isEqualTo(one.lane(TWO.high(), TWO.low(), 4500, 2));
+        try (var plain = LinuxUdpSocket.open(THREE, 0, 1, false)) {
+            assertThat(plain.lane(TWO.high(), TWO.low(), 0, 1)).isEqualTo(UdpBatchSocket.NO_LANE);
+        }
     }
 
     @Test
