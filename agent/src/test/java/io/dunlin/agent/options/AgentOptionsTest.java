@@ -73,6 +73,16 @@ class AgentOptionsTest {
     }
 
     @Test
+    void paddingIsAPercentage() {
+        assertThat(AgentOptions.parse("", Map.of("DUNLIN_PADDING", "0")).padding())
+                .contains(0);
+        for (String wrong : List.of("-1", "101", "5%", "off", "0,config=node.yaml")) {
+            assertThatThrownBy(() -> AgentOptions.parse("padding=" + wrong, Map.of()))
+                    .hasMessageContaining("padding");
+        }
+    }
+
+    @Test
     void advertiseIsTheAddressOfOneHost() {
         assertThat(AgentOptions.parse("token-file=t", Map.of("DUNLIN_ADVERTISE", "192.0.2.1"))
                         .advertise())

@@ -147,6 +147,9 @@ class NodeFileTest {
     @Test
     void refusesImpossibleWorkersOffloadsAndFlows() {
         assertRejected(
+                "node: a\ndataPath: {address: 10.1.1.1, padding: 101}\n",
+                "node.yaml:2: dataPath.padding: invalid padding of 101 percent: expected 0 to 100");
+        assertRejected(
                 "node: a\ndataPath: {address: 10.1.1.1, workers: 65}\n",
                 "node.yaml:2: dataPath.workers: node \"a\": invalid number of workers 65: expected 1 to 64, or 0 to choose automatically");
         assertRejected(

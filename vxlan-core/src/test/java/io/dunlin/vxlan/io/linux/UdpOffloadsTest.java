@@ -85,14 +85,14 @@ class UdpOffloadsTest extends OffloadSockets {
     }
 
     @Test
-    void anotherPeerBeginsAMessage() throws IOException {
+    void eachPeerGetsOneMessageEvenIfItsDatagramsAreNotNeighbors() throws IOException {
         for (int i = 0; i < 6; i++) {
             append(i % 3 == 2 ? THREE : TWO, 0, 300);
         }
         sender.send(sent, 0, sent.count());
         assertThat(arrived(groSocket, 4))
                 .containsExactly(expected.get(0), expected.get(1), expected.get(3), expected.get(4));
-        assertThat(messages).isEqualTo(2);
+        assertThat(messages).isOne();
         assertThat(arrived(plain, 2)).containsExactly(expected.get(2), expected.get(5));
     }
 
