@@ -72,17 +72,20 @@ class Hosts:
             run("ip", "-n", self.ns(name), "link", "set", "ul0", "up")
 
     def nginx(self):
-        self.start("W", "nginx.log", *self.nginx_command({"/": "ok"}))
+        self.start("W", "nginx.log", *self.nginx_command("ok"))
 
-    def nginx_command(self, pages):
-        """Writes a configuration that serves the pages, by location, on ports 80 and 8080, and returns the command that runs it."""
-        locations = "".join(f"location {location} {{ return 200 {page}; }}\n" for location, page in pages.items())
+    def nginx_command(self, page, sizes=()):
+        """Writes a configuration that serves the page on ports 80 and 8080, and returns the command that runs it.
+
+        For each of the sizes, the path /SIZE has a page of that many bytes instead.
+        """
+        sized = "".join(f"location = /{size} {{ return 200 {'x' * size}; }}\n" for size in sizes)
         (self.directory / "nginx.conf").write_text(
             f"daemon off; master_process off; error_log stderr; pid {self.directory}/nginx.pid;\n"
             "events { worker_connections 4096; }\n"
             f"http {{ access_log off; keepalive_requests 100000000; client_body_temp_path {self.directory}; proxy_temp_path {self.directory};\n"
             f"fastcgi_temp_path {self.directory}; uwsgi_temp_path {self.directory}; scgi_temp_path {self.directory};\n"
-            f"server {{ listen 80 backlog=4096; listen 8080 backlog=4096; {locations} }} }}\n")
+            f"server {{ listen 80 backlog=4096; listen 8080 backlog=4096; {sized}location / {{ return 200 {page}; }} }} }}\n")
         return ["/usr/sbin/nginx", "-e", "stderr", "-p", str(self.directory), "-c", f"{self.directory}/nginx.conf"]
 
     def down(self):

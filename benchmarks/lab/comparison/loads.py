@@ -144,7 +144,7 @@ def redis(overlay: Overlay, seconds: int) -> Result:
 def nginx(overlay: Overlay, seconds: int) -> Result:
     script = overlay.hosts.directory / "requests.lua"
     if not is_listening(overlay, HTTP_PORT):
-        command = overlay.hosts.nginx_command({f"= /{size}": "x" * size for size in SIZES})
+        command = overlay.hosts.nginx_command("ok", SIZES)
         for host in overlay.backends:
             start_server(overlay, HTTP_PORT, *command, host=host)
         script.write_text(f"""local all = {{}}

@@ -9,8 +9,9 @@ import java.nio.ByteBuffer;
 /**
  * Derives security association keys from a cluster-wide key, using HKDF with SHA-256 (RFC 5869). Each pair of nodes has
  * a separate key for each direction. The derivation includes both nodes' random boot IDs, so the key changes whenever
- * either node restarts. A node that was restarted, cloned or restored from a snapshot therefore never reuses a sequence
- * number with the same key. Likewise, a node that has lost its replay windows never accepts replayed packets.
+ * either node restarts. A node that was restarted therefore never reuses a sequence number with the same key, and
+ * neither does one that was restored from a snapshot, once it has noticed that and drawn a new boot ID.
+ * Likewise, a node that has lost its replay windows never accepts replayed packets.
  */
 public final class KeyDerivation {
     public static final int BOOT_ID_LENGTH = 16;
