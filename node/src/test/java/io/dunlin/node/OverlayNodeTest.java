@@ -277,7 +277,7 @@ class OverlayNodeTest {
             assertThatThrownBy(() -> network.attach(EndpointSpec.named("tun").address("10.0.0.9")))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessage(
-                            "endpoint \"tun\" needs a TUN device, but this node uses the portable socket (as configured): make the endpoint inMemory()");
+                            "endpoint \"tun\" needs a TUN device, but this node uses the portable socket (as configured): use the Linux socket, or in Java make the endpoint inMemory()");
             assertThat(network.endpoints()).hasSize(1);
             assertThat(network.remotes()).hasSize(1);
             network.attach(

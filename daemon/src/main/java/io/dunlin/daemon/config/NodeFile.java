@@ -73,12 +73,19 @@ public final class NodeFile {
      * @param interfaces returns the address of an interface that the file names as the data-path address
      */
     public static NodePlan read(Path path, Function<String, IpAddress> interfaces) {
-        return parse(path.toString(), text(path), interfaces, Optional.empty());
+        return parse(path.toString(), text(path), interfaces);
     }
 
-    /** Like {@link #read(Path)}, for a file that replicas can share, because it may omit the name of the node. */
+    /**
+     * Like {@link #read(Path)}, for the agent's file. Replicas can share it, because it may omit the name of the node. An
+     * endpoint in it may be the JVM itself, which needs no TUN device.
+     */
     public static NodePlan readShared(Path path, String defaultName) {
-        return parse(path.toString(), text(path), InterfaceAddress::require, Optional.of(defaultName));
+        String file = path.toString();
+        var plan = new NodeFile(file, InterfaceAddress::require)
+                .node(YamlReader.read(file, text(path)), Optional.of(defaultName));
+        PlanCheck.check(plan);
+        return plan;
     }
 
     /**
@@ -99,12 +106,11 @@ public final class NodeFile {
 
     /** Parses and validates the text of a configuration file, as {@link #read} does. */
     public static NodePlan parse(String file, String text) {
-        return parse(file, text, InterfaceAddress::require, Optional.empty());
+        return parse(file, text, InterfaceAddress::require);
     }
 
-    private static NodePlan parse(
-            String file, String text, Function<String, IpAddress> interfaces, Optional<String> defaultName) {
-        var plan = new NodeFile(file, interfaces).node(YamlReader.read(file, text), defaultName);
+    private static NodePlan parse(String file, String text, Function<String, IpAddress> interfaces) {
+        var plan = new NodeFile(file, interfaces).node(YamlReader.read(file, text), Optional.empty());
         PlanCheck.checkFile(plan);
         return plan;
     }

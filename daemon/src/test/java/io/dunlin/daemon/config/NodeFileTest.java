@@ -145,6 +145,18 @@ class NodeFileTest {
     }
 
     @Test
+    void theAgentsEndpointNeedsNoTunDevice(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("node.yaml"), """
+                node: a
+                dataPath: {address: 10.1.1.1, socket: portable, padding: 0}
+                networks: [{name: net, vni: 4096, subnets: [10.9.0.0/24], endpoints: [{name: web, addresses: [10.9.0.3]}]}]
+                """);
+
+        assertThat(NodeFile.readShared(file, "a").options().padding()).isZero();
+        assertThatThrownBy(() -> NodeFile.read(file)).hasMessageContaining("needs a TUN device");
+    }
+
+    @Test
     void refusesImpossibleWorkersOffloadsAndFlows() {
         assertRejected(
                 "node: a\ndataPath: {address: 10.1.1.1, padding: 101}\n",

@@ -67,7 +67,7 @@ class PortablePlatform implements Platform {
             throws IOException {
         throw new IllegalArgumentException(
                 "endpoint \"" + endpoint.name() + "\" needs a TUN device, but this node uses the portable socket ("
-                        + remark + "): make the endpoint inMemory()");
+                        + remark + "): use the Linux socket, or in Java make the endpoint inMemory()");
     }
 
     /** Returns null. This platform spends most of its time in system calls, so a warm-up does not help. */

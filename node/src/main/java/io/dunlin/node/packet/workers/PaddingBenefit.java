@@ -26,8 +26,8 @@ final class PaddingBenefit {
     /** One trial counts for no more than this gain or loss, because the traffic may have changed meanwhile. */
     private static final double MAX_GAIN = 0.3;
 
-    /** The periods between two trials, if the evidence is at its limit. */
-    private static final int LONGEST_PAUSE = 24;
+    /** The most periods between two trials. */
+    private static final int LONGEST_PAUSE = 40;
 
     // The limits of the evidence. Rates are noisy where the CPU limits them, and steady where a link does.
     private static final double MOST_FOR = 1.5;
@@ -46,6 +46,7 @@ final class PaddingBenefit {
     /** The sum of the trials' gains, within those limits. The verdict is its sign. */
     private double evidence;
 
+    private int pause = 1;
     private int periodsUntilTrial = 1;
     private boolean isPadding;
 
@@ -82,8 +83,7 @@ final class PaddingBenefit {
             periodsUntilTrial = Math.max(1, periodsUntilTrial);
         } else if (periodsUntilTrial == 0) {
             weigh(isPadding ? rate : previousRate, isPadding ? previousRate : rate);
-            double certainty = evidence / (evidence > 0 ? MOST_FOR : MOST_AGAINST);
-            periodsUntilTrial = 1 + random.nextInt(2) + (int) (LONGEST_PAUSE * certainty);
+            periodsUntilTrial = pause + random.nextInt(2);
         } else {
             periodsUntilTrial--;
         }
@@ -94,5 +94,11 @@ final class PaddingBenefit {
     private void weigh(double paddedRate, double plainRate) {
         double gain = 2 * (paddedRate - plainRate) / (paddedRate + plainRate);
         evidence = Math.clamp(evidence + Math.clamp(gain, -MAX_GAIN, MAX_GAIN) - MIN_GAIN, MOST_AGAINST, MOST_FOR);
+        if (evidence <= 0) {
+            pause = 1 + (int) (LONGEST_PAUSE * evidence / MOST_AGAINST);
+        } else {
+            // Needless padding costs bytes in every period, so one doubt is enough to look again at once.
+            pause = gain > MIN_GAIN ? Math.min(2 * pause + 2, LONGEST_PAUSE) : 1;
+        }
     }
 }

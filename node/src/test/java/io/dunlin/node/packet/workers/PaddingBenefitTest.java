@@ -42,7 +42,7 @@ class PaddingBenefitTest {
     void aWorkerThatIsTheBottleneckPadsDespiteNoise() {
         var _ = run(1, 0.5, 1.12, 0.14);
 
-        assertThat(run(60, 0.5, 1.12, 0.14)).isGreaterThan(0.9);
+        assertThat(run(60, 0.5, 1.12, 0.14)).isGreaterThan(0.85);
     }
 
     @Test
@@ -59,13 +59,22 @@ class PaddingBenefitTest {
         assertThat(run(60, 0.5, 1, 0.02)).isLessThan(0.06);
     }
 
+    /** In the direction in which a full link has room, padding changes nothing. */
+    @Test
+    void paddingThatHasStoppedHelpingEndsSoon() {
+        var _ = run(10, 0.9, 1.25, 0);
+        var _ = run(4, 0.5, 1, 0.01);
+
+        assertThat(run(10, 0.5, 1, 0.01)).isLessThan(0.06);
+    }
+
     @Test
     void theVerdictFollowsTheBottleneckWithinSeconds() {
         var _ = run(10, 0.9, 1.25, 0);
         var _ = run(2, 0.9, 0.85, 0);
         assertThat(run(1, 0.9, 0.85, 0)).isLessThan(0.1);
 
-        var _ = run(1, 0.9, 1.25, 0);
+        var _ = run(2, 0.9, 1.25, 0);
         assertThat(run(1, 0.9, 1.25, 0)).isGreaterThan(0.9);
     }
 
