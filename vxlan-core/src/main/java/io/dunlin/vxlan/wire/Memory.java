@@ -18,6 +18,7 @@ import java.nio.ByteOrder;
  * <p>Offsets are in bytes from the start of the region. All methods throw {@link IndexOutOfBoundsException} for
  * accesses outside it. Not thread-safe.
  */
+@SuppressWarnings("ReachabilityFenceUsage") // An access by address does not throw, so its fence needs no finally block.
 public final class Memory {
     private static final int CACHE_LINE = 64;
     private static final boolean IS_NETWORK_ORDER = ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN;
