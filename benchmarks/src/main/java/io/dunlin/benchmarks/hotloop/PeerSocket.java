@@ -31,9 +31,11 @@ final class PeerSocket extends AlwaysReady implements UdpBatchSocket {
      *
      * @param seal encrypts as its peer does, or is null if the network is not encrypted
      */
-    private record Reply(IpAddress peer, @Nullable EspSeal seal, byte[][] segments) {
+    private record Reply(IpAddress peer, @Nullable EspSeal seal, List<byte[]> segments) {
         int datagramBytes() {
-            return seal == null ? segments[0].length : EspSeal.sealedLength(UdpHeader.LENGTH + segments[0].length);
+            return seal == null
+                    ? segments.getFirst().length
+                    : EspSeal.sealedLength(UdpHeader.LENGTH + segments.getFirst().length);
         }
     }
 
@@ -64,7 +66,7 @@ final class PeerSocket extends AlwaysReady implements UdpBatchSocket {
                 seal,
                 IntStream.range(0, segments)
                         .mapToObj(k -> connection.reply(k * bytes, bytes))
-                        .toArray(byte[][]::new));
+                        .toList());
     }
 
     /** Writes the datagrams of the next batch. The replay window accepts an ESP packet only once. */
@@ -75,8 +77,8 @@ final class PeerSocket extends AlwaysReady implements UdpBatchSocket {
             next = (next + 1) % replies.size();
             datagramBytes[i] = reply.datagramBytes();
             peers[i] = reply.peer().low();
-            for (byte[] segment : reply.segments()) {
-                write(at, segment, reply.seal());
+            for (int k = 0; k < segments; k++) {
+                write(at, reply.segments().get(k), reply.seal());
                 at += datagramBytes[i];
             }
         }
