@@ -246,7 +246,12 @@ class AddressConflictTest {
 
         assertThat(fatal(nodes.get(1)) + fatal(nodes.get(2))).isEmpty();
         assertThat(fatal(nodes.get(0))).contains(larger);
-        awaitRoute(start(false, larger, NodeOptions.DEFAULT.selfAssigning()), web);
+        // A new node waits for gossip to settle, which takes only 100 ms here: too little to meet both seeds on a busy
+        // machine.
+        OverlayNode newcomer = startNode(false, NodeOptions.DEFAULT.selfAssigning());
+        await(() -> newcomer.pools().networks().stream()
+                .anyMatch(network -> network.subnets().contains(larger)));
+        awaitRoute(open(newcomer, larger), web);
         try (ServerSocket _ = web.serverSocketFactory().createServerSocket(PORT)) {
             connect(client, web).close();
         }
@@ -397,6 +402,14 @@ class AddressConflictTest {
     }
 
     private OverlayNetwork start(boolean isCutOff, String subnet, NodeOptions options) throws IOException {
+        return open(startNode(isCutOff, options), subnet);
+    }
+
+    private static OverlayNetwork open(OverlayNode node, String subnet) throws IOException {
+        return node.network(NetworkSpec.named("net").subnet(subnet).encrypted());
+    }
+
+    private OverlayNode startNode(boolean isCutOff, NodeOptions options) throws IOException {
         String name = "n" + (nodes.size() + 1);
         String host = "192.0.2." + (nodes.size() + 1);
         if (isCutOff) {
@@ -426,6 +439,6 @@ class AddressConflictTest {
                 .pools(PoolsConfig.DEFAULT.patience(brief))
                 .gossip(nodes.isEmpty() ? gossip : gossip.join("192.0.2.1", seed));
         nodes.add(new OverlayNode(config, options, null, platform, System::nanoTime));
-        return nodes.getLast().network(NetworkSpec.named("net").subnet(subnet).encrypted());
+        return nodes.getLast();
     }
 }

@@ -357,7 +357,11 @@ final class NetworkDefinitions {
                 return;
             }
             if (!requested.isWhole() && remoteRecords.containsKey(requested.name())) {
-                fail(opening, Reason.MISMATCH, mismatch);
+                // The first definition that a new node hears of may be that of a member whose network has been
+                // superseded.
+                if (knowsCluster(now)) {
+                    fail(opening, Reason.MISMATCH, mismatch);
+                }
                 return;
             }
             warnOnce(

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -50,6 +51,25 @@ class RivalNetworksTest {
             assertThat(newcomer.networks()).as("seed %d", seed).containsAll(settled);
             assertThat(newcomer.endpoints).as("seed %d", seed).containsKey("late");
             assertThat(cluster.conflicts).as("seed %d", seed).isEmpty();
+        }
+    }
+
+    @Test
+    void aNewcomerThatMeetsTheLoserFirstStillJoinsTheWinner() throws IOException {
+        for (int seed = 0; seed < 20; seed++) {
+            var cluster = new SimulatedAddresses(seed, PoolsConfig.DEFAULT, true);
+            found(cluster, List.of(1, 2), false);
+            cluster.partition(Map.of());
+            cluster.run(STEP.multipliedBy(3));
+
+            cluster.detection = Duration.ofMillis(700);
+            SimulatedNode newcomer = cluster.start("newcomer");
+            newcomer.open(spec(1));
+            cluster.run(STEP);
+
+            assertThat(newcomer.opened())
+                    .as("seed %d: %s", seed, newcomer.lastReason)
+                    .isPresent();
         }
     }
 
