@@ -406,7 +406,9 @@ class PodNamespaceTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aSecurityManagerEndsTheAgentBeforeOrAfterTheFirstSocket(boolean isMember) throws IOException {
-        assumeTrue(Jdk.TESTED.feature() < 24, "later JDKs have no security manager");
+        String older = System.getenv("JAVA21_HOME");
+        Jdk jdk = Jdk.TESTED.feature() < 24 || older == null ? Jdk.TESTED : Jdk.at(older);
+        assumeTrue(jdk.feature() < 24, "needs JAVA21_HOME, because later JDKs have no security manager");
         prepare("permissive");
         web.write(
                 "policy",
@@ -416,7 +418,7 @@ class PodNamespaceTest {
             "-Djava.security.manager=allow",
             "-Djava.security.policy=" + web.directory().resolve("policy")
         };
-        Child program = member(web, "permissive").options(options).start();
+        Child program = member(web, "permissive").on(jdk).options(options).start();
         if (isMember) {
             var _ = ask(program, "listen channel 0.0.0.0:8081");
         }
@@ -426,7 +428,7 @@ class PodNamespaceTest {
         assertThat(ask(program, "listen socket 0.0.0.0:8080")).isEqualTo("listening");
         assertThat(ask(program, "call channel " + WEB + ":8080 /")).endsWith("unknown at " + WEB);
         assertThat(diagnose(web, 1, "status --check")).contains("has installed a security manager");
-        Child strict = member(web, "strict").options(options).start();
+        Child strict = member(web, "strict").on(jdk).options(options).start();
         strict.send("sandbox");
         assertThat(strict.awaitExit()).isEqualTo(1);
     }
