@@ -23,9 +23,8 @@ def render(page: str, conditions: Record, records: dict[str, Record]) -> str:
 def render_part(page: str, part: Part, record: Record, own_run: Record | None = None) -> str:
     """Replaces the tables of one part. If it was measured alone, they name the conditions of its own run."""
     note = f"\n\nMeasured separately: commit `{own_run['commit']}`, {own_run['machine']['processor']}." if own_run else ""
-    shown: set[tuple[str, str]] = set()
     for name, figures in part.tables.items():
-        page = replace_section(page, name, table(figures, record, shown) + note)
+        page = replace_section(page, name, table(figures, record) + note)
     return page
 
 
@@ -50,14 +49,10 @@ def summary(conditions: Record, records: dict[str, Record]) -> str:
     ])
 
 
-def table(figures: list[Figure], record: Record, shown: set[tuple[str, str]]) -> str:
+def table(figures: list[Figure], record: Record) -> str:
     series = series_of(record)
 
     def measured(row: str, way: str) -> str:
-        """Gives each figure only once, although several lines may compare it."""
-        if (row, way) in shown:
-            return "as above"
-        shown.add((row, way))
         return spread(list(series[row, way].values()))
 
     lines = ["| Measurement | Dunlin | Baseline | Ratio, or added | What limits it |", "|---|---|---|---|---|"]

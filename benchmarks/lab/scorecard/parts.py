@@ -42,7 +42,7 @@ PARTS = [
         Figure("Redis, encrypted, against Docker's VXLAN, requests/s", "redis uncut", "dunlin-encrypted", "docker", "System calls and wake-ups of TUN devices", 35),
         Figure("nginx, likewise, requests/s", "nginx uncut", "dunlin-encrypted", "docker", "System calls and wake-ups of TUN devices", 35),
         Figure("nginx on three hosts behind a virtual IP, requests/s", "nginx uncut", "dunlin-balanced", "docker-balanced"),
-        Figure("pgbench, likewise, transactions/s", "pgbench uncut", "dunlin-encrypted", "docker", "System calls and wake-ups of TUN devices", 35),
+        Figure("pgbench, encrypted, against Docker's VXLAN, transactions/s", "pgbench uncut", "dunlin-encrypted", "docker", "System calls and wake-ups of TUN devices", 35),
         Figure("One stream over an emulated cable, Gbit/s", "tcp1 wire", "dunlin", "kernel", "System calls and wake-ups of TUN devices", 35),
         Figure("One stream with 1,500-byte packets, Gbit/s", "tcp1 cut", "dunlin", "kernel", "System calls and wake-ups of TUN devices", 35),
         Figure("One stream with all offloads, Gbit/s", "tcp1 uncut", "dunlin", "kernel", "The kernel never segments here"),
