@@ -12,11 +12,12 @@
   <properties>
     <pit.skip>false</pit.skip>
     <pit.classes>
-      BackendChoice | BackendHistory | BackendSelector | Balancer | Candidates | PortTurns | Readiness | Redispatcher
+      BackendChoice | BackendHistory | BackendSelector | Balancer | Candidates | PortTurns | Readiness | Redispatcher |
+      SteadyFlows
     </pit.classes>
     <pit.tests>
       Backend.* | Balancer | FlowSweep | Fragments | Handshake | Misuse | QuotedPackets | Readiness | Redispatcher |
-      ServiceTable | Strategy | TcpFlow | UdpFlow
+      ServiceTable | SteadyFlows | Strategy | TcpFlow | UdpFlow
     </pit.tests>
   </properties>
   <dependencies>

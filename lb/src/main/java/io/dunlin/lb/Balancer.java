@@ -41,6 +41,7 @@ public final class Balancer {
     private final FiveTuple to = new FiveTuple();
     private final IcmpErrorTranslator icmpErrors;
     private final FlowKey key;
+    private final SteadyFlows steady;
     private final FlowPrefetcher prefetcher;
     private final Fragments fragments;
     private final BackendChoice choice;
@@ -78,6 +79,7 @@ public final class Balancer {
         this.mayAnswer = Objects.requireNonNull(mayAnswer, "mayAnswer");
         icmpErrors = new IcmpErrorTranslator(flows, services);
         key = flows.newKey();
+        steady = new SteadyFlows(flows, services, key, packet, to);
         fragments = new Fragments(flows.fragments(), counters);
         prefetcher = new FlowPrefetcher(flows, services);
         choice = new BackendChoice(flows);
@@ -193,7 +195,8 @@ public final class Balancer {
         boolean tcp = packet.protocol == IpProtocol.TCP;
         boolean mayStartFlow = !tcp || isInitialSyn(batch.memory());
         key.set(vni, packet.protocol, from.sourceHigh, from.sourceLow, packet.sourcePort);
-        if (!findFlow(batch, index, service, mayStartFlow, nowNanos)) {
+        if (!steady.toBackend(batch, index, service, nowNanos)
+                && !findFlow(batch, index, service, mayStartFlow, nowNanos)) {
             if (translateHairpinReply(batch, index, service, vni, nowNanos)) {
                 return rewrite(batch, index, vni, nowNanos);
             }
@@ -233,7 +236,7 @@ public final class Balancer {
                 return false;
             }
             advanceByClient(batch, index, shard, record, service, nowNanos, table);
-            to.toBackend(packet, shard, record);
+            to.toBackend(packet, shard.records(), FlowShard.offset(record));
             return true;
         } finally {
             shard.unlock();
@@ -302,7 +305,7 @@ public final class Balancer {
                 }
             }
             advanceByClient(batch, index, shard, record, service, nowNanos, table);
-            to.toBackend(packet, shard, record);
+            to.toBackend(packet, shard.records(), FlowShard.offset(record));
             return true;
         } finally {
             shard.unlock();
@@ -434,7 +437,7 @@ public final class Balancer {
     }
 
     /**
-     * Returns false for most traffic that no service has balanced, which then locks no shard. A SYN that was sent to another
+     * Returns false for most traffic that no service has balanced, which then needs no lookup. A SYN that was sent to another
      * backend can be answered before any flow has used that backend.
      */
     private boolean mayBeReply(PacketBatch batch) {
@@ -464,6 +467,10 @@ public final class Balancer {
     private boolean translateReply(PacketBatch batch, int index, int vni, long nowNanos) {
         Addresses from = packet.addresses;
         key.set(vni, packet.protocol, from.destinationHigh, from.destinationLow, packet.destinationPort);
+        SteadyFlows.Reply reply = steady.toClient(batch, index, nowNanos);
+        if (reply != SteadyFlows.Reply.NEEDS_LOCK) {
+            return reply == SteadyFlows.Reply.TRANSLATED;
+        }
         FlowShard shard = flows.shard(key);
         shard.lock();
         try {
@@ -484,10 +491,7 @@ public final class Balancer {
                 return false;
             }
             advanceByBackend(batch, index, shard, record, service, nowNanos, table);
-            to.addresses.copy(from);
-            to.addresses.source(service.vipHigh(ipv4), service.vipLow(ipv4));
-            to.sourcePort = FlowRecord.vipPort(shard.records(), at);
-            to.destinationPort = packet.destinationPort;
+            to.toClient(packet, service, ipv4, shard.records(), at);
             return true;
         } finally {
             shard.unlock();

@@ -133,13 +133,8 @@ final class FiveTuple {
         destinationPort = other.sourcePort;
     }
 
-    /**
-     * Sets this tuple to the result of translating a client's packet to the backend selected for its flow. The caller
-     * must hold the flow table shard's lock.
-     */
-    void toBackend(FiveTuple fromClient, FlowShard shard, int record) {
-        Memory records = shard.records();
-        int at = FlowShard.offset(record);
+    /** Sets this tuple to the result of translating a client's packet to the backend in its flow's record. */
+    void toBackend(FiveTuple fromClient, Memory records, int at) {
         addresses.copy(fromClient.addresses);
         if (FlowRecord.isHairpin(records, at)) {
             addresses.source(fromClient.addresses.destinationHigh, fromClient.addresses.destinationLow);
@@ -147,5 +142,13 @@ final class FiveTuple {
         addresses.destination(FlowRecord.backendHigh(records, at), FlowRecord.backendLow(records, at));
         sourcePort = fromClient.sourcePort;
         destinationPort = FlowRecord.backendPort(records, at);
+    }
+
+    /** Sets this tuple to the result of translating a backend's reply, which then comes from the service's VIP. */
+    void toClient(FiveTuple fromBackend, VirtualService service, boolean ipv4, Memory records, int at) {
+        addresses.copy(fromBackend.addresses);
+        addresses.source(service.vipHigh(ipv4), service.vipLow(ipv4));
+        sourcePort = FlowRecord.vipPort(records, at);
+        destinationPort = fromBackend.destinationPort;
     }
 }

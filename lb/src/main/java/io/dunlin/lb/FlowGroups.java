@@ -1,5 +1,9 @@
 package io.dunlin.lb;
 
+import java.nio.ByteOrder;
+import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
@@ -18,7 +22,7 @@ import io.dunlin.vxlan.wire.Memory;
  * port would therefore fill sixty consecutive buckets. Other clients' flows in those buckets would overflow too, and
  * each new flow from that client would have to scan all sixty buckets.
  *
- * <p>Guarded by the shard's lock.
+ * <p>Guarded by the shard's lock. A search without it may give a wrong result, but does not fail.
  */
 final class FlowGroups {
     private static final int SIZE = 16;
@@ -37,11 +41,16 @@ final class FlowGroups {
     /** The match bitmask that selects only the last slot of a bucket. */
     private static final long LAST = 1L << 60;
 
+    private static final VarHandle WORDS = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
+
     private final int count;
     /** The 8-bit hash tags of all slots, packed eight per {@code long}, with two {@code long}s per bucket. */
     private final long[] tags;
 
     private final Memory records;
+
+    /** The same bytes as {@link #records}, for atomic access. */
+    private final ByteBuffer words;
 
     /** The index of the bucket in which the most recent overflow record was stored. */
     private int overflowCursor;
@@ -56,6 +65,7 @@ final class FlowGroups {
         this.count = count;
         tags = memory.allocateWords(2 * count);
         records = memory.allocate(count * SIZE * FlowRecord.BYTES);
+        words = records.segment().asByteBuffer();
     }
 
     /**
@@ -87,8 +97,38 @@ final class FlowGroups {
         return records;
     }
 
+    /** Atomically replaces a word of {@link #records} if it has the expected value, and returns whether it had. */
+    boolean compareAndSet(int at, long expected, long value) {
+        return WORDS.compareAndSet(words, at, expected, value);
+    }
+
+    /** Returns the index of the client's flow to a service, or {@link FlowShard#NONE} if its bucket has none. */
+    int findByService(FlowKey key, int service, int vipPort) {
+        int group = group(key.hash);
+        for (long set = candidates(group, key.hash); set != 0; set &= set - 1) {
+            int record = first(group, set);
+            if (FlowRecord.matchesService(records, FlowShard.offset(record), key, service, vipPort)) {
+                return record;
+            }
+        }
+        return FlowShard.NONE;
+    }
+
+    /** Returns the index of the client's flow to a backend, or {@link FlowShard#NONE} if its bucket has none. */
+    int findByBackend(FlowKey key, long backendHigh, long backendLow, int backendPort, boolean hairpin) {
+        int group = group(key.hash);
+        for (long set = candidates(group, key.hash); set != 0; set &= set - 1) {
+            int record = first(group, set);
+            if (FlowRecord.matchesBackend(
+                    records, FlowShard.offset(record), key, backendHigh, backendLow, backendPort, hairpin)) {
+                return record;
+            }
+        }
+        return FlowShard.NONE;
+    }
+
     /** Returns the index of the bucket that a hash maps to. */
-    int group(long hash) {
+    private int group(long hash) {
         return (int) ((hash >>> 8 & 0xffff_ffffL) * count >>> 32);
     }
 
@@ -96,7 +136,7 @@ final class FlowGroups {
      * Compares a hash with the tags in a bucket, and returns a bitmask of the matching slots. Use {@link #first} to
      * decode the bitmask. It may contain a few false positives, and never includes overflow records.
      */
-    long candidates(int group, long hash) {
+    private long candidates(int group, long hash) {
         return tagged(group, tag(hash));
     }
 
@@ -113,7 +153,7 @@ final class FlowGroups {
      * Returns the index of the first flow record selected by a match bitmask. To advance to the next match, clear the
      * lowest set bit: {@code set & set - 1}.
      */
-    static int first(int group, long set) {
+    private static int first(int group, long set) {
         int bit = Long.numberOfTrailingZeros(set);
         return group * SIZE + (bit >>> 3) + ((bit & 4) << 1);
     }

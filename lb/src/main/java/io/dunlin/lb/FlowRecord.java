@@ -143,6 +143,33 @@ final class FlowRecord {
         memory.hostI64(at + SEQUENCES, words(toClient(memory, at), sequence));
     }
 
+    /** Returns the word that holds the backend's ID and the time of the last packet. */
+    static long use(Memory memory, int at) {
+        return memory.hostI64(at + USE);
+    }
+
+    /** Sets the time of the last packet without the lock. Returns false if the word no longer has the value {@code use}. */
+    static boolean trySetLastSeen(FlowGroups groups, int at, long use, int ticks) {
+        return (int) use == ticks || groups.compareAndSet(at + USE, use, words(high(use), ticks));
+    }
+
+    /** Returns the word that holds both sequence numbers. */
+    static long sequences(Memory memory, int at) {
+        return memory.hostI64(at + SEQUENCES);
+    }
+
+    /**
+     * Raises a sender's next sequence number to {@code end} without the lock. Returns false if that is necessary, and the word
+     * no longer has the value {@code sequences}.
+     */
+    static boolean tryAdvance(FlowGroups groups, int at, long sequences, boolean isFromClient, int end) {
+        int toClient = high(sequences);
+        int toBackend = (int) sequences;
+        return end - (isFromClient ? toBackend : toClient) <= 0
+                || groups.compareAndSet(
+                        at + SEQUENCES, sequences, isFromClient ? words(toClient, end) : words(end, toBackend));
+    }
+
     static int vni(Memory memory, int at) {
         return high(memory.hostI64(at + BACK)) & VNI_MASK;
     }

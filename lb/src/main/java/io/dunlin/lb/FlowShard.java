@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One shard of the flow table, which holds the flows for a subset of the clients. Callers must hold the shard's
- * {@linkplain #lock lock}.
+ * {@linkplain #lock lock}, except for {@link SteadyFlows}, which validates what it reads with a {@linkplain #stamp stamp}.
  *
  * <p>A flow is <em>established</em> once it has seen traffic in both directions. It is <em>half-open</em> while its TCP
  * handshake is incomplete or it has received no reply. A shard limits the number of established flows, and has a small
@@ -29,11 +29,11 @@ final class FlowShard {
 
     private static final int INITIAL_GROUPS = 4;
 
-    private static final VarHandle LOCKED;
+    private static final VarHandle STAMP;
 
     static {
         try {
-            LOCKED = MethodHandles.lookup().findVarHandle(FlowShard.class, "locked", boolean.class);
+            STAMP = MethodHandles.lookup().findVarHandle(FlowShard.class, "stamp", long.class);
         } catch (ReflectiveOperationException e) {
             throw new ExceptionInInitializerError(e);
         }
@@ -44,8 +44,8 @@ final class FlowShard {
      */
     private static final int SPINS = 100;
 
-    /** Written through {@link #LOCKED}. */
-    private boolean locked;
+    /** Counts each acquisition and release of the lock, so it is odd while the lock is held. Written through {@link #STAMP}. */
+    private volatile long stamp;
 
     /** The lock's holder while it runs application code. Read without the lock, since a thread looks only for itself. */
     private @Nullable Thread callbackThread;
@@ -103,7 +103,7 @@ final class FlowShard {
      */
     @SuppressWarnings("ThreadPriorityCheck") // Correctness does not depend on the yield.
     void lock() {
-        for (int spins = 0; !LOCKED.weakCompareAndSetAcquire(this, false, true); spins++) {
+        for (int spins = 0; !tryLock(); spins++) {
             if (spins < SPINS) {
                 Thread.onSpinWait();
             } else if (Thread.currentThread().equals(callbackThread)) {
@@ -112,6 +112,26 @@ final class FlowShard {
                 Thread.yield();
             }
         }
+    }
+
+    private boolean tryLock() {
+        long free = stamp();
+        if (!STAMP.compareAndSet(this, free, free + 1)) {
+            return false;
+        }
+        VarHandle.storeStoreFence(); // A reader that sees one of the holder's writes must also see the stamp.
+        return true;
+    }
+
+    /** Begins a read without the lock. Whatever is then read may be inconsistent until {@link #isUnchanged} confirms it. */
+    long stamp() {
+        return stamp & ~1;
+    }
+
+    /** Returns whether nobody has held the lock since {@link #stamp} returned this value. */
+    boolean isUnchanged(long since) {
+        VarHandle.acquireFence(); // Keeps the caller's reads ahead of this one.
+        return stamp == since;
     }
 
     void setCallbackThread(@Nullable Thread thread) {
@@ -130,13 +150,14 @@ final class FlowShard {
     }
 
     void unlock() {
-        assert locked : "the shard was used without its lock";
-        LOCKED.setRelease(this, false); // Pairs with the acquire in lock().
+        long held = stamp;
+        assert (held & 1) != 0 : "the shard was used without its lock";
+        STAMP.setRelease(this, held + 1); // Pairs with the read in stamp().
     }
 
     /**
-     * Returns the hash buckets for {@link FlowPrefetcher}, which reads them without locking. The returned object may be
-     * stale, but is safely published because the fields that the prefetcher reads are final.
+     * Returns the hash buckets, which may be searched without the lock. The returned object may then be stale, but is safely
+     * published because the fields that a search reads are final.
      */
     FlowGroups groups() {
         return groups;
@@ -201,15 +222,13 @@ final class FlowShard {
      * Looks up a flow by client, service and VIP port. Returns its record index, or {@link #NONE} if there is no match.
      */
     int findByService(FlowKey key, int service, int vipPort) {
-        Memory records = groups.records();
-        int group = groups.group(key.hash);
-        for (long set = groups.candidates(group, key.hash); set != 0; set &= set - 1) {
-            int record = FlowGroups.first(group, set);
-            if (FlowRecord.matchesService(records, offset(record), key, service, vipPort)) {
-                return record;
-            }
-        }
-        return overflowByService.isEmpty() ? NONE : findOverflowByService(key, service, vipPort);
+        int record = groups.findByService(key, service, vipPort);
+        return record != NONE || !hasOverflow() ? record : findOverflowByService(key, service, vipPort);
+    }
+
+    /** Returns whether any flow is stored outside its client's bucket. */
+    boolean hasOverflow() {
+        return !overflowByService.isEmpty();
     }
 
     private int findOverflowByService(FlowKey key, int service, int vipPort) {
@@ -230,17 +249,9 @@ final class FlowShard {
      * is no match.
      */
     int findByBackend(FlowKey key, long backendHigh, long backendLow, int backendPort, boolean hairpin) {
-        Memory records = groups.records();
-        int group = groups.group(key.hash);
-        for (long set = groups.candidates(group, key.hash); set != 0; set &= set - 1) {
-            int record = FlowGroups.first(group, set);
-            if (FlowRecord.matchesBackend(
-                    records, offset(record), key, backendHigh, backendLow, backendPort, hairpin)) {
-                return record;
-            }
-        }
-        return overflowByBackend.isEmpty()
-                ? NONE
+        int record = groups.findByBackend(key, backendHigh, backendLow, backendPort, hairpin);
+        return record != NONE || !hasOverflow()
+                ? record
                 : findOverflowByBackend(key, backendHigh, backendLow, backendPort, hairpin);
     }
 

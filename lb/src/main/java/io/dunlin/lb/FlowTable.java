@@ -22,8 +22,8 @@ import java.util.random.RandomGenerator;
  * The failed attempt may stall workers for half a second.
  *
  * <p>Thread-safe. The table has {@value #SHARDS} shards. The shard is selected by the client's address and port,
- * because these appear in packets in both directions. Each packet to a virtual IP or from a backend locks one shard
- * for the duration of a lookup.
+ * because these appear in packets in both directions. A packet that opens or closes a flow locks one shard, and
+ * most others take no lock.
  */
 public final class FlowTable {
     /** The default limit on established flows. */

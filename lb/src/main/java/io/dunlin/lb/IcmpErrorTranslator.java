@@ -79,7 +79,7 @@ final class IcmpErrorTranslator {
             }
             Memory records = shard.records();
             int at = FlowShard.offset(record);
-            to.toBackend(packet, shard, record);
+            to.toBackend(packet, shard.records(), FlowShard.offset(record));
             quotedTo.addresses.source(FlowRecord.backendHigh(records, at), FlowRecord.backendLow(records, at));
             quotedTo.sourcePort = FlowRecord.backendPort(records, at);
             // The backend sees the client's address as its peer, or the VIP in a hairpin flow.

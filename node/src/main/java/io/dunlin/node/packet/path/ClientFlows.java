@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.path;
 
+import java.util.concurrent.locks.StampedLock;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.TcpHeader;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * been silent for {@value #SILENCE} seconds.
  *
  * <p>The table is bounded, and allocates nothing before the first flow. Each slot takes 56 bytes, and at least a
- * quarter of the slots stay free. Thread-safe: the table has {@value #SHARDS} shards, and a lookup locks one of them.
+ * quarter of the slots stay free. Thread-safe: the table has {@value #SHARDS} shards. A packet locks one only if
+ * it changes its flow, and because times are whole seconds, a busy flow takes the lock about once a second.
  */
 final class ClientFlows {
     private static final int SHARDS = 16;
@@ -91,6 +93,9 @@ final class ClientFlows {
     boolean fromClient(ClientKey key, Route.Remote route, int flags, int now) {
         int hash = key.hash(seed);
         Shard shard = shards[hash >>> 28];
+        if (route.equals(shard.routeIfUnchanged(key, hash, flags, true, 0, now))) {
+            return true;
+        }
         synchronized (shard) {
             int slot = shard.find(key, hash);
             if (slot == NONE) {
@@ -109,8 +114,7 @@ final class ClientFlows {
                 }
                 shard.begin(slot, route);
             }
-            shard.update(slot, flags, CLIENT_FIN, 0, now);
-            shard.setClientTime(slot, now);
+            shard.update(slot, flags, true, 0, now);
             return true;
         }
     }
@@ -122,6 +126,9 @@ final class ClientFlows {
     void fromBalancer(ClientKey key, Route.Remote route, int now) {
         int hash = key.hash(seed);
         Shard shard = shards[hash >>> 28];
+        if (route.equals(shard.routeIfUnchanged(key, hash, 0, true, BALANCED, now))) {
+            return;
+        }
         synchronized (shard) {
             int known = shard.find(key, hash);
             int slot = known == NONE ? shard.allocate(key, hash, now, seed) : known;
@@ -129,8 +136,7 @@ final class ClientFlows {
                 if (known == NONE || shard.isExpired(slot, now) || !route.equals(shard.routes[slot])) {
                     shard.begin(slot, route);
                 }
-                shard.update(slot, 0, CLIENT_FIN, BALANCED, now);
-                shard.setClientTime(slot, now);
+                shard.update(slot, 0, true, BALANCED, now);
             }
         }
     }
@@ -144,12 +150,16 @@ final class ClientFlows {
     Route.@Nullable Remote toClient(ClientKey key, int flags, int now) {
         int hash = key.hash(seed);
         Shard shard = shards[hash >>> 28];
+        Route.Remote unchanged = shard.routeIfUnchanged(key, hash, flags, false, REPLIED, now);
+        if (unchanged != null) {
+            return unchanged;
+        }
         synchronized (shard) {
             int slot = shard.find(key, hash);
             if (slot == NONE || shard.isExpired(slot, now)) {
                 return null;
             }
-            shard.update(slot, flags, BACKEND_FIN, REPLIED, now);
+            shard.update(slot, flags, false, REPLIED, now);
             return shard.routes[slot];
         }
     }
@@ -171,6 +181,12 @@ final class ClientFlows {
      * A hash table with linear probing. An expired slot is reused in place, so the entries after it remain reachable.
      */
     private static final class Shard {
+        /**
+         * Detects changes of keys and routes during a lookup without the monitor. Threads wait on the monitor, because waiting
+         * for this lock allocates.
+         */
+        private final StampedLock version = new StampedLock();
+
         private long[] words = {};
         private Route.@Nullable Remote[] routes = {};
         private int used;
@@ -179,7 +195,30 @@ final class ClientFlows {
         /** The current idle timeout of UDP flows, in seconds. */
         private int udpTimeout = UDP_TIMEOUT;
 
+        /** Returns the route of a flow that the packet leaves as it is. Otherwise, returns null. Needs no monitor. */
+        Route.@Nullable Remote routeIfUnchanged(
+                ClientKey key, int hash, int flags, boolean isFromClient, int bits, int now) {
+            long stamp = version.tryOptimisticRead();
+            long[] seenWords = words;
+            Route.@Nullable Remote[] seenRoutes = routes;
+            // Validating here too ensures that both arrays belong to one table.
+            if ((flags & TcpHeader.FLAG_SYN) != 0 || !version.validate(stamp)) {
+                return null;
+            }
+            int slot = find(seenWords, seenRoutes, key, hash);
+            if (slot == NONE) {
+                return null;
+            }
+            long state = seenWords[slot * WORDS + STATE_WORD];
+            Route.Remote route = seenRoutes[slot];
+            return updated(state, flags, isFromClient, bits, now) == state && version.validate(stamp) ? route : null;
+        }
+
         int find(ClientKey key, int hash) {
+            return find(words, routes, key, hash);
+        }
+
+        private static int find(long[] words, Route.@Nullable Remote[] routes, ClientKey key, int hash) {
             int mask = routes.length - 1;
             if (mask < 0) {
                 return NONE;
@@ -193,6 +232,15 @@ final class ClientFlows {
         }
 
         int allocate(ClientKey key, int hash, int now, long seed) {
+            long stamp = version.writeLock();
+            try {
+                return claim(key, hash, now, seed);
+            } finally {
+                version.unlockWrite(stamp);
+            }
+        }
+
+        private int claim(ClientKey key, int hash, int now, long seed) {
             if ((used + 1) * 4 > routes.length * 3) {
                 if (lastRebuild == now && routes.length == MAX_SLOTS) {
                     return NONE; // the shard is full, and is rebuilt at most once a second
@@ -224,8 +272,9 @@ final class ClientFlows {
             }
             int slots = Math.max(INITIAL_SLOTS, oldRoutes.length);
             slots = alive * 2 >= slots && slots < MAX_SLOTS ? slots * 2 : slots;
-            words = new long[slots * WORDS];
+            var newWords = new long[slots * WORDS]; // If either allocation fails, the old table stays whole.
             routes = new Route.Remote[slots];
+            words = newWords;
             used = alive;
             var key = new ClientKey();
             for (int old = 0; old < oldRoutes.length; old++) {
@@ -252,28 +301,32 @@ final class ClientFlows {
         }
 
         void begin(int slot, Route.Remote route) {
+            long stamp = version.writeLock();
             routes[slot] = route;
             words[slot * WORDS + STATE_WORD] = 0;
+            version.unlockWrite(stamp);
+        }
+
+        void update(int slot, int flags, boolean isFromClient, int bits, int now) {
+            int at = slot * WORDS + STATE_WORD;
+            words[at] = updated(words[at], flags, isFromClient, bits, now);
         }
 
         /**
-         * Updates a flow's state bits and last-seen time for one packet.
+         * Returns a flow's state word after one packet.
          *
-         * @param finBit the state bit that a FIN in this direction sets
+         * @param bits the state bits to set in any case
          */
-        void update(int slot, int flags, int finBit, int other, int now) {
-            int state = (int) words[slot * WORDS + STATE_WORD] & ~RESET | other;
-            state |= (flags & TcpHeader.FLAG_FIN) != 0 ? finBit : 0;
-            // Any later packet clears the RESET bit again, because continued traffic shows that the peer ignored the
-            // RST.
-            state |= (flags & TcpHeader.FLAG_RST) != 0 ? RESET : 0;
-            words[slot * WORDS + STATE_WORD] = (long) now << 32 | Integer.toUnsignedLong(state);
-        }
-
-        void setClientTime(int slot, int now) {
-            long time = Integer.toUnsignedLong(-1 << CLIENT_TIME_SHIFT);
-            int at = slot * WORDS + STATE_WORD;
-            words[at] = (words[at] & ~time) | Integer.toUnsignedLong(now << CLIENT_TIME_SHIFT);
+        private static long updated(long word, int flags, boolean isFromClient, int bits, int now) {
+            // Any later packet clears the RESET bit again, because continued traffic shows that the peer ignored the RST.
+            int state = (int) word & ~RESET | bits | ((flags & TcpHeader.FLAG_RST) != 0 ? RESET : 0);
+            if ((flags & TcpHeader.FLAG_FIN) != 0) {
+                state |= isFromClient ? CLIENT_FIN : BACKEND_FIN;
+            }
+            if (isFromClient) {
+                state = state & ~(-1 << CLIENT_TIME_SHIFT) | now << CLIENT_TIME_SHIFT;
+            }
+            return (long) now << 32 | Integer.toUnsignedLong(state);
         }
 
         boolean isClientSilent(int slot, int now) {

@@ -111,6 +111,23 @@ class ClientFlowsTest {
     }
 
     @Test
+    void packetsWithinOneSecondStillChangeAFlow() {
+        assertThat(flows.fromClient(client(1), ONE, SYN, 5)).isTrue();
+        assertThat(flows.fromClient(client(1), ONE, DATA, 5)).isTrue();
+        assertThat(flows.fromClient(client(1), OTHER, DATA, 5)).isFalse();
+        assertThat(flows.routeOf(client(1), 36)).as("without a reply").isNull();
+        assertThat(flows.toClient(client(1), DATA, 5)).isEqualTo(ONE);
+        assertThat(flows.toClient(client(1), DATA, 5)).isEqualTo(ONE);
+        assertThat(flows.routeOf(client(1), 36)).isEqualTo(ONE);
+
+        assertThat(flows.fromClient(client(1), ONE, END, 5)).isTrue();
+        assertThat(flows.toClient(client(1), END, 5)).isEqualTo(ONE);
+        assertThat(flows.routeOf(client(1), 16)).as("closed").isNull();
+        assertThat(flows.fromClient(client(1), ONE, SYN, 5)).isTrue();
+        assertThat(flows.routeOf(client(1), 16)).as("reopened").isEqualTo(ONE);
+    }
+
+    @Test
     void aConnectionStaysWithItsNodeUntilClosed() {
         assertThat(flows.toClient(client(1), DATA, 0)).isNull();
         assertThat(flows.fromClient(client(1), ONE, SYN, 0)).isTrue();
