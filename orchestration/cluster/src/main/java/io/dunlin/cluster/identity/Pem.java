@@ -32,8 +32,9 @@ final class Pem {
      * The private keys and certificates parsed from a PEM string.
      *
      * @param keys the elliptic-curve private keys
+     * @param encodedKeys their bytes in the text, which a security provider may encode differently
      */
-    record Content(List<PrivateKey> keys, List<X509Certificate> certificates) {}
+    record Content(List<PrivateKey> keys, List<byte[]> encodedKeys, List<X509Certificate> certificates) {}
 
     static String of(X509Certificate certificate) {
         try {
@@ -44,7 +45,11 @@ final class Pem {
     }
 
     static String of(PrivateKey key) {
-        return encode(new PemObject(KEY, key.getEncoded()));
+        return ofKey(key.getEncoded());
+    }
+
+    static String ofKey(byte[] pkcs8) {
+        return encode(new PemObject(KEY, pkcs8));
     }
 
     private static String encode(PemObject object) {
@@ -64,12 +69,14 @@ final class Pem {
      */
     static Content read(String encode) throws IOException {
         var keys = new ArrayList<PrivateKey>();
+        var encodedKeys = new ArrayList<byte[]>();
         var certificates = new ArrayList<X509Certificate>();
         try {
             for (PemObject object : blocks(encode)) {
                 if (object.getType().equals(KEY)) {
                     keys.add(
                             KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(object.getContent())));
+                    encodedKeys.add(object.getContent());
                 } else {
                     certificates.add(certificate(object.getContent()));
                 }
@@ -77,7 +84,7 @@ final class Pem {
         } catch (GeneralSecurityException | RuntimeException e) {
             throw new IOException("invalid PEM: expected certificates and private keys");
         }
-        return new Content(List.copyOf(keys), List.copyOf(certificates));
+        return new Content(List.copyOf(keys), List.copyOf(encodedKeys), List.copyOf(certificates));
     }
 
     /**

@@ -61,18 +61,23 @@ public final class RootCa {
     private static final int GOSSIP_KEYS = 2;
 
     private final PrivateKey key;
+
+    /** The key as it was first encoded. Secrets derive from these bytes, and another security provider would encode it differently. */
+    private final byte[] encodedKey;
+
     private final X509Certificate certificate;
     private final String certificatePem;
     private final Optional<RootCa> successor;
 
-    private RootCa(PrivateKey key, X509Certificate certificate) {
-        this(key, certificate, Optional.empty());
+    private RootCa(PrivateKey key, byte[] encodedKey, X509Certificate certificate) {
+        this(key, encodedKey, certificate, Optional.empty());
     }
 
-    private RootCa(PrivateKey key, X509Certificate certificate, Optional<RootCa> successor) {
+    private RootCa(PrivateKey key, byte[] encodedKey, X509Certificate certificate, Optional<RootCa> successor) {
         this.certificatePem = Pem.of(certificate);
         this.successor = successor;
         this.key = key;
+        this.encodedKey = encodedKey;
         this.certificate = certificate;
     }
 
@@ -81,7 +86,7 @@ public final class RootCa {
         KeyPair keys = Keys.generate(random);
         var name = new X500Name("O=" + swarm + ",CN=swarm-ca");
         var signed = sign(name, keys.getPrivate(), name, keys.getPublic(), true, now, ROOT_VALIDITY, random);
-        return new RootCa(keys.getPrivate(), signed);
+        return new RootCa(keys.getPrivate(), keys.getPrivate().getEncoded(), signed);
     }
 
     /** Parses the output of {@link #toPem}. */
@@ -98,8 +103,9 @@ public final class RootCa {
                 throw new IOException("the root CA certificate has an invalid signature");
             }
         }
-        var root = new RootCa(keys.getFirst(), certificates.getFirst());
-        return keys.size() == 1 ? root : root.withSuccessor(new RootCa(keys.getLast(), certificates.getLast()));
+        List<byte[]> encoded = content.encodedKeys();
+        var root = new RootCa(keys.getFirst(), encoded.getFirst(), certificates.getFirst());
+        return keys.size() == 1 ? root : root.withSuccessor(new RootCa(keys.getLast(), encoded.getLast(), certificates.getLast()));
     }
 
     /**
@@ -108,7 +114,7 @@ public final class RootCa {
      */
     public String toPem() throws GeneralSecurityException {
         return certificatePem
-                + Pem.of(key)
+                + Pem.ofKey(encodedKey)
                 + (successor.isPresent() ? successor.get().toPem() : "");
     }
 
@@ -137,11 +143,11 @@ public final class RootCa {
     }
 
     public RootCa withSuccessor(RootCa next) {
-        return new RootCa(key, certificate, Optional.of(next.withoutSuccessor()));
+        return new RootCa(key, encodedKey, certificate, Optional.of(next.withoutSuccessor()));
     }
 
     public RootCa withoutSuccessor() {
-        return new RootCa(key, certificate);
+        return new RootCa(key, encodedKey, certificate);
     }
 
     /**
@@ -149,7 +155,7 @@ public final class RootCa {
      * this root CA's private key can decrypt the result.
      */
     public String encryptNextKey(RootCa next, SecureRandom random) throws GeneralSecurityException {
-        return new AesGcmCipher(deriveKey(NEXT_KEY_LABEL)).encrypt("", next.key.getEncoded(), random);
+        return new AesGcmCipher(deriveKey(NEXT_KEY_LABEL)).encrypt("", next.encodedKey, random);
     }
 
     /**
@@ -161,7 +167,7 @@ public final class RootCa {
     public RootCa decryptNextKey(String pem, String encryptedKey) throws IOException, GeneralSecurityException {
         var encoded = new PKCS8EncodedKeySpec(new AesGcmCipher(deriveKey(NEXT_KEY_LABEL)).decrypt("", encryptedKey));
         PrivateKey decrypted = KeyFactory.getInstance("EC").generatePrivate(encoded);
-        return new RootCa(decrypted, Pem.read(pem).certificates().getFirst());
+        return new RootCa(decrypted, encoded.getEncoded(), Pem.read(pem).certificates().getFirst());
     }
 
     // ------------------------------------------------------------------ certificates
@@ -294,7 +300,7 @@ public final class RootCa {
 
     private byte[] deriveKey(String what) throws GeneralSecurityException {
         var mac = Mac.getInstance("HmacSHA256");
-        mac.init(new SecretKeySpec(key.getEncoded(), "HmacSHA256"));
+        mac.init(new SecretKeySpec(encodedKey, "HmacSHA256"));
         return mac.doFinal(what.getBytes(StandardCharsets.US_ASCII));
     }
 }

@@ -1,5 +1,7 @@
 package io.dunlin.cluster.identity;
 
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import java.security.Security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -108,5 +110,22 @@ class IdentityTest {
                 .isInstanceOf(IOException.class);
         assertThatThrownBy(() -> root.sign(new byte[20], WORKER, NOW, RootCa.DEFAULT_NODE_VALIDITY, random))
                 .isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void anotherSecurityProviderDerivesTheSameSecretsFromAStoredRoot() throws Exception {
+        String stored = root.toPem();
+        var other = new BouncyCastleProvider();
+        Security.insertProviderAt(other, 1);
+        try {
+            assertThat(Pem.of(Pem.read(stored).keys().getFirst()))
+                    .as("this provider's encoding")
+                    .isNotEqualTo(Pem.ofKey(Pem.read(stored).encodedKeys().getFirst()));
+            RootCa read = RootCa.read(stored);
+            assertThat(read.gossipKeys(0).getFirst()).isEqualTo(root.gossipKeys(0).getFirst());
+            assertThat(read.toPem()).isEqualTo(stored);
+        } finally {
+            Security.removeProvider(other.getName());
+        }
     }
 }
