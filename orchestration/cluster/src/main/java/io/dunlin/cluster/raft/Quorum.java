@@ -15,7 +15,7 @@ public record Quorum(List<Peer> voting, List<Peer> unreachable) {
     }
 
     /**
-     * Returns the number of votes needed to elect a leader, which is a majority. If the number of voters is even, an
+     * Returns the number of votes needed to elect a leader, which is a majority. If the number of voters is even and at least four, an
      * existing leader needs only half of them to commit.
      */
     public int needed() {
