@@ -78,7 +78,7 @@ public final class OverlayDiagnostics {
     }
 
     /**
-     * Serves the {@linkplain Overlay#health health} at {@code /livez} and {@code /readyz}, and Prometheus metrics at
+     * Serves the {@linkplain Overlay#health() health} at {@code /livez} and {@code /readyz}, and Prometheus metrics at
      * {@code /metrics}, until the result is closed. Anyone who can reach the port can read them.
      *
      * @param listen an address and port on the host's network

@@ -10,7 +10,7 @@ import io.dunlin.gossip.wire.Bytes;
  * <p>A method may block, call or close the {@link Gossip}, and wait for its futures. Whatever it throws is logged.
  * Meanwhile, each kind of event is queued in up to a sixteenth of the heap, and at most 64 MiB. Beyond that, messages are
  * dropped, and successive changes of one member or row are coalesced into their net effect. Both are logged, and counted
- * in {@link GossipStats#drops} as {@code LISTENER_DROPPED} and {@code LISTENER_COALESCED}.
+ * in {@link GossipStats#drops()} as {@code LISTENER_DROPPED} and {@code LISTENER_COALESCED}.
  */
 public interface GossipListener {
     /** A listener that ignores all events. */

@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /**
  * The limits on the table data that a member stores. All members should use the same limits: a member that has lower
- * limits than the writer may reject rows, which is counted in {@link TableStats#refused}. The maximum size of a row is
+ * limits than the writer may reject rows, which is counted in {@link TableStats#refused()}. The maximum size of a row is
  * fixed, so that every member can read what any member writes (see {@link Table#put}). The limits are also capped by
  * the heap size: one row per KiB of heap, and a quarter of the heap for keys and values.
  *

@@ -71,7 +71,7 @@ public final class Tables {
     }
 
     /**
-     * Returns the {@linkplain Row#generation generation} of this member's own rows. It changes only when the member
+     * Returns the {@linkplain Row#generation() generation} of this member's own rows. It changes only when the member
      * overrides rows that it never wrote. Thread-safe.
      */
     public long generation() {

@@ -69,7 +69,7 @@ public final class FlowSweep {
      * Scans the next part of the flow table, if a scan is due.
      *
      * @param batch an empty batch that receives the generated RSTs. The caller must send each RST as if a local
-     *     workload had sent it, in the network given by {@link #vni}
+     *     workload had sent it, in the network given by {@link #vni(int)}
      * @return the number of RSTs
      * @throws IllegalArgumentException if the batch has fewer than two free slots
      */

@@ -59,7 +59,7 @@ public final class Redispatcher {
         this.vni = new int[slots];
     }
 
-    /** Returns whether {@link #run} must be called at {@link #dueNanos}. Each packet of the balancer may change both. */
+    /** Returns whether {@link #run} must be called at {@link #dueNanos()}. Each packet of the balancer may change both. */
     public boolean isPending() {
         return shards != 0;
     }
@@ -73,7 +73,7 @@ public final class Redispatcher {
      * Generates the SYNs and RSTs that are due, as far as they fit.
      *
      * @param batch an empty batch. The caller must send its packets, which are already translated, in the networks
-     *     given by {@link #vni}
+     *     given by {@link #vni(int)}
      * @throws IllegalArgumentException if the batch is full
      */
     public void run(PacketBatch batch, long nowNanos) {

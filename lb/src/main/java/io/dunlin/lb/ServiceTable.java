@@ -111,7 +111,7 @@ public final class ServiceTable {
 
     /**
      * Returns the network's service with the given VIP, or null if there is none. The VIP is passed as
-     * {@link IpAddress#high} and {@link IpAddress#low}.
+     * {@link IpAddress#high()} and {@link IpAddress#low()}.
      */
     public @Nullable Service serviceAt(int vni, long high, long low) {
         VirtualService found = servicesByVip.get(vni, high, low);

@@ -100,8 +100,8 @@ public final class Caller {
     /**
      * Returns whether a swarm's managers vouch for this identity, so that no other node can forge it. That requires an
      * encrypted network, a task or a node with a scoped token, and a key exchange that the endpoint's node has signed,
-     * unless the endpoint is local. The holder of a scoped token chooses the {@linkplain #endpoint name} itself, so
-     * authorize by {@linkplain #isService service} or {@linkplain #labels label}. Always false without a swarm.
+     * unless the endpoint is local. The holder of a scoped token chooses the {@linkplain #endpoint() name} itself, so
+     * authorize by {@linkplain #isService service} or {@linkplain #labels() label}. Always false without a swarm.
      */
     public boolean isVerified() {
         return isVerified;

@@ -28,7 +28,7 @@ public interface ClusterListener {
 
     /**
      * Called when a node is declared dead. Its endpoints are then reported as changed, because they are
-     * {@linkplain PeerEndpoint#isHeld held} until it returns or is forgotten.
+     * {@linkplain PeerEndpoint#isHeld() held} until it returns or is forgotten.
      */
     default void nodeFailed(String node) {}
 
@@ -45,7 +45,7 @@ public interface ClusterListener {
     /** Called when an endpoint appears in the named network. The local node has already applied its routes. */
     default void endpointAdded(String network, PeerEndpoint endpoint) {}
 
-    /** Called when an endpoint's addresses or {@link PeerEndpoint#isHeld} change. */
+    /** Called when an endpoint's addresses or {@link PeerEndpoint#isHeld()} change. */
     default void endpointChanged(String network, PeerEndpoint before, PeerEndpoint now) {}
 
     /** Called when an endpoint disappears, with the value that was last reported. */

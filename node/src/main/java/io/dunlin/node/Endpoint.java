@@ -50,7 +50,7 @@ public final class Endpoint implements AutoCloseable {
 
     /**
      * Returns the current name of the interface in the workload's network namespace. If the device is
-     * {@linkplain EndpointOptions#looseDevice configured by another program}, that program chooses the name.
+     * {@linkplain EndpointOptions#looseDevice(String) configured by another program}, that program chooses the name.
      *
      * @throws IOException if the interface does not exist
      */
@@ -173,7 +173,7 @@ public final class Endpoint implements AutoCloseable {
 
     /**
      * Detaches the endpoint. If it has sockets, they are drained first: this method waits up to the
-     * {@linkplain NodeOptions#drainTimeout drain timeout} for closed connections to deliver their pending data, and
+     * {@linkplain NodeOptions#drainTimeout(Duration) drain timeout} for closed connections to deliver their pending data, and
      * then resets the remaining connections. Idempotent.
      */
     @Override

@@ -61,7 +61,7 @@ public final class EndpointOptions {
     /**
      * Enables the egress gateway for the workload. When the workload sends TCP, UDP or ping traffic to an address
      * outside its networks, the node proxies that traffic through host sockets. Default routes are added to the
-     * workload's namespace, and take precedence over existing ones. Use {@link NodeOptions#gateway} to restrict the
+     * workload's namespace, and take precedence over existing ones. Use {@link NodeOptions#gateway(GatewayRules)} to restrict the
      * reachable addresses.
      */
     public EndpointOptions gateway() {
@@ -69,7 +69,7 @@ public final class EndpointOptions {
                 Gateway.ALWAYS, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, lifetime);
     }
 
-    /** Like {@link #gateway}, but a workload that already has a default route keeps using that route. */
+    /** Like {@link #gateway()}, but a workload that already has a default route keeps using that route. */
     public EndpointOptions gatewayUnlessRouted() {
         return new EndpointOptions(
                 Gateway.UNLESS_ROUTED, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, lifetime);
@@ -148,7 +148,7 @@ public final class EndpointOptions {
      * after the namespace's path or process has gone, even if other processes remain in the namespace.
      *
      * <p>The endpoint needs a {@linkplain EndpointSpec#namespace namespace} or a {@linkplain EndpointSpec#pid process},
-     * and cannot have a {@linkplain #looseDevice loose device}. This option implies {@link #outlivingNode}.
+     * and cannot have a {@linkplain #looseDevice(String) loose device}. This option implies {@link #outlivingNode}.
      *
      * @since 0.7.0
      */

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The policy of a node's {@linkplain EndpointOptions#gateway egress gateway}, which controls the external addresses
+ * The policy of a node's {@linkplain EndpointOptions#gateway() egress gateway}, which controls the external addresses
  * that workloads may reach. Immutable; each setter returns a modified copy. This class is not a record, so that rules
  * can be added without breaking compatibility.
  *

@@ -5,7 +5,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Set;
 
 /**
- * The multicast groups of an endpoint. Obtained from {@link Endpoint#groups}. An endpoint's sockets join groups through
+ * The multicast groups of an endpoint. Obtained from {@link Endpoint#groups()}. An endpoint's sockets join groups through
  * this class, and a workload with a TUN device joins them through IGMP and MLD, so only a program that reads
  * {@linkplain Endpoint#packets packets} needs to call it. Broadcast, 224.0.0.0/24 and ff02::1 arrive without a join.
  *

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param upstream the upstream servers for external names; not used for {@linkplain NetworkSpec#internal internal}
  *     networks. If null, each query uses the servers that are currently listed in the host's {@code /etc/resolv.conf}
- * @param ttlSeconds the TTL of the DNS records for a network's services and endpoints; see {@link ZoneSpec#ttlSeconds}
+ * @param ttlSeconds the TTL of the DNS records for a network's services and endpoints; see {@link ZoneSpec#ttlSeconds()}
  * @param namespaceFiles the directory in which {@code ip netns exec} looks for per-namespace resolv.conf files, or null
  *     to disable these files. The node writes a resolv.conf for each named namespace that has an endpoint, unless one
  *     already exists. It removes the file when the endpoint is detached

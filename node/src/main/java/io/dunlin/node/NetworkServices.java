@@ -148,7 +148,7 @@ public final class NetworkServices {
      * detached. Setting the same value again announces nothing.
      *
      * <p>From the first call on, the caller is responsible for the endpoint's health: the node does not run the
-     * service's {@linkplain ServiceSpec#health health check} on it. Use {@link #probe} to run that check.
+     * service's {@linkplain ServiceSpec#health() health check} on it. Use {@link #probe} to run that check.
      *
      * @throws IllegalStateException if this node has no such endpoint
      */

@@ -211,7 +211,7 @@ public record NodeConfig(
     /**
      * Enables gossip and joins the cluster through any of the given members, each written as {@code HOST} or
      * {@code HOST:PORT}. Other nodes reach this node at its data-path address. With no members, the node waits for
-     * others to join it. Use {@link #gossip} for more settings.
+     * others to join it. Use {@link #gossip(GossipConfig)} for more settings.
      */
     public NodeConfig join(String... members) {
         return with(builder -> builder.gossip = gossipOrDefault().join(members));
@@ -224,7 +224,7 @@ public record NodeConfig(
      * <p>The file is read once, by this call. It has the format that {@code overlay-node keys create} writes: one
      * base64-encoded key of 16, 24 or 32 bytes per line, with the primary key first. It must be private, unless another
      * user owns it or it is mounted read-only, as a platform's secrets are. To change the keys of a running node, use
-     * the {@linkplain GossipConfig#keyRing key ring} of {@link #gossip()}.
+     * the {@linkplain GossipConfig#keyRing() key ring} of {@link #gossip()}.
      *
      * @throws IllegalArgumentException if the file cannot be read, is malformed or is accessible to other users
      * @since 0.7.0

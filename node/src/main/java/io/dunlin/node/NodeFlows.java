@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** A view of who has called whom, and of what became of the calls. Obtained from {@link OverlayNode#flows}. Thread-safe. */
+/** A view of who has called whom, and of what became of the calls. Obtained from {@link OverlayNode#flows()}. Thread-safe. */
 public final class NodeFlows {
     private final FlowReports reports;
     private final DataPaths dataPaths;

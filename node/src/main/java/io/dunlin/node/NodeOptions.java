@@ -80,7 +80,7 @@ public final class NodeOptions {
 
     /**
      * Sets the egress rules, which control the external addresses that workloads can reach through the
-     * {@linkplain EndpointOptions#gateway egress gateway}.
+     * {@linkplain EndpointOptions#gateway() egress gateway}.
      */
     public NodeOptions gateway(GatewayRules rules) {
         return new NodeOptions(
@@ -153,7 +153,7 @@ public final class NodeOptions {
 
     /**
      * Leaves more of the heap to the application, as an {@code Overlay} does: TCP buffers above the minimum size take at most
-     * 1/16 of it, or 8 MiB if that is more. This option has no effect if {@link #bufferLimit} is set.
+     * 1/16 of it, or 8 MiB if that is more. This option has no effect if {@link #bufferLimit(long)} is set.
      */
     public NodeOptions sharedHeap() {
         return bufferLimit == OWN_HEAP ? withBufferLimit(SHARED_HEAP) : this;
@@ -432,7 +432,7 @@ public final class NodeOptions {
      * Returns the address at which other nodes reach a node's data path. The first of the following that applies is
      * used:
      * <ol>
-     *   <li>The address set with {@link #advertise}.
+     *   <li>The address set with {@link #advertise(String)}.
      *   <li>The advertised gossip address, if gossip and the data path listen on the same address and are therefore
      *       behind the same NAT.
      *   <li>The data-path address.

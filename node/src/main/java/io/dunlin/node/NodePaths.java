@@ -53,7 +53,7 @@ public final class NodePaths {
         return paths.relayedPairs();
     }
 
-    /** Returns the address on which the node accepts links over TLS, if {@link LinkOptions#tlsListen} is set. */
+    /** Returns the address on which the node accepts links over TLS, if {@link LinkOptions#tlsListen(String)} is set. */
     public Optional<InetSocketAddress> tlsAddress() {
         return paths.tlsAddress();
     }

@@ -94,7 +94,7 @@ public final class NodePeers {
 
     /**
      * Returns whether a node is outbound-only: it cannot be dialed, usually because it is behind NAT. Its
-     * {@link PeerPath#vtep} is then a stand-in address. Returns false if the node is unknown.
+     * {@link PeerPath#vtep()} is then a stand-in address. Returns false if the node is unknown.
      */
     public boolean isOutboundOnly(String name) {
         return peers.isOutboundOnly(name);

@@ -178,7 +178,7 @@ public final class OverlayNetwork implements AutoCloseable {
 
     /**
      * Reserves addresses for an endpoint whose name is not yet known. Blocks until the network's owner node has
-     * allocated them. To use the addresses, attach the endpoint with {@link EndpointOptions#reservation}. The
+     * allocated them. To use the addresses, attach the endpoint with {@link EndpointOptions#reservation(String)}. The
      * reservation lasts until {@link #returnAddresses} is called, and repeating the call with the same name returns the
      * same addresses.
      *

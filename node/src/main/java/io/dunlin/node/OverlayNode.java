@@ -402,7 +402,7 @@ public final class OverlayNode implements AutoCloseable {
      * Removes the devices, routes and resolv.conf files that earlier runs of this node have left for {@linkplain
      * EndpointOptions#persistent persistent} endpoints that are not attached now. Call this after a restart, once all
      * surviving workloads have been attached again. An earlier run is one with the same name, cluster name and
-     * {@linkplain PoolsConfig#stateFile state file}. The leftovers of other nodes are not touched.
+     * {@linkplain PoolsConfig#stateFile() state file}. The leftovers of other nodes are not touched.
      *
      * @return the number of deleted devices
      * @throws RefusedException if the node is closed
@@ -470,7 +470,7 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Drains closed {@linkplain Endpoint#socketFactory sockets}: waits up to the {@linkplain NodeOptions#drainTimeout
+     * Drains closed {@linkplain Endpoint#socketFactory sockets}: waits up to the {@linkplain NodeOptions#drainTimeout(Duration)
      * drain timeout} for peers to acknowledge all pending data. Open sockets are not affected. {@link #close} does this
      * automatically. Call this method before any other action that disconnects the node from its peers.
      */

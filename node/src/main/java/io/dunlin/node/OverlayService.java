@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * A handle to a service that this node announces to the cluster. {@link #close} withdraws the announcement; the service
  * exists as long as any node announces it. An endpoint on any node becomes a backend by specifying the service with
- * {@link EndpointSpec#service}. Thread-safe.
+ * {@link EndpointSpec#service(String)}. Thread-safe.
  */
 public final class OverlayService implements AutoCloseable {
     private final LocalServices.Announced service;

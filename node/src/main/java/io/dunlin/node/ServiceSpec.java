@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The specification of a service: one name for a group of backends. Endpoints make themselves backends with
- * {@link EndpointSpec#service}. Immutable; each setter returns a modified copy.
+ * {@link EndpointSpec#service(String)}. Immutable; each setter returns a modified copy.
  *
  * @param name the service's name, unique within the network, ignoring case
  * @param mode whether clients connect to a virtual IP or directly to the backends (DNS round robin)

@@ -195,7 +195,7 @@ public final class Overlay implements Closeable {
         return network().caller(remote);
     }
 
-    /** Returns the {@code HOST:PORT} through which others can {@linkplain Builder#join join}, unless this host is behind NAT. */
+    /** Returns the {@code HOST:PORT} through which others can {@linkplain Builder#join(String...) join}, unless this host is behind NAT. */
     public String joinAddress() {
         return node().gossipAddress().orElseThrow().toString();
     }
@@ -216,7 +216,7 @@ public final class Overlay implements Closeable {
     }
 
     /**
-     * Stops new connections to the program's {@linkplain Builder#service service} from reaching it, and waits until its
+     * Stops new connections to the program's {@linkplain Builder#service(String) service} from reaching it, and waits until its
      * listeners can close without failing a client. Call this first when the program shuts down, and keep accepting until
      * it returns. Existing connections, outgoing ones and those to the program's own name continue.
      *
@@ -310,7 +310,7 @@ public final class Overlay implements Closeable {
 
         /**
          * Sets the cluster's key, which is 16, 24 or 32 random bytes. Any host that has it can join. The array is copied, so
-         * it may be wiped after this call. A key of zeros is a {@linkplain OverlayHealth#problems problem}.
+         * it may be wiped after this call. A key of zeros is a {@linkplain OverlayHealth#problems() problem}.
          */
         public Builder key(byte[] bytes) {
             if (!KeyRing.isKeyLength(bytes.length)) {
@@ -322,7 +322,7 @@ public final class Overlay implements Closeable {
             return this;
         }
 
-        /** Reads a swarm's join token from a file, and follows its changes. Without a {@link #state} directory, the node is temporary. */
+        /** Reads a swarm's join token from a file, and follows its changes. Without a {@link #state(Path)} directory, the node is temporary. */
         public Builder tokenFile(Path file) {
             Objects.requireNonNull(file, "file");
             token = Optional.of(Secret.tokenFile(file, DefaultListener.of(name)));
@@ -345,7 +345,7 @@ public final class Overlay implements Closeable {
             return this;
         }
 
-        /** Adds {@linkplain AccessRule#parse access rules} to the {@link #service}, such as {@code api:5432}. Not for a swarm. */
+        /** Adds {@linkplain AccessRule#parse access rules} to the {@link #service(String)}, such as {@code api:5432}. Not for a swarm. */
         public Builder allowFrom(String... accessRules) {
             for (String rule : accessRules) {
                 rules.add(AccessRule.parse(rule));
@@ -362,7 +362,7 @@ public final class Overlay implements Closeable {
             return this;
         }
 
-        /** Removes the shared rules of the {@link #service} on all nodes, once the start has succeeded. Not for a swarm. */
+        /** Removes the shared rules of the {@link #service(String)} on all nodes, once the start has succeeded. Not for a swarm. */
         public Builder clearRules() {
             ruleMode = RuleMode.CLEAR;
             return this;
@@ -384,8 +384,8 @@ public final class Overlay implements Closeable {
         }
 
         /**
-         * Lets the program say when it is ready. While the callback returns false or throws, {@link Overlay#health} is not
-         * ready, and the {@link #service} sends the program no new connections. Existing ones continue.
+         * Lets the program say when it is ready. While the callback returns false or throws, {@link Overlay#health()} is not
+         * ready, and the {@link #service(String)} sends the program no new connections. Existing ones continue.
          *
          * <p>The callback runs twice a second on a thread of its own, first during {@link #start}. While it blocks, its
          * last answer holds. After 30 seconds, that is reported as a problem, and the service prefers its other backends.
@@ -395,7 +395,7 @@ public final class Overlay implements Closeable {
             return this;
         }
 
-        /** Adds a label, which access rules can match and servers can {@linkplain Caller#labels read}. */
+        /** Adds a label, which access rules can match and servers can {@linkplain Caller#labels() read}. */
         public Builder label(String labelKey, String value) {
             labels.putAll(
                     EndpointOptions.DEFAULT.labels(Map.of(labelKey, value)).labels());
@@ -486,7 +486,7 @@ public final class Overlay implements Closeable {
          * @throws IllegalArgumentException if the settings are incomplete or contradictory, or a file is unusable
          * @throws InterruptedIOException if the thread is interrupted
          * @throws IOException at once if the cluster refuses the key or token, or its network contradicts the settings; after
-         *     the {@link #timeout} if the cluster does not respond, or the name is in use
+         *     the {@link #timeout(Duration)} if the cluster does not respond, or the name is in use
          */
         public Overlay start() throws IOException {
             checkCombination();

@@ -4,7 +4,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pending connection attempt that was {@linkplain TcpStack#standIn intercepted}. The client gets no response until
+ * A pending connection attempt that was {@linkplain TcpStack#standIn(Consumer) intercepted}. The client gets no response until
  * {@link #accept}, {@link #refuse} or {@link #ignore} is called, and only the first such call has an effect. Not
  * thread-safe: confined to the thread that uses its {@link TcpStack}.
  */

@@ -9,7 +9,7 @@ import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 
 /**
- * Computes the {@linkplain PacketBatch#flow flow hash}, which selects a flow's outer UDP source port. The hash is
+ * Computes the {@linkplain PacketBatch#flow(int) flow hash}, which selects a flow's outer UDP source port. The hash is
  * symmetric: both directions of a flow have the same value.
  *
  * <p>The kernel assigns a flow to a worker thread by the outer source port of the flow's incoming packets. With a

@@ -69,7 +69,7 @@ public final class ForwardingTable {
 
     /**
      * Returns the route to an address in a network, or null if there is none. The address is given as
-     * {@link IpAddress#high} and {@link IpAddress#low}.
+     * {@link IpAddress#high()} and {@link IpAddress#low()}.
      */
     public @Nullable Route route(int vni, long high, long low) {
         return routes.get(vni, high, low);

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * untrusted and get the same checks. Later stages rely on its guarantees: the headers are within the packet, the
  * lengths are consistent, and the addresses are unicast.
  *
- * <p>For each valid packet it sets the {@linkplain PacketBatch#transport transport header offset}, the protocol and the
- * {@linkplain PacketBatch#flow flow hash}, and trims any bytes after the IP packet (Ethernet padding).
+ * <p>For each valid packet it sets the {@linkplain PacketBatch#transport(int) transport header offset}, the protocol and the
+ * {@linkplain PacketBatch#flow(int) flow hash}, and trims any bytes after the IP packet (Ethernet padding).
  *
  * <p>Valid options, extension headers and fragments are accepted.
  */

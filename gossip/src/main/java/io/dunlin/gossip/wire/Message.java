@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * and incarnations) are held in a {@code long} from 0 to 2^32 − 1.
  */
 public sealed interface Message {
-    /** The maximum length of {@link Alive#meta}, in bytes. */
+    /** The maximum length of {@link Alive#meta()}, in bytes. */
     int MAX_META = 512;
 
     /**

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   label                             if the cluster has one; only on requests, not on responses
  *   [10] length, 4 bytes | encryption if there is a key ring; these five bytes and the label are authenticated data
  *   [9] {Algo, Buf}                   if compression is enabled, even when the result is longer
- *   [6] …                             push/pull: see {@link PushPullCodec}
+ *   [6] …                             push/pull: a header, the members, and the application's state
  *   [8] {UserMsgLen} | bytes          user message
  *   [0], [2]                          ping and ack, as in packets
  *   [13] {Error}                      error response
@@ -67,7 +67,8 @@ public final class StreamCodec {
 
     /**
      * Creates a codec that accepts messages up to the protocol's size limits. Use {@link #withHeap} to lower the
-     * limits. The parameters are the same as for {@link PacketCodec#PacketCodec}.
+     * limits. The parameters are the same as for
+     * {@link PacketCodec#PacketCodec(String, Keys, boolean, RandomGenerator)}.
      */
     public StreamCodec(String label, @Nullable Keys keys, boolean compress, RandomGenerator nonces) {
         this(new Label(label), Encryption.of(keys, Encryption.PLAIN, nonces), compress, nonces, Long.MAX_VALUE);

@@ -9,7 +9,7 @@ import java.util.Map;
  * An immutable snapshot of the security associations in use. Only the set of associations is immutable; their sequence
  * numbers keep advancing.
  *
- * <p>A worker thread must switch to a newly published table within {@link RotationConfig#grace}. After that, the keys
+ * <p>A worker thread must switch to a newly published table within {@link RotationConfig#grace()}. After that, the keys
  * of removed associations are wiped, and creating a cipher for one of them throws an exception.
  *
  * @param outbound the outbound association for each peer name; nothing may be sent to a peer without one

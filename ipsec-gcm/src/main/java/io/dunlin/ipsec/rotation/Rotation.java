@@ -388,7 +388,7 @@ public final class Rotation implements AutoCloseable {
 
     /**
      * Returns whether no rotation, key exchange or retransmission is pending. It then suffices to call {@link #tick}
-     * every few seconds, and it or {@link #detectPause} well within the {@linkplain RotationConfig#pause pause threshold}.
+     * every few seconds, and it or {@link #detectPause} well within the {@linkplain RotationConfig#pause() pause threshold}.
      */
     public boolean isSteady() {
         if (ring.isEmpty() || !ring.hasSingleKey() || isRotationRequested || isSetBack() || areAdvertisementsStale) {

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers DNS queries for names in an overlay network. The response overwrites the query in its buffer. The steps are:
  * <ol>
- *   <li>Parse and validate the query ({@link DnsQuery}).
+ *   <li>Parse and validate the query.
  *   <li>Look up the name, or the address for a reverse query ({@link Zone}).
- *   <li>If the name belongs to the network, overwrite the query with the response ({@link DnsAnswer}). Otherwise, leave
+ *   <li>If the name belongs to the network, overwrite the query with the response. Otherwise, leave
  *       the query to be forwarded upstream, or respond with NXDOMAIN if the network is internal.
  * </ol>
  *

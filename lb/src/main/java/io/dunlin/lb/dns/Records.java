@@ -112,7 +112,7 @@ public final class Records {
         return fields + 4;
     }
 
-    /** Returns the offset of the record's data, which extends to {@link #end}. */
+    /** Returns the offset of the record's data, which extends to {@link #end()}. */
     public int dataAt() {
         return fields + FIELDS;
     }

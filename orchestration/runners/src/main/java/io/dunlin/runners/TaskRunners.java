@@ -28,7 +28,7 @@ public final class TaskRunners {
      * not run as root, the node logs the reason, and no program tasks are scheduled on it.
      *
      * @param directory the parent of the {@code tasks} directory, in which the runner stores each task's state and
-     *     output. It may be the node's {@linkplain SwarmConfig#directory state directory}. The runner deletes any other
+     *     output. It may be the node's {@linkplain SwarmConfig#directory() state directory}. The runner deletes any other
      *     files in {@code tasks}
      */
     public static TaskRunner programs(Path directory) {

@@ -173,7 +173,7 @@ public final class MemorySwarm implements AutoCloseable {
     }
 
     /**
-     * Heals the partition that {@link #cutOff} has created, and returns at once. Connections that have not timed out
+     * Heals the partition that {@link #cutOff(String)} has created, and returns at once. Connections that have not timed out
      * continue with their next retransmission. Membership, names and services take a moment to converge, so a test
      * should wait for what it expects. Does nothing if the node is not cut off.
      *

@@ -67,7 +67,7 @@ public interface Swarm {
     /**
      * Sets the role, the availability and all labels of a node in one step.
      *
-     * @param expectedIndex the {@linkplain Revision#index index} that the node must still have
+     * @param expectedIndex the {@linkplain Revision#index() index} that the node must still have
      * @throws SwarmException if the node has another index, or the swarm would lose its quorum
      */
     default SwarmMember updateMember(
@@ -236,7 +236,7 @@ public interface Swarm {
      * Works like {@link #updateService(String, String, UnaryOperator)}, unless another user has changed the service. If
      * the update's tasks fail and it is rolled back automatically, the whole definition is restored, as in Docker.
      *
-     * @param expectedIndex the {@linkplain Revision#index index} that the service must still have
+     * @param expectedIndex the {@linkplain Revision#index() index} that the service must still have
      * @throws SwarmException if the service has another index
      */
     default SwarmService updateService(
@@ -249,7 +249,7 @@ public interface Swarm {
      * Restores the whole {@linkplain SwarmService#previous previous definition} of a service, and replaces its tasks
      * according to the rollback policy. In contrast, {@link #rollBack} restores only what the tasks run.
      *
-     * @param expectedIndex the {@linkplain Revision#index index} that the service must still have
+     * @param expectedIndex the {@linkplain Revision#index() index} that the service must still have
      * @throws SwarmException if the service has another index, or no previous definition
      */
     default SwarmService revertService(String service, long expectedIndex) throws IOException {
@@ -412,7 +412,7 @@ public interface Swarm {
     /**
      * Replaces the labels of a secret.
      *
-     * @param expectedIndex the {@linkplain Revision#index index} that the secret must still have
+     * @param expectedIndex the {@linkplain Revision#index() index} that the secret must still have
      * @param content the value that the secret must have, or null not to compare it
      * @throws SwarmException if the secret has another index or another value
      */
@@ -457,7 +457,7 @@ public interface Swarm {
     /**
      * Replaces the labels of a config.
      *
-     * @param expectedIndex the {@linkplain Revision#index index} that the config must still have
+     * @param expectedIndex the {@linkplain Revision#index() index} that the config must still have
      * @param content the content that the config must have, or null not to compare it
      * @throws SwarmException if the config has another index or other content
      */

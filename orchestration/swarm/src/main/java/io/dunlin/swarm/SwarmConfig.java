@@ -224,7 +224,7 @@ public final class SwarmConfig {
 
     /**
      * Sets all options of the overlay node, such as its gateway rules and its port policy. They replace those that were set
-     * before, except for the {@linkplain #advertise advertised address}. A manager always has fixed ports.
+     * before, except for the {@linkplain #advertise(String) advertised address}. A manager always has fixed ports.
      */
     public SwarmConfig options(NodeOptions other) {
         var _ = other.reachedAt(node); // validate early rather than when the node starts

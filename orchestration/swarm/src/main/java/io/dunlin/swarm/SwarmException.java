@@ -1,6 +1,6 @@
 package io.dunlin.swarm;
 
-/** Thrown if the managers reject a request. The message is meant for users, and {@link #reason} for programs. */
+/** Thrown if the managers reject a request. The message is meant for users, and {@link #reason()} for programs. */
 public final class SwarmException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 

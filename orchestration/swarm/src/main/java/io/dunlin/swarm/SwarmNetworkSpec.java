@@ -53,7 +53,7 @@ public final class SwarmNetworkSpec {
 
     /**
      * Returns the specification of an attachable network with the VNI, subnets and other settings of a
-     * {@link NetworkSpec}. The {@code NetworkSpec} must not set an MTU: use {@link #underlayMtu} instead.
+     * {@link NetworkSpec}. The {@code NetworkSpec} must not set an MTU: use {@link #underlayMtu(int)} instead.
      */
     public static SwarmNetworkSpec of(NetworkSpec network) {
         if (network.mtu() != 0) {

@@ -253,7 +253,7 @@ public final class TaskMount {
         return toString().hashCode();
     }
 
-    /** Returns the text that {@link #parse} reads. It includes the {@link #driverOptions}. */
+    /** Returns the text that {@link #parse} reads. It includes the {@link #driverOptions()}. */
     @Override
     public String toString() {
         var fields = new ArrayList<>(List.of(

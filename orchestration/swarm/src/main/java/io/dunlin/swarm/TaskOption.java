@@ -316,7 +316,7 @@ public final class TaskOption<T> {
         return ALL;
     }
 
-    /** Returns the option with the given {@link #name}. */
+    /** Returns the option with the given {@link #name()}. */
     public static Optional<TaskOption<?>> named(String name) {
         return ALL.stream().filter(option -> option.name.equals(name)).findFirst();
     }

@@ -51,7 +51,7 @@ public final class MemoryDevice implements PacketDevice {
      * Creates a device with empty queues.
      *
      * @param name a human-readable name
-     * @param mtu the network's inner MTU, in bytes, as returned by {@link #mtu}; larger packets cause an ICMP error
+     * @param mtu the network's inner MTU, in bytes, as returned by {@link #mtu()}; larger packets cause an ICMP error
      */
     public MemoryDevice(String name, int mtu) {
         this.name = Objects.requireNonNull(name, "name");

@@ -33,7 +33,7 @@ public interface UdpBatchSocket extends Pollable, AutoCloseable {
 
     /**
      * Appends received datagrams to the batch until none are left or the batch is full. Each sender is recorded as the
-     * packet's {@linkplain PacketBatch#peerHigh peer} and {@linkplain PacketBatch#sourcePort source port}. A datagram that exceeds the batch's receive buffer size is
+     * packet's {@linkplain PacketBatch#peerHigh(int) peer} and {@linkplain PacketBatch#sourcePort(int) source port}. A datagram that exceeds the batch's receive buffer size is
      * appended and marked as dropped ({@code DATAGRAM_TRUNCATED}).
      *
      * @return the number of datagrams appended
@@ -42,9 +42,9 @@ public interface UdpBatchSocket extends Pollable, AutoCloseable {
     int receive(PacketBatch batch) throws IOException;
 
     /**
-     * Sends packets {@code from} (inclusive) to {@code to} (exclusive) to their {@linkplain PacketBatch#peerHigh
+     * Sends packets {@code from} (inclusive) to {@code to} (exclusive) to their {@linkplain PacketBatch#peerHigh(int)
      * peers}, skipping dropped packets. Each segment of a {@linkplain PacketBatch#isCut segmented} packet is sent as
-     * one datagram. The packet's {@linkplain PacketBatch#flow flow hash} selects the outer source port (RFC 7348
+     * one datagram. The packet's {@linkplain PacketBatch#flow(int) flow hash} selects the outer source port (RFC 7348
      * section 5). Packets that the socket rejects are marked as dropped ({@code UNDERLAY_FULL},
      * {@code UNDERLAY_TOO_BIG}, {@code UNDERLAY_UNREACHABLE}, {@code UNDERLAY_REFUSED}).
      */
@@ -63,7 +63,7 @@ public interface UdpBatchSocket extends Pollable, AutoCloseable {
 
     /**
      * Sends packets like {@link #send}, but with another TTL or hop limit. Each packet must have an explicit
-     * {@linkplain PacketBatch#peerPort peer port}.
+     * {@linkplain PacketBatch#peerPort(int) peer port}.
      *
      * @param ttl the TTL or hop limit, 1 to 255
      * @return false if nothing was sent, because the socket cannot set the TTL

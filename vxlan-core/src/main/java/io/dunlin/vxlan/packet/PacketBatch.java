@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * one packet, or several contiguous datagrams of one flow that the kernel coalesced (UDP_GRO).
  *
  * <p><b>GSO and GRO packets</b>, called super-packets in method names. A TCP or UDP packet of up to 64 KiB can
- * represent many segments, each with {@link #segmentSize} bytes of payload. It has four forms:
+ * represent many segments, each with {@link #segmentSize(int)} bytes of payload. It has four forms:
  * <pre>
  *   as read from a device         [headers|payload...................]
  *   {@linkplain #cut segmented}, for the underlay   [head][head][head] stored separately, |payload|payload|payl| in place
@@ -62,10 +62,10 @@ public final class PacketBatch implements AutoCloseable {
     /** The maximum capacity of a batch, in packets. */
     public static final int MAX_CAPACITY = 16_384;
 
-    /** The value of {@link #transport} if the packet has no transport header or has not been parsed yet. */
+    /** The value of {@link #transport(int)} if the packet has no transport header or has not been parsed yet. */
     public static final int NO_TRANSPORT = -1;
 
-    /** The value of {@link #next} for the last segment of a coalesced packet. */
+    /** The value of {@link #next(int)} for the last segment of a coalesced packet. */
     public static final int NO_PACKET = -1;
 
     /** The default byte limit: a batch is full once it has received this many bytes. */
@@ -230,7 +230,7 @@ public final class PacketBatch implements AutoCloseable {
 
     // ------------------------------------------------------------------ capacity
 
-    /** Returns the memory to which {@link #start} and all other offsets refer. */
+    /** Returns the memory to which {@link #start(int)} and all other offsets refer. */
     public Memory memory() {
         return memory;
     }
@@ -411,7 +411,7 @@ public final class PacketBatch implements AutoCloseable {
     /**
      * Extends the packet at the front by {@code bytes} uninitialized bytes.
      *
-     * @return the new {@link #start}
+     * @return the new {@link #start(int)}
      */
     public int prepend(int index, int bytes) {
         int from = start[index] - bytes;
@@ -430,7 +430,7 @@ public final class PacketBatch implements AutoCloseable {
 
     /**
      * Ensures that {@code bytes} bytes can be prepended to the packet. If there is not enough headroom, the packet data
-     * is moved toward the end of its buffer and the {@link #transport} offset is adjusted. The caller must first
+     * is moved toward the end of its buffer and the {@link #transport(int)} offset is adjusted. The caller must first
      * truncate the packet so that it still fits after the move.
      */
     public void ensureHeadroom(int index, int bytes) {
@@ -451,7 +451,7 @@ public final class PacketBatch implements AutoCloseable {
     /**
      * Removes {@code bytes} from the front of the packet.
      *
-     * @return the new {@link #start}
+     * @return the new {@link #start(int)}
      */
     public int strip(int index, int bytes) {
         if (bytes < 0 || bytes > length[index]) {
@@ -482,7 +482,7 @@ public final class PacketBatch implements AutoCloseable {
         return flow[index];
     }
 
-    /** Sets the packet's {@linkplain #flow flow hash}. */
+    /** Sets the packet's {@linkplain #flow(int) flow hash}. */
     public void setFlow(int index, int hash) {
         flow[index] = hash;
     }
@@ -538,7 +538,7 @@ public final class PacketBatch implements AutoCloseable {
         return sourcePort[index];
     }
 
-    /** Sets the {@linkplain #sourcePort source port} of a received packet. */
+    /** Sets the {@linkplain #sourcePort(int) source port} of a received packet. */
     public void setSourcePort(int index, int port) {
         sourcePort[index] = port;
     }
@@ -601,7 +601,7 @@ public final class PacketBatch implements AutoCloseable {
 
     /**
      * Returns whether the transport checksum is partial, covering only the pseudo-header. To complete it, the bytes
-     * from {@link #checksumFrom} to the end of the packet must be summed and the result stored at {@link #checksumAt}.
+     * from {@link #checksumFrom(int)} to the end of the packet must be summed and the result stored at {@link #checksumAt(int)}.
      */
     public boolean isChecksumPartial(int index) {
         return checksumFrom[index] != NONE;
@@ -641,8 +641,8 @@ public final class PacketBatch implements AutoCloseable {
     }
 
     /**
-     * Splits a GSO packet into {@link #segments}. Each segment consists of an uninitialized header buffer
-     * ({@link #head}) and a slice of the original payload ({@link #body}).
+     * Splits a GSO packet into {@link #segments(int)}. Each segment consists of an uninitialized header buffer
+     * ({@link #head}) and a slice of the original payload ({@link #body(int, int)}).
      *
      * @param headers the length of the packet's headers, in bytes
      * @param headBytes the length of each segment's headers, up to {@link #HEAD_ROOM}

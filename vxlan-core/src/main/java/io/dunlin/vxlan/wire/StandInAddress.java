@@ -26,7 +26,7 @@ public final class StandInAddress {
         }
     }
 
-    /** Returns whether an address with the given {@linkplain IpAddress#high high 64 bits} is a stand-in address. */
+    /** Returns whether an address with the given {@linkplain IpAddress#high() high 64 bits} is a stand-in address. */
     public static boolean is(long high) {
         return high == PREFIX;
     }

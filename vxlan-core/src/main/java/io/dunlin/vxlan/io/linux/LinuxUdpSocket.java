@@ -17,9 +17,9 @@ import java.util.StringJoiner;
 /**
  * An underlay socket that uses recvmmsg(2) and sendmmsg(2). One kernel socket receives on the data-path port. Several
  * others send, each from its own port, so that routers and receivers can spread flows by outer source port (RFC 7348
- * section 5, {@link PortSpread}). A flow stays on one socket, which preserves packet order.
+ * section 5). A flow stays on one socket, which preserves packet order.
  *
- * <p>Packets with an explicit {@linkplain PacketBatch#peerPort peer port} are sent from the data-path port, each peer's in
+ * <p>Packets with an explicit {@linkplain PacketBatch#peerPort(int) peer port} are sent from the data-path port, each peer's in
  * batch order. This is needed for ESP to Linux peers: Linux reports a changed NAT mapping for every other source port, and
  * drops packets whose sequence numbers arrive too late.
  *

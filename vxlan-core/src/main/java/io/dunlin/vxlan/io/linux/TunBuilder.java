@@ -162,7 +162,7 @@ public final class TunBuilder {
 
     /**
      * Sets the offloads to request. The default is all of them. The kernel may support fewer (see
-     * {@link TunDevice#offloads}).
+     * {@link TunDevice#offloads()}).
      */
     public TunBuilder offloads(TunDevice.Offloads offloads) {
         this.offloads = Objects.requireNonNull(offloads, "offloads");

@@ -372,7 +372,7 @@ public final class TunDevice implements PacketDevice {
     /**
      * {@inheritDoc}
      *
-     * <p>The batch's {@linkplain PacketBatch#room maximum packet size} must be at least the device's MTU. The kernel
+     * <p>The batch's {@linkplain PacketBatch#room() maximum packet size} must be at least the device's MTU. The kernel
      * silently truncates larger packets, which is only detected later from the IP length field.
      *
      * @throws LinuxException with EBADFD if the device no longer exists, for example because the workload deleted it
