@@ -331,8 +331,9 @@ public final class Gossip implements AutoCloseable {
      * @param newestFirst the keys, 16, 24 or 32 bytes each; they are copied. All members must have the same keys,
      *     except during a rotation
      * @throws IllegalStateException if the configuration has no key ring
+     * @since 0.7.0
      */
-    public void turnKeys(List<byte[]> newestFirst) {
+    public void rotateKeys(List<byte[]> newestFirst) {
         if (keys == null) {
             throw new IllegalStateException("gossip \"" + config.name() + "\" is not encrypted: configure a key ring");
         }
@@ -343,10 +344,32 @@ public final class Gossip implements AutoCloseable {
 
     /**
      * Returns how many packets and stream messages this member has encrypted with its newest rotating key (see
-     * {@link #turnKeys}). Returns 0 if no rotating key is installed.
+     * {@link #rotateKeys}). Returns 0 if no rotating key is installed.
+     *
+     * @since 0.7.0
      */
-    public long sealedByNewestKey() {
+    public long encryptedWithNewestKey() {
         return keys == null ? 0 : keys.sealedByNewest();
+    }
+
+    /**
+     * Rotates the encryption keys.
+     *
+     * @deprecated Renamed to {@link #rotateKeys}.
+     */
+    @Deprecated(since = "0.7.0")
+    public void turnKeys(List<byte[]> newestFirst) {
+        rotateKeys(newestFirst);
+    }
+
+    /**
+     * Returns how many packets and stream messages this member has encrypted with its newest rotating key.
+     *
+     * @deprecated Renamed to {@link #encryptedWithNewestKey}.
+     */
+    @Deprecated(since = "0.7.0")
+    public long sealedByNewestKey() {
+        return encryptedWithNewestKey();
     }
 
     /**

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param profile the protocol's intervals and timeouts
  * @param label the cluster's name, up to {@value #MAX_LABEL} bytes, or empty for none. Packets with a different label
  *     are rejected. The label is not secret. memberlist supports labels since version 0.3
- * @param keyRing the encryption keys to use whenever no rotating key applies ({@link Gossip#turnKeys}). The
+ * @param keyRing the encryption keys to use whenever no rotating key applies ({@link Gossip#rotateKeys}). The
  *     caller still owns the ring and may modify it while in use. If null, traffic is sent in plaintext and encrypted
  *     traffic is rejected
  * @param compression whether to compress messages when that makes them shorter. This halves the traffic in large

@@ -142,8 +142,8 @@ final class BareMember implements AutoCloseable {
         return result.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** Rotates the keys as {@link Gossip#turnKeys} does. Requires a key ring. */
-    void turnKeys(List<byte[]> newestFirst) {
+    /** Rotates the keys as {@link Gossip#rotateKeys} does. Requires a key ring. */
+    void rotateKeys(List<byte[]> newestFirst) {
         Objects.requireNonNull(keys).turn(newestFirst);
         loop.execute(protocol::announceKeys);
     }

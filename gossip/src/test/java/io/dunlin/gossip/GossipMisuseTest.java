@@ -91,7 +91,7 @@ class GossipMisuseTest {
                 () -> a.sendReliably(null, DATA),
                 () -> a.broadcast(null),
                 () -> a.updateMeta(null),
-                () -> a.turnKeys(null),
+                () -> a.rotateKeys(null),
                 () -> a.join(null),
                 () -> a.leave(null),
                 () -> a.tables().table(null),
@@ -175,7 +175,7 @@ class GossipMisuseTest {
                 () -> a.sendReliably("b", DATA),
                 () -> a.broadcast(DATA),
                 () -> a.updateMeta(DATA),
-                () -> a.turnKeys(List.of()),
+                () -> a.rotateKeys(List.of()),
                 () -> a.join(addressOf(b)),
                 () -> a.leave(Duration.ZERO),
                 () -> table.watch(_ -> {}));
@@ -183,6 +183,20 @@ class GossipMisuseTest {
         assertThat(table.remove("k")).isCompletedExceptionally();
         assertThat(a.tables().synchronize("b")).isCompletedExceptionally();
         assertThat(table.rows()).hasSize(1);
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void theDeprecatedNamesStillRotateKeysAndCountTheirUse() throws InterruptedException {
+        List<byte[]> keys = List.of(Bytes.utf8("fedcba9876543210").array());
+        assertThat(a.sealedByNewestKey()).isZero();
+        a.turnKeys(keys);
+        b.rotateKeys(keys);
+        while (a.sealedByNewestKey() == 0) { // The key is used once b's announcement has arrived.
+            a.sendReliably("b", DATA).join();
+            assertThat(receivedByB.take()).isEqualTo("data");
+        }
+        assertThat(a.encryptedWithNewestKey()).isPositive();
     }
 
     @Test

@@ -65,11 +65,11 @@ class TurningKeysLiveTest {
         b.await("joined a");
         for (int turn = 1; turn <= ROTATIONS; turn++) {
             List<byte[]> keys = turn == 1 ? List.of(key(1)) : List.of(key(turn), key(turn - 1));
-            a.gossip().turnKeys(keys);
+            a.gossip().rotateKeys(keys);
             talk(go, a, b, "while one has key " + turn);
-            b.gossip().turnKeys(keys);
+            b.gossip().rotateKeys(keys);
             talk(go, a, b, "while both have key " + turn);
-            for (int i = 0; a.gossip().sealedByNewestKey() == 0 || b.gossip().sealedByNewestKey() == 0; i++) {
+            for (int i = 0; a.gossip().encryptedWithNewestKey() == 0 || b.gossip().encryptedWithNewestKey() == 0; i++) {
                 talk(go, a, b, "until key " + turn + " is used, " + i);
             }
         }
@@ -115,7 +115,7 @@ class TurningKeysLiveTest {
         ours.getFirst().await("joined b");
         for (int turn = 1; turn <= ROTATIONS; turn++) {
             for (BareMember each : ours) {
-                each.turnKeys(List.of(key(turn), key(turn - 1)));
+                each.rotateKeys(List.of(key(turn), key(turn - 1)));
             }
             for (BareMember each : ours) {
                 serf.awaitLog("EventMemberUpdate: " + each.name(), turn);

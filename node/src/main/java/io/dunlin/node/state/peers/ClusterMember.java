@@ -401,14 +401,14 @@ public final class ClusterMember implements AutoCloseable {
      */
     public void installKeys(List<byte[]> newestFirst) {
         try {
-            gossip.turnKeys(newestFirst);
+            gossip.rotateKeys(newestFirst);
         } catch (IllegalStateException e) {
             LOG.debug("node {}: gossip has stopped: {}", gossip.config().name(), e.getMessage());
         }
     }
 
     public long encryptedWithNewestKey() {
-        return gossip.sealedByNewestKey();
+        return gossip.encryptedWithNewestKey();
     }
 
     /** Sends a user message over a stream. The message is lost if the member is unreachable. */
