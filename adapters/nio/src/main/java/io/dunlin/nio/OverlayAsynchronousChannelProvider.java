@@ -43,7 +43,11 @@ public final class OverlayAsynchronousChannelProvider extends AsynchronousChanne
         return new OverlayAsynchronousChannelProvider(access.routing(sockets), access.asynchronousChannels());
     }
 
-    /** Returns a provider that follows the agent's rules. Applications cannot call this method. */
+    /**
+     * Returns a provider that follows the agent's rules. Applications cannot call this method.
+     *
+     * @since 0.7.0
+     */
     @SuppressWarnings("exports")
     public static OverlayAsynchronousChannelProvider routedBy(Routing routing, AsynchronousChannelProvider host) {
         return new OverlayAsynchronousChannelProvider(routing, host);

@@ -42,7 +42,11 @@ public final class OverlaySelectorProvider extends SelectorProvider {
         return new OverlaySelectorProvider(access.routing(sockets));
     }
 
-    /** Returns a provider that follows the agent's rules. Applications cannot call this method. */
+    /**
+     * Returns a provider that follows the agent's rules. Applications cannot call this method.
+     *
+     * @since 0.7.0
+     */
     @SuppressWarnings("exports")
     public static OverlaySelectorProvider routedBy(Routing routing) {
         return new OverlaySelectorProvider(routing);

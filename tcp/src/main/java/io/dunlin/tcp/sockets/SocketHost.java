@@ -298,7 +298,11 @@ public final class SocketHost implements AutoCloseable {
         return tcp.budget();
     }
 
-    /** Returns the supervisor of the threads that serve this stack. Not API. */
+    /**
+     * Returns the supervisor of the threads that serve this stack. Not API.
+     *
+     * @since 0.7.0
+     */
     @SuppressWarnings("exports")
     public Supervisor supervisor() {
         return supervisor;

@@ -73,7 +73,11 @@ public final class SocketHosts {
         this.supervisor = new Supervisor(nanoClock, this::reportIfFirst);
     }
 
-    /** Creates the state for stacks whose threads belong to a node's supervisor. Not API. */
+    /**
+     * Creates the state for stacks whose threads belong to a node's supervisor. Not API.
+     *
+     * @since 0.7.0
+     */
     @SuppressWarnings("exports")
     public SocketHosts(LongSupplier nanoClock, RandomGenerator random, BufferBudget budget, Supervisor supervisor) {
         this.nanoClock = nanoClock;

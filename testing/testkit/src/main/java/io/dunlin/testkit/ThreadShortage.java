@@ -3,6 +3,8 @@ package io.dunlin.testkit;
 /**
  * Simulates a process that has reached its limit of threads. It affects the thread that creates it, and the threads that
  * descend from that one afterwards. It cannot refuse a thread that inherits no thread-local values.
+ *
+ * @since 0.7.0
  */
 public final class ThreadShortage implements AutoCloseable {
     private volatile boolean isActive;

@@ -44,6 +44,11 @@ public enum Counter {
     GROUP_REPORTS("IGMP and MLD membership reports accepted from endpoints"),
     SYNS_REDISPATCHED("TCP SYNs sent to another backend, because one refused them or did not answer"),
     SYNS_UNTRACKED("TCP SYNs that could not be redispatched, because too many handshakes were in progress"),
+    /**
+     * The bytes of padding that a busy worker added, so that datagrams could share a send.
+     *
+     * @since 0.7.0
+     */
     ESP_PADDING_BYTES("bytes of padding that a busy worker added, so that datagrams could share a send");
 
     private final String description;

@@ -388,6 +388,11 @@ public final class LinuxUdpSocket implements UdpBatchSocket {
         }
     }
 
+    /**
+     * {@inheritDoc}
+     *
+     * @since 0.7.0
+     */
     @Override
     public int lane(long peerHigh, long peerLow, int peerPort, int flow) {
         if (!sender.isSegmenting(peerHigh, peerLow)) {
