@@ -280,6 +280,7 @@ public final class Gossip implements AutoCloseable {
         return Optional.ofNullable(router);
     }
 
+    /** Returns a snapshot of this member's transport counters, drop counters and local health. */
     public GossipStats stats() {
         var transport = counters.snapshot();
         pendingSends.addDropsTo(transport);

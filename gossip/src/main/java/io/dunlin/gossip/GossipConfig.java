@@ -193,11 +193,13 @@ public record GossipConfig(
         return seeds(more);
     }
 
+    /** Returns a copy with the protocol's intervals and timeouts. Use one profile on all members. */
     public GossipConfig profile(Profile profile) {
         return new GossipConfig(
                 name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables);
     }
 
+    /** Returns a copy with the cluster's name. Packets with a different label are rejected. */
     public GossipConfig label(String label) {
         return new GossipConfig(
                 name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables);
@@ -218,6 +220,7 @@ public record GossipConfig(
                 name, listen, advertise, seeds, profile, label, keyRing, wanted, meta, protocol, tables);
     }
 
+    /** Returns a copy with the metadata that is announced to all other members. */
     public GossipConfig meta(Bytes meta) {
         return new GossipConfig(
                 name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables);

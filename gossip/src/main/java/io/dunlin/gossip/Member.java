@@ -20,8 +20,11 @@ public record Member(String name, InetSocketAddress address, Bytes meta, Version
      */
     public enum State {
         ALIVE,
+        /** The member has missed a probe, and is declared dead unless it refutes the suspicion in time. */
         SUSPECT,
+        /** The failure detector has declared the member dead. */
         DEAD,
+        /** The member has left the cluster gracefully. */
         LEFT
     }
 }

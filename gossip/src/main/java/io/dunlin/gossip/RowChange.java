@@ -5,6 +5,7 @@ public sealed interface RowChange {
     /** Returns the row after the change, or its last state if it was removed. */
     Row row();
 
+    /** A row that is new in the local view, or is visible again because its owner has returned. */
     record Added(Row row) implements RowChange {}
 
     /**
@@ -13,6 +14,7 @@ public sealed interface RowChange {
      */
     record Updated(Row before, Row row) implements RowChange {}
 
+    /** A row that is no longer in the local view. {@code row} is its last state. */
     record Removed(Row row, Cause cause) implements RowChange {}
 
     /** The reason why a row was removed from the local view of the table. */

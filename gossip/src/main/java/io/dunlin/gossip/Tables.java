@@ -17,6 +17,8 @@ import java.util.random.RandomGenerator;
  * <p>Anyone who holds the cluster's key is trusted, so a member can forge rows in another member's name. The
  * impersonated member detects the forgery when it sees a generation or version that it never wrote. It then overrides
  * the forged rows by starting a new generation.
+ *
+ * <p>Thread-safe.
  */
 public final class Tables {
     private final TableLayer layer;

@@ -25,6 +25,7 @@ public record Address(long high, long low) implements Comparable<Address> {
     /** Matches the characters of an IPv6 literal without a scope ID. */
     private static final Pattern IPV6_TEXT = Pattern.compile("(?=.*:)[0-9a-fA-F:.]{2,45}");
 
+    /** Returns the IPv4 address whose first octet is the most significant byte of {@code bits}. */
     public static Address ofIpv4(int bits) {
         return new Address(0, IPV4 | Integer.toUnsignedLong(bits));
     }

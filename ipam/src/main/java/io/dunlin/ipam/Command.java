@@ -10,8 +10,10 @@ import java.util.Objects;
  * @param <T> the type of the value that is allocated or released
  */
 public sealed interface Command<T> {
+    /** Returns the owner for which the value is allocated or released. */
     Requester requester();
 
+    /** Returns the command's timestamp in milliseconds, by which quarantines begin and expire. */
     long nowMillis();
 
     /** Allocates the next free subnet from the IPv4 or IPv6 address pools. */
@@ -66,6 +68,7 @@ public sealed interface Command<T> {
         }
     }
 
+    /** Releases an address that the requester holds in an allocated subnet. */
     record ReleaseAddress(Requester requester, Subnet subnet, Address address, long nowMillis)
             implements Command<Address> {
         public ReleaseAddress {
@@ -91,6 +94,7 @@ public sealed interface Command<T> {
         }
     }
 
+    /** Releases a VNI or port that the requester holds. */
     record ReleaseNumber(Requester requester, NumberSpace space, int number, long nowMillis)
             implements Command<Integer> {
         public ReleaseNumber {

@@ -4,8 +4,11 @@ package io.dunlin.ipam;
 public enum NumberSpace {
     /** VXLAN network identifiers. Dynamic allocation starts at 4096; lower values can only be claimed explicitly. */
     VNI("VNI", 4096, (1 << 24) - 1, (1 << 24) - 1),
+    /** TCP ports. Dynamic allocation uses 30000 to 32767; other ports can only be claimed explicitly. */
     TCP_PORT("TCP port", 30_000, 32_767, 65_535),
+    /** UDP ports. Dynamic allocation uses 30000 to 32767; other ports can only be claimed explicitly. */
     UDP_PORT("UDP port", 30_000, 32_767, 65_535),
+    /** SCTP ports. Dynamic allocation uses 30000 to 32767; other ports can only be claimed explicitly. */
     SCTP_PORT("SCTP port", 30_000, 32_767, 65_535);
 
     private final String text;

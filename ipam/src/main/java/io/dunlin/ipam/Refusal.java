@@ -24,6 +24,7 @@ public sealed interface Refusal {
      * The requested address range overlaps an existing one.
      *
      * @param with the existing range: an allocated subnet, an address pool, or a host network
+     * @param what the words that precede {@code with} in the message, such as "the allocated subnet"
      */
     record Overlaps(Subnet wanted, Subnet with, String what) implements Refusal {
         @Override
@@ -76,7 +77,11 @@ public sealed interface Refusal {
         }
     }
 
-    /** The subnet cannot be released, because some of its addresses are still allocated. */
+    /**
+     * The subnet cannot be released, because some of its addresses are still allocated.
+     *
+     * @param granted the number of allocated addresses, unsigned
+     */
     record InUse(Subnet subnet, long granted) implements Refusal {
         @Override
         public String message() {

@@ -39,6 +39,7 @@ public final class EspOpen implements AutoCloseable {
 
     private final long[] single = new long[1];
 
+    /** Creates a cipher with its own copy of the association's key. The caller still owns the {@link SaKey}. */
     public EspOpen(InboundSa sa, AeadEngine engine) {
         this.sa = sa;
         this.nonce = new GcmNonce(sa.key().salt(), sa.spi(), sa.isExtended());

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
  * Likewise, a node that has lost its replay windows never accepts replayed packets.
  */
 public final class KeyDerivation {
+    /** The length of a boot ID in bytes. */
     public static final int BOOT_ID_LENGTH = 16;
 
     // The HKDF info prefixes, for domain separation. Neither string is a prefix of the other.

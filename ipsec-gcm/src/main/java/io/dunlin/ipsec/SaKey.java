@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * between two nodes. The key is stored off-heap and wiped on close. Thread-safe.
  */
 public final class SaKey implements AutoCloseable {
+    /** The length in bytes of the salt, which follows the AES key in the keying material. */
     public static final int SALT_LENGTH = 4;
 
     private final SecretBytes key;

@@ -31,6 +31,10 @@ public record FlowTimeouts(
      */
     private static final Duration PAST_KEEPALIVE = Duration.ofHours(2).plusMinutes(5);
 
+    /**
+     * The default timeouts: 2 hours and 5 minutes for established and half-closed TCP connections, 30 seconds for
+     * opening ones, 10 seconds for closed ones, 5 minutes for UDP, and 1 minute for ICMP echo.
+     */
     public static final FlowTimeouts DEFAULT = new FlowTimeouts(
             PAST_KEEPALIVE,
             Duration.ofSeconds(30),

@@ -15,6 +15,10 @@ public final class LegalName {
 
     private LegalName() {}
 
+    /**
+     * Returns whether a name has 1 to 63 ASCII letters, digits, dots, underscores and hyphens, starts with a letter or
+     * digit, and has neither two dots in a row nor a dot at its end.
+     */
     public static boolean isLegal(String name) {
         // A regular expression is too slow: every node checks every backend whenever its service changes.
         if (name.isEmpty() || name.length() > MAX_LENGTH || !isLetterOrDigit(name.charAt(0))) {

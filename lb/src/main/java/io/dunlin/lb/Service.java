@@ -142,6 +142,7 @@ public record Service(
         return new Service(network, name, mode, vips, ports, strategy, prefersLocal, timeouts, backends);
     }
 
+    /** Returns a copy that sends new flows to a healthy backend on the client's node, if there is one. */
     public Service preferLocal() {
         return new Service(network, name, mode, vips, ports, strategy, true, timeouts, backends);
     }
@@ -150,6 +151,7 @@ public record Service(
         return new Service(network, name, mode, vips, ports, strategy, prefersLocal, timeouts, backends);
     }
 
+    /** Returns a copy with these backends in place of the current ones. */
     public Service backends(List<Backend> backends) {
         return new Service(network, name, mode, vips, ports, strategy, prefersLocal, timeouts, backends);
     }

@@ -27,10 +27,12 @@ public record ServicePort(int protocol, int port, int target) {
         }
     }
 
+    /** Returns a TCP port that is the same at the VIP and at the backends. */
     public static ServicePort tcp(int port) {
         return new ServicePort(IpProtocol.TCP, port, port);
     }
 
+    /** Returns a UDP port that is the same at the VIP and at the backends. */
     public static ServicePort udp(int port) {
         return new ServicePort(IpProtocol.UDP, port, port);
     }

@@ -13,6 +13,7 @@ import javax.net.SocketFactory;
 public abstract class ForwardingSocketFactory extends SocketFactory {
     private final SocketFactory target;
 
+    /** Creates a factory whose sockets come from {@code target}. */
     protected ForwardingSocketFactory(SocketFactory target) {
         this.target = Objects.requireNonNull(target, "target");
     }

@@ -322,6 +322,7 @@ public final class AddressMap<V> {
             return (V) directory[directoryIndex(hash, depth)].get(scope, high, low, hash);
         }
 
+        /** Adds or replaces the value for the address with these high and low 64 bits in a scope. */
         public void put(int scope, long high, long low, V value) {
             Objects.requireNonNull(value, "value");
             requireUncommitted();

@@ -109,6 +109,7 @@ public final class ForwardingTable {
 
         private Edit() {}
 
+        /** Adds the network, or replaces the one with the same VNI. */
         public void putNetwork(Network network) {
             networkEdit.put(network.vni().value(), 0, 0, network);
         }
@@ -118,6 +119,7 @@ public final class ForwardingTable {
             networkEdit.remove(vni.value(), 0, 0);
         }
 
+        /** Adds or replaces the route to an inner address of a network. */
         public void putRoute(Vni vni, IpAddress address, Route route) {
             Objects.requireNonNull(route, "route");
             releaseVtep(vni, address);
@@ -125,6 +127,7 @@ public final class ForwardingTable {
             routeEdit.put(vni.value(), address.high(), address.low(), kept);
         }
 
+        /** Removes the route to an inner address, if there is one. */
         public void removeRoute(Vni vni, IpAddress address) {
             releaseVtep(vni, address);
             routeEdit.remove(vni.value(), address.high(), address.low());

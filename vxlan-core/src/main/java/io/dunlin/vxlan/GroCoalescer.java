@@ -33,6 +33,8 @@ import java.util.Arrays;
  *
  * <p>Up to {@value #BUCKETS} interleaved flows are coalesced at the same time. Packets within a flow are never reordered:
  * a packet that cannot be coalesced completes the flow's pending GRO packet.
+ *
+ * <p>Not thread-safe: each worker has its own instance.
  */
 public final class GroCoalescer {
     private static final int BUCKETS = 16;

@@ -20,6 +20,8 @@ import io.dunlin.vxlan.wire.VxlanHeader;
  * <p>Fields that vary between packets are still validated: lengths, the IPv4 header checksum and the TCP data offset. A
  * SYN never takes the fast path, because {@link MssClamp} must inspect it. Nor does a FIN or RST, because
  * connection tracking must see it.
+ *
+ * <p>Not thread-safe: each worker has its own instance.
  */
 public final class HeaderRun {
     private static final int IP_OFFSET = VxlanHeader.LENGTH + EthernetHeader.LENGTH;

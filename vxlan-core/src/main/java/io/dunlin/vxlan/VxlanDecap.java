@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * frame must also have been {@linkplain PacketBatch#isOpened decrypted}. On other networks it must be plaintext, unless
  * the sender is one of the {@link EncryptingVteps}. The parsed fields remain available by packet
  * index until the next batch.
+ *
+ * <p>Not thread-safe: each worker has its own instance.
  */
 public final class VxlanDecap {
     private final ForwardingTable.@Nullable Network[] network;
@@ -128,18 +130,22 @@ public final class VxlanDecap {
         return found;
     }
 
+    /** Returns whether an accepted packet's EtherType was ARP. */
     public boolean isArp(int index) {
         return etherType[index] == EthernetHeader.TYPE_ARP;
     }
 
+    /** Returns whether an accepted packet's EtherType was IPv6. */
     public boolean isIpv6(int index) {
         return etherType[index] == EthernetHeader.TYPE_IPV6;
     }
 
+    /** Returns the source MAC address of an accepted packet's inner frame, in the low 48 bits. */
     public long sourceMac(int index) {
         return sourceMac[index];
     }
 
+    /** Returns the destination MAC address of an accepted packet's inner frame, in the low 48 bits. */
     public long destinationMac(int index) {
         return destinationMac[index];
     }

@@ -50,6 +50,7 @@ public interface Transport extends AutoCloseable {
         /** The request was handed to the peer's operating system, and no response was expected. */
         record Sent() implements CallResult {}
 
+        /** The peer's response. */
         record Reply(Bytes message) implements CallResult {}
 
         /** The call failed: the connection was refused or broken, the call timed out, or the response was malformed. */

@@ -1,6 +1,10 @@
 package io.dunlin.gossip.transport;
 
-/** The counters of a gossip transport. New constants must be added at the end. */
+/**
+ * The counters of a gossip transport. New constants must be added at the end.
+ *
+ * <p>{@link #description()} says what each constant counts.
+ */
 public enum TransportCounter {
     PACKETS_RECEIVED("packets received"),
     PACKET_BYTES_RECEIVED("bytes received in packets"),
@@ -18,8 +22,10 @@ public enum TransportCounter {
     STREAMS_REFUSED_LATE("streams closed because the request or response timed out"),
     STREAMS_BROKEN("streams that ended in the middle of a message"),
     STREAMS_NOT_ACCEPTED("failed attempts to accept a stream"),
+    /** The {@linkplain Transport#call calls} that were started. */
     CALLS("calls started"),
     CALLS_FAILED("calls that failed"),
+    /** The internal errors while handling received data. */
     FAULTS("internal errors while handling received data");
 
     private final String description;

@@ -220,12 +220,15 @@ public final class KeyRing implements Keys, AutoCloseable {
 
     /** The result of an operation on the key ring. */
     public enum Outcome {
+        /** The key ring was changed as requested. */
         DONE,
         /** The key ring was already in the requested state, so nothing changed. */
         UNCHANGED,
+        /** The key is not in the ring. */
         UNKNOWN_KEY,
         /** The key is the primary key, which cannot be removed because outgoing messages are encrypted with it. */
         PRIMARY_KEY,
+        /** The ring already has {@value KeyRing#MAX_KEYS} keys. */
         FULL
     }
 

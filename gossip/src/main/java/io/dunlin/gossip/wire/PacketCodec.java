@@ -209,6 +209,11 @@ public final class PacketCodec {
 
     /** A callback that receives each message decoded from a packet. */
     public interface Sink {
+        /**
+         * Receives one message.
+         *
+         * @param by the key that decrypted the packet, or null if the packet was not encrypted
+         */
         void accept(Message message, KeyRing.@Nullable Key by);
     }
 

@@ -9,6 +9,7 @@ public final class ProtocolException extends Exception {
 
     private final Refused reason;
 
+    /** Creates an exception with the reason {@link Refused#MALFORMED}. */
     public ProtocolException(String message) {
         this(Refused.MALFORMED, message);
     }

@@ -11,7 +11,10 @@ import io.dunlin.vxlan.wire.Memory;
  * messages.
  */
 public interface Aead extends AutoCloseable {
+    /** The length of a nonce in bytes. */
     int NONCE_LENGTH = 12;
+
+    /** The length of an authentication tag in bytes. */
     int TAG_LENGTH = 16;
 
     /**

@@ -12,8 +12,15 @@ import java.util.function.Supplier;
 public final class AeadEngines {
     /** The result of checking whether an engine is available. */
     public sealed interface Probe {
+        /** The engine is available. */
         record Found(AeadEngine engine) implements Probe {}
 
+        /**
+         * An engine that cannot be used.
+         *
+         * @param engine the name of the engine
+         * @param why the human-readable reason
+         */
         record Missing(String engine, String why) implements Probe {}
     }
 

@@ -8,6 +8,8 @@ import java.util.Optional;
 /**
  * Stores a node's key ring in a file with mode 0600. Writes are atomic: after a crash, the file holds either the old
  * ring or the new one. This class cannot erase old keys that the file system, the disk or a backup retains.
+ *
+ * <p>Not thread-safe: all writes go through the same temporary file.
  */
 @SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 public final class KeyRingFile {

@@ -12,6 +12,8 @@ import java.util.random.RandomGenerator;
 /**
  * A cluster key in the {@link KeyRing}. It is never used to encrypt packets directly, but to derive the key for each
  * security association. The key is stored off-heap and wiped on close.
+ *
+ * <p>Thread-safe.
  */
 public final class RingKey implements AutoCloseable {
     static final int AES_128_LENGTH = 16;

@@ -398,6 +398,7 @@ public final class Rotation implements AutoCloseable {
         return arePeersSteady && !isNearlyExhausted() && authenticator.revision() == identityRevision;
     }
 
+    /** Returns this node's current cluster keys, which the rotation owns and wipes. */
     public KeyRing ring() {
         return ring;
     }
@@ -406,6 +407,7 @@ public final class Rotation implements AutoCloseable {
         return pairKeys;
     }
 
+    /** Returns the current snapshot of the security associations. */
     public AssociationTable table() {
         return table;
     }

@@ -17,11 +17,16 @@ import io.dunlin.vxlan.wire.Memory;
  * |                    Initialization Vector                      |
  * +-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+
  * }</pre>
+ *
+ * <p>The constants that are named after fields are byte offsets from the start of the header, and {@code at} is the
+ * offset of that start in the memory.
  */
 public final class EspHeader {
     public static final int SPI = 0;
     public static final int SEQUENCE = 4;
     public static final int IV = 8;
+
+    /** The header length in bytes, including the IV. */
     public static final int LENGTH = 16;
 
     private EspHeader() {}

@@ -8,7 +8,9 @@ import io.dunlin.vxlan.wire.Memory;
  * which is all that AES-GCM needs.
  */
 public final class EspTrailer {
+    /** The number of bytes to a multiple of which the plaintext is padded. */
     public static final int ALIGNMENT = 4;
+
     /** The trailer length without padding, in bytes. */
     public static final int MIN_LENGTH = 2;
     /** The trailer length with maximum padding, in bytes. */

@@ -18,6 +18,9 @@ import io.dunlin.vxlan.wire.Memory;
  * |                    ARCOUNT                    |
  * +--+--+--+--+--+--+--+--+--+--+--+--+--+--+--+--+
  * }</pre>
+ *
+ * <p>The constants that are named after fields are byte offsets from the start of the header, and {@code at} is the
+ * offset of that start in the memory.
  */
 public final class DnsHeader {
     public static final int ID = 0;
@@ -26,6 +29,8 @@ public final class DnsHeader {
     public static final int ANSWERS = 6;
     public static final int AUTHORITIES = 8;
     public static final int ADDITIONALS = 10;
+
+    /** The header length in bytes. */
     public static final int LENGTH = 12;
 
     /** The QR flag: the message is a response. */
@@ -75,22 +80,27 @@ public final class DnsHeader {
         return (flags(memory, at) & RESPONSE) != 0;
     }
 
+    /** Returns the {@linkplain Rcode response code}. */
     public static int rcode(Memory memory, int at) {
         return flags(memory, at) & RCODE;
     }
 
+    /** Returns the number of entries in the question section. */
     public static int questions(Memory memory, int at) {
         return memory.u16(at + QUESTIONS);
     }
 
+    /** Returns the number of entries in the answer section. */
     public static int answers(Memory memory, int at) {
         return memory.u16(at + ANSWERS);
     }
 
+    /** Returns the number of entries in the authority section. */
     public static int authorities(Memory memory, int at) {
         return memory.u16(at + AUTHORITIES);
     }
 
+    /** Returns the number of entries in the additional section. */
     public static int additionals(Memory memory, int at) {
         return memory.u16(at + ADDITIONALS);
     }

@@ -36,6 +36,7 @@ public record ZoneSpec(String network, List<Cidr> subnets, boolean isInternal, i
         }
     }
 
+    /** Returns the specification of a zone that is not internal, with no subnets and the default TTL. */
     public static ZoneSpec named(String network) {
         return new ZoneSpec(network, List.of(), false, DEFAULT_TTL_SECONDS);
     }

@@ -26,6 +26,7 @@ public final class NioPoller implements Poller {
         }
     }
 
+    /** Opens a selector, which {@link #close} releases. */
     public NioPoller() throws IOException {
         selector = Selector.open();
     }

@@ -47,6 +47,7 @@ public final class TrafficCount {
         }
     }
 
+    /** Returns the totals so far. The four counters are read one after another, not atomically. */
     public Traffic snapshot() {
         return new Traffic(sentPackets.get(), sentBytes.get(), receivedPackets.get(), receivedBytes.get());
     }

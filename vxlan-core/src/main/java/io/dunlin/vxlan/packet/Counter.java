@@ -5,6 +5,8 @@ package io.dunlin.vxlan.packet;
  * {@link DropReason}.
  *
  * <p>Only append new constants: the ordinal is the counter's index.
+ *
+ * <p>{@link #description()} says what each constant counts.
  */
 public enum Counter {
     DEVICE_RECEIVED_PACKETS("packets read from endpoint devices (a GSO packet counts as one)"),
@@ -19,11 +21,20 @@ public enum Counter {
     NEIGHBOUR_ANSWERED("ARP requests and neighbour solicitations answered"),
     ECHO_ANSWERED("echo requests answered by the gateway"),
     TOO_BIG_ANSWERED("packets answered with ICMP \"fragmentation needed\" or \"packet too big\""),
+    /** The datagrams produced by segmenting GSO packets from devices. */
     SEGMENTS_CUT("datagrams produced by segmenting GSO packets from devices"),
+    /** The underlay packets coalesced into GRO packets. */
     SEGMENTS_JOINED("underlay packets coalesced into GRO packets"),
+    /** The datagrams encrypted with ESP. */
     ESP_SEALED("datagrams encrypted with ESP"),
+    /** The ESP datagrams that were authenticated and decrypted. */
     ESP_OPENED("ESP datagrams authenticated and decrypted"),
+    /** The datagrams queued while waiting for a security association. */
     ESP_HELD_BACK("datagrams queued while waiting for a security association"),
+    /**
+     * The UDP DNS queries that the gateway answered from the network's own records. The other {@code NAMES} counters
+     * also concern DNS.
+     */
     NAMES_ANSWERED("UDP DNS queries that the gateway answered from the network's own records"),
     NAMES_OVER_TCP("DNS-over-TCP packets to the gateway address"),
     NAMES_ASKED_UPSTREAM("DNS queries for external names forwarded to upstream servers"),
@@ -41,8 +52,10 @@ public enum Counter {
     POLICY_AUDITED("packets that access rules in audit mode would have denied"),
     POLICY_FLOWS_EVICTED("flows opened by an endpoint with access rules that were evicted because its table was full"),
     MULTICAST_COPIES("copies made of multicast and broadcast packets, for local endpoints and for other nodes"),
+    /** The IGMP and MLD membership reports accepted from endpoints. */
     GROUP_REPORTS("IGMP and MLD membership reports accepted from endpoints"),
     SYNS_REDISPATCHED("TCP SYNs sent to another backend, because one refused them or did not answer"),
+    /** The TCP SYNs that could not be redispatched, because too many handshakes were in progress. */
     SYNS_UNTRACKED("TCP SYNs that could not be redispatched, because too many handshakes were in progress"),
     /**
      * The bytes of padding that a busy worker added, so that datagrams could share a send.

@@ -5,6 +5,8 @@ package io.dunlin.vxlan.packet;
  * one of these reasons.
  *
  * <p>Only append new constants: the ordinal is the counter's index.
+ *
+ * <p>{@link #description()} explains each constant.
  */
 public enum DropReason {
     // ---- the underlay datagram and its VXLAN header
@@ -17,8 +19,10 @@ public enum DropReason {
     // ---- the inner Ethernet frame
     ETHERNET_TRUNCATED("frame shorter than an Ethernet header"),
     VLAN_TAGGED("inner frame carries a VLAN tag (RFC 7348 section 6.1)"),
+    /** The inner frame is neither IPv4, IPv6 nor ARP. */
     ETHERTYPE("inner frame is neither IPv4, IPv6 nor ARP"),
     WRONG_MAC("inner destination MAC address does not match the endpoint"),
+    /** The packet is a multicast or broadcast in a network without the multicast option. */
     MULTICAST("multicast or broadcast in a network without the multicast option"),
 
     // ---- ARP and neighbour discovery
@@ -37,14 +41,17 @@ public enum DropReason {
     IP_FRAGMENT("fragment overlaps the transport header, extends past 65,535 bytes, or has an invalid size"),
     IPV6_EXTENSION("malformed IPv6 extension headers, or a type 0 routing header"),
     TRANSPORT_TRUNCATED("TCP, UDP or ICMP header is truncated"),
+    /** The source or destination address is invalid: loopback, unspecified, IPv4-mapped or multicast. */
     MARTIAN("invalid source or destination address: loopback, unspecified, IPv4-mapped or multicast"),
 
     // ---- forwarding
     SPOOFED_SOURCE("source address does not belong to the endpoint or VTEP that sent it"),
     UNKNOWN_DESTINATION("unknown destination: no endpoint in the network has that address"),
+    /** A packet to the gateway address uses an unsupported protocol or port. */
     GATEWAY("packet to the gateway address uses an unsupported protocol or port"),
     TOO_BIG("packet larger than the inner MTU"),
     TTL_EXPIRED("TTL or hop limit is zero"),
+    /** The destination of a packet from the underlay is not on this node. */
     HAIRPIN("packet from the underlay whose destination is not on this node"),
 
     // ---- output
@@ -57,6 +64,7 @@ public enum DropReason {
     UNDERLAY_REFUSED("the socket rejected the packet"),
 
     // ---- offloads
+    /** The device's GSO or checksum offload metadata is inconsistent with the packet. */
     OFFLOAD("the device's GSO or checksum offload metadata is inconsistent with the packet"),
 
     // ---- encryption
@@ -83,6 +91,7 @@ public enum DropReason {
             "outer header is marked Congestion Experienced, but the inner packet is not ECN-capable (RFC 6040 section 4.2)"),
 
     // ---- egress
+    /** An egress packet targets a forbidden address or port, or is not TCP, UDP or ICMP echo. */
     OUTSIDE_REFUSED("egress packet targets a forbidden address or port, or is not TCP, UDP or ICMP echo"),
 
     // ---- isolation
@@ -104,11 +113,13 @@ public enum DropReason {
     RELAY_RATE_LIMIT("the relay's rate limit is exceeded"),
 
     // ---- access rules
+    /** No access rule of the endpoint allows the packet. */
     DENIED("no access rule of the endpoint allows the packet"),
 
     // ---- multicast
     NO_GROUP_MEMBERS("no other endpoint is known to be a member of the multicast group"),
     MULTICAST_RATE_LIMIT("the sender exceeds its limit for multicast copies or for membership reports"),
+    /** An IGMP or MLD message is not a valid membership report of a local endpoint. */
     GROUP_MANAGEMENT("IGMP or MLD message that is not a valid membership report of a local endpoint"),
 
     // ---- redispatch

@@ -519,6 +519,7 @@ public final class PacketBatch implements AutoCloseable {
         return peerLow[index];
     }
 
+    /** Sets the high and low 64 bits of the peer's underlay address. */
     public void setPeer(int index, long high, long low) {
         peerHigh[index] = high;
         peerLow[index] = low;
@@ -529,6 +530,7 @@ public final class PacketBatch implements AutoCloseable {
         return peerPort[index];
     }
 
+    /** Sets the destination UDP port at the peer; 0 selects the socket's own port. */
     public void setPeerPort(int index, int port) {
         peerPort[index] = port;
     }
@@ -548,6 +550,7 @@ public final class PacketBatch implements AutoCloseable {
         return arrival[index] & ECN;
     }
 
+    /** Sets the two ECN bits of the outer IP header. {@code bits} must be from 0 to 3. */
     public void setEcn(int index, int bits) {
         arrival[index] = (byte) (arrival[index] & ~ECN | bits);
     }
@@ -623,6 +626,7 @@ public final class PacketBatch implements AutoCloseable {
         checksumAt[index] = at;
     }
 
+    /** Clears the mark of {@link #setChecksumPartial}. It does not compute the checksum. */
     public void setChecksumComplete(int index) {
         checksumFrom[index] = NONE;
     }

@@ -13,6 +13,9 @@ package io.dunlin.vxlan.wire;
  * +-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+
  * |  Sender MAC (6), sender IPv4 (4), target MAC (6), target IPv4 (4)
  * }</pre>
+ *
+ * <p>The constants that are named after fields are byte offsets from the start of the message, and {@code at} is the
+ * offset of that start in the memory.
  */
 public final class ArpMessage {
     public static final int OPERATION = 6;
@@ -20,6 +23,8 @@ public final class ArpMessage {
     public static final int SENDER_IPV4 = 14;
     public static final int TARGET_MAC = 18;
     public static final int TARGET_IPV4 = 24;
+
+    /** The message length in bytes. */
     public static final int LENGTH = 28;
 
     public static final int REQUEST = 1;
@@ -44,10 +49,12 @@ public final class ArpMessage {
         return memory.i32(at) == ETHERNET_IPV4 && memory.u16(at + 4) == LENGTHS_6_4;
     }
 
+    /** Returns the operation, such as {@link #REQUEST} or {@link #REPLY}. */
     public static int operation(Memory memory, int at) {
         return memory.u16(at + OPERATION);
     }
 
+    /** Returns the sender's MAC address in the low 48 bits. */
     public static long senderMac(Memory memory, int at) {
         return memory.u48(at + SENDER_MAC);
     }
@@ -60,6 +67,7 @@ public final class ArpMessage {
         return memory.i32(at + TARGET_IPV4);
     }
 
+    /** Writes a whole message for IPv4 over Ethernet. The MAC addresses are in the low 48 bits. */
     public static void write(
             Memory memory, int at, int operation, long senderMac, int senderIpv4, long targetMac, int targetIpv4) {
         memory.i32(at, ETHERNET_IPV4);

@@ -21,6 +21,9 @@ package io.dunlin.vxlan.wire;
  * |                 Required Min Echo RX Interval                 |
  * +-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+
  * }</pre>
+ *
+ * <p>The constants that are named after fields are byte offsets from the start of the header, and {@code at} is the
+ * offset of that start in the memory.
  */
 public final class BfdHeader {
     /**
@@ -29,8 +32,12 @@ public final class BfdHeader {
      */
     public static final int SEAMLESS_PORT = 7784;
 
+    /** The offset of the byte that holds the version and the diagnostic code. */
     public static final int VERSION_DIAGNOSTIC = 0;
+
+    /** The offset of the byte that holds the session state and the flags. */
     public static final int STATE_FLAGS = 1;
+
     public static final int DETECT_MULTIPLIER = 2;
     public static final int PACKET_LENGTH = 3;
     public static final int MY_DISCRIMINATOR = 4;

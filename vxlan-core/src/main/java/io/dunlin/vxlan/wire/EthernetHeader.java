@@ -16,11 +16,16 @@ package io.dunlin.vxlan.wire;
  * |           EtherType           |
  * +-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+
  * }</pre>
+ *
+ * <p>The constants that are named after fields are byte offsets from the start of the header, and {@code at} is the
+ * offset of that start in the memory.
  */
 public final class EthernetHeader {
     public static final int DESTINATION = 0;
     public static final int SOURCE = 6;
     public static final int TYPE = 12;
+
+    /** The header length in bytes. */
     public static final int LENGTH = 14;
 
     public static final int TYPE_IPV4 = 0x0800;
@@ -41,18 +46,22 @@ public final class EthernetHeader {
         return available >= LENGTH;
     }
 
+    /** Returns the destination MAC address in the low 48 bits. */
     public static long destination(Memory memory, int at) {
         return memory.u48(at + DESTINATION);
     }
 
+    /** Returns the source MAC address in the low 48 bits. */
     public static long source(Memory memory, int at) {
         return memory.u48(at + SOURCE);
     }
 
+    /** Returns the EtherType, such as {@link #TYPE_IPV4}. */
     public static int type(Memory memory, int at) {
         return memory.u16(at + TYPE);
     }
 
+    /** Returns whether an EtherType is that of an 802.1Q or 802.1ad VLAN tag. */
     public static boolean isVlan(int type) {
         return type == TYPE_VLAN || type == TYPE_SERVICE_VLAN;
     }

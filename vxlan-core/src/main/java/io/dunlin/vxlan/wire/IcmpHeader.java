@@ -12,12 +12,19 @@ package io.dunlin.vxlan.wire;
  * |     by type: identifier and sequence number, or an MTU        |
  * +-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+
  * }</pre>
+ *
+ * <p>The constants that are named after fields are byte offsets from the start of the header, and {@code at} is the
+ * offset of that start in the memory.
  */
 public final class IcmpHeader {
     public static final int TYPE = 0;
     public static final int CODE = 1;
     public static final int CHECKSUM = 2;
+
+    /** The offset of the last four bytes of the header, whose meaning depends on the type. */
     public static final int REST = 4;
+
+    /** The header length in bytes. */
     public static final int LENGTH = 8;
 
     public static final int ECHO_REPLY = 0;

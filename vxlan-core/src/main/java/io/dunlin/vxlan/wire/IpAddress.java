@@ -23,6 +23,7 @@ public record IpAddress(long high, long low) implements Comparable<IpAddress> {
     /** The IPv4-mapped prefix ({@code ::ffff:0:0/96}), as it appears in the low 64 bits of an address. */
     public static final long IPV4_PREFIX = 0x0000_ffff_0000_0000L;
 
+    /** Returns the IPv4 address whose first octet is the most significant byte of {@code bits}. */
     public static IpAddress ofIpv4(int bits) {
         return new IpAddress(0, IPV4_PREFIX | Integer.toUnsignedLong(bits));
     }
@@ -68,6 +69,7 @@ public record IpAddress(long high, long low) implements Comparable<IpAddress> {
         return new IllegalArgumentException("not an IP address: \"" + text + "\" (like 10.0.0.2 or fd00::2)");
     }
 
+    /** Returns whether the address with these high and low 64 bits is an IPv4 address, without allocating. */
     public static boolean isIpv4(long high, long low) {
         return high == 0 && (low & 0xffff_ffff_0000_0000L) == IPV4_PREFIX;
     }

@@ -19,13 +19,21 @@ package io.dunlin.vxlan.wire;
  * +-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+
  * |                            Options …                          |
  * }</pre>
+ *
+ * <p>The constants that are named after fields are byte offsets from the start of the header, and {@code at} is the
+ * offset of that start in the memory.
  */
 public final class Ipv4Header {
+    /** The offset of the byte that holds the version and the Internet Header Length (IHL). */
     public static final int VERSION_IHL = 0;
+
     public static final int TRAFFIC_CLASS = 1;
     public static final int TOTAL_LENGTH = 2;
     public static final int IDENTIFICATION = 4;
+
+    /** The offset of the 16 bits that hold the flags and the fragment offset. */
     public static final int FRAGMENT = 6;
+
     public static final int TTL = 8;
     public static final int PROTOCOL = 9;
     public static final int CHECKSUM = 10;
@@ -56,6 +64,7 @@ public final class Ipv4Header {
         return (memory.u8(at) & 15) << 2;
     }
 
+    /** Returns the length of the packet in bytes, including the header. */
     public static int totalLength(Memory memory, int at) {
         return memory.u16(at + TOTAL_LENGTH);
     }
@@ -78,6 +87,7 @@ public final class Ipv4Header {
         return memory.u8(at + TTL);
     }
 
+    /** Returns the payload's {@linkplain IpProtocol protocol number}. */
     public static int protocol(Memory memory, int at) {
         return memory.u8(at + PROTOCOL);
     }

@@ -27,6 +27,7 @@ public final class Ipv6Extension {
         return available >= LENGTH;
     }
 
+    /** Returns whether the type is one of the four that this class has constants for. */
     public static boolean isExtension(int nextHeader) {
         return nextHeader == HOP_BY_HOP
                 || nextHeader == ROUTING

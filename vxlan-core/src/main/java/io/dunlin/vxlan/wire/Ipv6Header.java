@@ -15,14 +15,23 @@ package io.dunlin.vxlan.wire;
  * |                  Destination Address (16 bytes)               |
  * +-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+
  * }</pre>
+ *
+ * <p>The constants that are named after fields are byte offsets from the start of the header, and {@code at} is the
+ * offset of that start in the memory.
+ *
+ * <p>An address is passed as its high and low 64 bits, as in {@link IpAddress}.
  */
 public final class Ipv6Header {
+    /** The offset of the 32 bits that hold the version, the traffic class and the flow label. */
     public static final int VERSION_CLASS_LABEL = 0;
+
     public static final int PAYLOAD_LENGTH = 4;
     public static final int NEXT_HEADER = 6;
     public static final int HOP_LIMIT = 7;
     public static final int SOURCE = 8;
     public static final int DESTINATION = 24;
+
+    /** The header length in bytes. */
     public static final int LENGTH = 40;
 
     private Ipv6Header() {}
@@ -35,10 +44,12 @@ public final class Ipv6Header {
         return available >= LENGTH;
     }
 
+    /** Returns the number of bytes after this header, including extension headers. */
     public static int payloadLength(Memory memory, int at) {
         return memory.u16(at + PAYLOAD_LENGTH);
     }
 
+    /** Returns the type of the next header: an {@link IpProtocol} or an {@link Ipv6Extension}. */
     public static int nextHeader(Memory memory, int at) {
         return memory.u8(at + NEXT_HEADER);
     }

@@ -77,6 +77,7 @@ public final class Memory {
         return new Memory(segment, segment.asByteBuffer(), false);
     }
 
+    /** Returns the underlying segment, which shares its bytes with this object. */
     public MemorySegment segment() {
         return segment;
     }
@@ -158,22 +159,27 @@ public final class Memory {
         return getShort(at) & 0xffff;
     }
 
+    /** Writes the low 16 bits of the value in host byte order. */
     public void hostU16(int at, int value) {
         putShort(at, (short) value);
     }
 
+    /** Reads a 32-bit value in host byte order. */
     public int hostI32(int at) {
         return getInt(at);
     }
 
+    /** Writes a 32-bit value in host byte order. */
     public void hostI32(int at, int value) {
         putInt(at, value);
     }
 
+    /** Reads a 64-bit value in host byte order. */
     public long hostI64(int at) {
         return getLong(at);
     }
 
+    /** Writes a 64-bit value in host byte order. */
     public void hostI64(int at, long value) {
         putLong(at, value);
     }

@@ -12,6 +12,9 @@ package io.dunlin.vxlan.wire;
  * |                    Target Address (16 bytes)                  |
  * |   Option: type, length in units of 8, link-layer address …    |
  * }</pre>
+ *
+ * <p>The constants that are named after fields are byte offsets from the start of the message, and {@code at} is the
+ * offset of that start in the memory.
  */
 public final class NeighbourMessage {
     public static final int TARGET = 8;
@@ -37,10 +40,12 @@ public final class NeighbourMessage {
         return available >= LENGTH;
     }
 
+    /** Returns the high 64 bits of the target address. */
     public static long targetHigh(Memory memory, int at) {
         return memory.i64(at + TARGET);
     }
 
+    /** Returns the low 64 bits of the target address. */
     public static long targetLow(Memory memory, int at) {
         return memory.i64(at + TARGET + 8);
     }

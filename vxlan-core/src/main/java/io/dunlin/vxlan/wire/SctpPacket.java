@@ -89,10 +89,12 @@ public final class SctpPacket {
         return (int) crc.getValue();
     }
 
+    /** Returns the source port of the packet that starts at the buffer's position. */
     public static int sourcePort(ByteBuffer packet) {
         return Short.toUnsignedInt(packet.getShort(packet.position() + SOURCE_PORT));
     }
 
+    /** Returns the destination port of the packet that starts at the buffer's position. */
     public static int destinationPort(ByteBuffer packet) {
         return Short.toUnsignedInt(packet.getShort(packet.position() + DESTINATION_PORT));
     }

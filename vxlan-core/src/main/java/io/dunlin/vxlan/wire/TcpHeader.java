@@ -21,6 +21,9 @@ package io.dunlin.vxlan.wire;
  * +-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+
  * |                           Options …                           |
  * }</pre>
+ *
+ * <p>The constants that are named after fields are byte offsets from the start of the header, and {@code at} is the
+ * offset of that start in the memory.
  */
 public final class TcpHeader {
     public static final int SOURCE_PORT = 0;
@@ -72,6 +75,7 @@ public final class TcpHeader {
         return memory.u8(at + DATA_OFFSET) >>> 4 << 2;
     }
 
+    /** Returns the control bits, which are a combination of constants such as {@link #FLAG_SYN}. */
     public static int flags(Memory memory, int at) {
         return memory.u8(at + FLAGS);
     }
@@ -80,10 +84,12 @@ public final class TcpHeader {
         memory.u8(at + FLAGS, flags);
     }
 
+    /** Returns the acknowledgment number, which is unsigned and wraps around. */
     public static int acknowledgment(Memory memory, int at) {
         return memory.i32(at + ACKNOWLEDGMENT);
     }
 
+    /** Returns the sequence number, which is unsigned and wraps around. */
     public static int sequence(Memory memory, int at) {
         return memory.i32(at + SEQUENCE);
     }

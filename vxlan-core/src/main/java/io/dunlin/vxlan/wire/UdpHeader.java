@@ -12,12 +12,17 @@ package io.dunlin.vxlan.wire;
  * |            Length             |            Checksum           |
  * +-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+
  * }</pre>
+ *
+ * <p>The constants that are named after fields are byte offsets from the start of the header, and {@code at} is the
+ * offset of that start in the memory.
  */
 public final class UdpHeader {
     public static final int SOURCE_PORT = 0;
     public static final int DESTINATION_PORT = 2;
     public static final int DATAGRAM_LENGTH = 4;
     public static final int CHECKSUM = 6;
+
+    /** The header length in bytes. */
     public static final int LENGTH = 8;
 
     private UdpHeader() {}
@@ -65,6 +70,7 @@ public final class UdpHeader {
         return memory.u16(at + DATAGRAM_LENGTH);
     }
 
+    /** Sets the length field, which counts the header and the payload. */
     public static void setDatagramLength(Memory memory, int at, int bytes) {
         memory.u16(at + DATAGRAM_LENGTH, bytes);
     }

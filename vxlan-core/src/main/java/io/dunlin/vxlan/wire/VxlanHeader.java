@@ -12,6 +12,9 @@ package io.dunlin.vxlan.wire;
  * |                VXLAN Network Identifier (VNI) |   Reserved    |
  * +-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+-+
  * }</pre>
+ *
+ * <p>The constants that are named after fields are byte offsets from the start of the header, and {@code at} is the
+ * offset of that start in the memory.
  */
 public final class VxlanHeader {
     /** The default UDP destination port (RFC 7348 section 8.2). */
@@ -19,6 +22,8 @@ public final class VxlanHeader {
 
     public static final int FLAGS = 0;
     public static final int VNI = 4;
+
+    /** The header length in bytes. */
     public static final int LENGTH = 8;
 
     /** The I flag: the VNI is valid. */

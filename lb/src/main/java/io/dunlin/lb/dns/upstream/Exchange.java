@@ -16,6 +16,7 @@ public interface Exchange {
 
     /** A connection to one upstream server, used for a single DNS query. Not thread-safe. */
     interface Conversation extends AutoCloseable {
+        /** Sends one DNS message. On a stream, the implementation adds the length prefix. */
         void send(byte[] message) throws IOException;
 
         /**

@@ -69,6 +69,12 @@ public record UpstreamConfig(
         return new UpstreamConfig(servers, timeout, rounds, maxInFlight, maxPerAsker);
     }
 
+    /**
+     * Returns a copy with other limits on concurrent queries.
+     *
+     * @param most the maximum for all clients together
+     * @param perAsker the maximum for each client
+     */
     public UpstreamConfig inFlight(int most, int perAsker) {
         return new UpstreamConfig(servers, timeout, rounds, most, perAsker);
     }
