@@ -13,6 +13,9 @@
  * length before the bytes are present. Invalid input yields a {@link io.dunlin.gossip.wire.Refused} reason, either
  * directly or in a {@link io.dunlin.gossip.wire.ProtocolException}. docs/adr/0014 explains why the codec is implemented
  * here, and where it is stricter than memberlist.
+ *
+ * <p><b>This package is low-level.</b> It is for programs that encode messages themselves. Others need only {@link
+ * io.dunlin.gossip.wire.Bytes} and {@link io.dunlin.gossip.wire.KeyRing}.
  */
 @NullMarked
 package io.dunlin.gossip.wire;

@@ -1,4 +1,8 @@
-/** Wire formats of ESP (RFC 4303, 4106). */
+/**
+ * Wire formats of ESP (RFC 4303, 4106).
+ *
+ * <p><b>This package is low-level.</b> It is for programs that read or write ESP packets themselves.
+ */
 @NullMarked
 package io.dunlin.ipsec.wire;
 

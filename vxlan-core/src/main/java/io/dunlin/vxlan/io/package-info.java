@@ -1,4 +1,8 @@
-/** Batch-oriented device and socket interfaces, and their portable implementations. */
+/**
+ * Batch-oriented device and socket interfaces, and their portable implementations.
+ *
+ * <p><b>This package is low-level.</b> It is for programs that supply or read packets themselves.
+ */
 @NullMarked
 package io.dunlin.vxlan.io;
 

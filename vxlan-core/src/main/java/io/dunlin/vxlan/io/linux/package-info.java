@@ -4,6 +4,8 @@
  * whether they are possible.
  *
  * <p>Within the package, a system call wrapper returns its result, or the negated {@code errno} on failure.
+ *
+ * <p><b>This package is low-level.</b> It is for programs that manage Linux devices and namespaces themselves.
  */
 @NullMarked
 package io.dunlin.vxlan.io.linux;
