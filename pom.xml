@@ -802,8 +802,8 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.12.0</version>
             <configuration>
-              <!-- Comments may refer to private classes, and self-explanatory parameters need no tag. -->
-              <doclint>all,-missing,-reference</doclint>
+              <!-- Self-explanatory members and parameters need no comment. -->
+              <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>
               <notimestamp>true</notimestamp>
               <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>

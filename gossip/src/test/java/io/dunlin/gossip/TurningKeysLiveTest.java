@@ -69,7 +69,9 @@ class TurningKeysLiveTest {
             talk(go, a, b, "while one has key " + turn);
             b.gossip().rotateKeys(keys);
             talk(go, a, b, "while both have key " + turn);
-            for (int i = 0; a.gossip().encryptedWithNewestKey() == 0 || b.gossip().encryptedWithNewestKey() == 0; i++) {
+            for (int i = 0;
+                    a.gossip().encryptedWithNewestKey() == 0 || b.gossip().encryptedWithNewestKey() == 0;
+                    i++) {
                 talk(go, a, b, "until key " + turn + " is used, " + i);
             }
         }
