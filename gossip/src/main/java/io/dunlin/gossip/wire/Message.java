@@ -17,9 +17,8 @@ public sealed interface Message {
      * can be routed back. Null fields are not sent.
      */
     record Source(
-
-            /** The source of a probe that carries neither an address nor a name. */
             @Nullable InetSocketAddress address, @Nullable String node) {
+        /** The source of a probe that carries neither an address nor a name. */
         public static final Source UNKNOWN = new Source(null, null);
     }
 
