@@ -21,61 +21,53 @@ public final class NodeOptions {
     private static final long SHARED_HEAP = -1;
 
     /** The defaults: no advertised address, the default gateway rules, and a drain timeout of 5 seconds. */
-    public static final NodeOptions DEFAULT = new NodeOptions(
-            null,
-            GatewayRules.DEFAULT,
-            Duration.ofSeconds(5),
-            OWN_HEAP,
-            PortPolicy.AUTO,
-            RelayOptions.DEFAULT,
-            LinkOptions.DEFAULT,
-            null,
-            false,
-            Duration.ofSeconds(15),
-            "",
-            50);
+    public static final NodeOptions DEFAULT = new NodeOptions(new Values());
 
-    private final @Nullable IpAddress advertise;
-    private final GatewayRules gateway;
-    private final Duration drainTimeout;
+    /** Never changed once it is stored here, so this final field publishes it safely. */
+    private final Values values;
 
-    /** The TCP buffer memory limit in bytes, or {@link #OWN_HEAP} or {@link #SHARED_HEAP} for a default. */
-    private final long bufferLimit;
+    private static final class Values {
+        @Nullable
+        IpAddress advertise;
 
-    private final PortPolicy ports;
-    private final RelayOptions relay;
-    private final LinkOptions links;
-    private final @Nullable Path policyFile;
-    private final boolean isSelfAssigning;
-    private final Duration gracePeriod;
-    private final String clusterName;
-    private final int paddingPercent;
+        GatewayRules gateway = GatewayRules.DEFAULT;
+        Duration drainTimeout = Duration.ofSeconds(5);
 
-    private NodeOptions(
-            @Nullable IpAddress advertise,
-            GatewayRules gateway,
-            Duration drainTimeout,
-            long bufferLimit,
-            PortPolicy ports,
-            RelayOptions relay,
-            LinkOptions links,
-            @Nullable Path policyFile,
-            boolean isSelfAssigning,
-            Duration gracePeriod,
-            String clusterName,
-            int paddingPercent) {
-        this.paddingPercent = paddingPercent;
-        this.clusterName = clusterName;
-        this.gracePeriod = gracePeriod;
-        this.isSelfAssigning = isSelfAssigning;
-        this.policyFile = policyFile;
-        this.ports = ports;
-        this.relay = relay;
-        this.links = links;
-        this.advertise = advertise;
-        this.gateway = gateway;
-        this.drainTimeout = drainTimeout;
-        this.bufferLimit = bufferLimit;
+        /** The TCP buffer memory limit in bytes, or {@link #OWN_HEAP} or {@link #SHARED_HEAP} for a default. */
+        long bufferLimit = OWN_HEAP;
+
+        PortPolicy ports = PortPolicy.AUTO;
+        RelayOptions relay = RelayOptions.DEFAULT;
+        LinkOptions links = LinkOptions.DEFAULT;
+
+        @Nullable
+        Path policyFile;
+
+        boolean isSelfAssigning;
+        Duration gracePeriod = Duration.ofSeconds(15);
+        String clusterName = "";
+        int paddingPercent = 50;
+
+        Values() {}
+
+        Values(Values other) {
+            advertise = other.advertise;
+            gateway = other.gateway;
+            drainTimeout = other.drainTimeout;
+            bufferLimit = other.bufferLimit;
+            ports = other.ports;
+            relay = other.relay;
+            links = other.links;
+            policyFile = other.policyFile;
+            isSelfAssigning = other.isSelfAssigning;
+            gracePeriod = other.gracePeriod;
+            clusterName = other.clusterName;
+            paddingPercent = other.paddingPercent;
+        }
+    }
+
+    private NodeOptions(Values values) {
+        this.values = values;
     }
 
     /**
@@ -83,24 +75,14 @@ public final class NodeOptions {
      * {@linkplain EndpointOptions#gateway() egress gateway}.
      */
     public NodeOptions gateway(GatewayRules rules) {
-        return new NodeOptions(
-                advertise,
-                Objects.requireNonNull(rules, "rules"),
-                drainTimeout,
-                bufferLimit,
-                ports,
-                relay,
-                links,
-                policyFile,
-                isSelfAssigning,
-                gracePeriod,
-                clusterName,
-                paddingPercent);
+        var next = new Values(values);
+        next.gateway = Objects.requireNonNull(rules, "rules");
+        return new NodeOptions(next);
     }
 
     /** Returns the egress rules of the node's gateways. */
     public GatewayRules gateway() {
-        return gateway;
+        return values.gateway;
     }
 
     /**
@@ -116,19 +98,9 @@ public final class NodeOptions {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException("drain timeout must not be negative: " + timeout);
         }
-        return new NodeOptions(
-                advertise,
-                gateway,
-                timeout,
-                bufferLimit,
-                ports,
-                relay,
-                links,
-                policyFile,
-                isSelfAssigning,
-                gracePeriod,
-                clusterName,
-                paddingPercent);
+        var next = new Values(values);
+        next.drainTimeout = timeout;
+        return new NodeOptions(next);
     }
 
     /**
@@ -136,7 +108,7 @@ public final class NodeOptions {
      * data.
      */
     public Duration drainTimeout() {
-        return drainTimeout;
+        return values.drainTimeout;
     }
 
     /**
@@ -156,23 +128,13 @@ public final class NodeOptions {
      * 1/16 of it, or 8 MiB if that is more. This option has no effect if {@link #bufferLimit(long)} is set.
      */
     public NodeOptions sharedHeap() {
-        return bufferLimit == OWN_HEAP ? withBufferLimit(SHARED_HEAP) : this;
+        return values.bufferLimit == OWN_HEAP ? withBufferLimit(SHARED_HEAP) : this;
     }
 
     private NodeOptions withBufferLimit(long limit) {
-        return new NodeOptions(
-                advertise,
-                gateway,
-                drainTimeout,
-                limit,
-                ports,
-                relay,
-                links,
-                policyFile,
-                isSelfAssigning,
-                gracePeriod,
-                clusterName,
-                paddingPercent);
+        var next = new Values(values);
+        next.bufferLimit = limit;
+        return new NodeOptions(next);
     }
 
     /**
@@ -181,24 +143,14 @@ public final class NodeOptions {
      * networks that it creates have no owner. This option has no effect in a swarm.
      */
     public NodeOptions selfAssigning() {
-        return new NodeOptions(
-                advertise,
-                gateway,
-                drainTimeout,
-                bufferLimit,
-                ports,
-                relay,
-                links,
-                policyFile,
-                true,
-                gracePeriod,
-                clusterName,
-                paddingPercent);
+        var next = new Values(values);
+        next.isSelfAssigning = true;
+        return new NodeOptions(next);
     }
 
     /** Returns whether the node is {@linkplain #selfAssigning independent} of its networks' owners. */
     public boolean isSelfAssigning() {
-        return isSelfAssigning;
+        return values.isSelfAssigning;
     }
 
     /**
@@ -212,24 +164,14 @@ public final class NodeOptions {
         if (period.isNegative() || period.compareTo(Duration.ofHours(1)) > 0) {
             throw new IllegalArgumentException("invalid grace period " + period + ": expected 0 to 1 hour");
         }
-        return new NodeOptions(
-                advertise,
-                gateway,
-                drainTimeout,
-                bufferLimit,
-                ports,
-                relay,
-                links,
-                policyFile,
-                isSelfAssigning,
-                period,
-                clusterName,
-                paddingPercent);
+        var next = new Values(values);
+        next.gracePeriod = period;
+        return new NodeOptions(next);
     }
 
     /** Returns how long load-balanced connections to a failed node stay open. */
     public Duration gracePeriod() {
-        return gracePeriod;
+        return values.gracePeriod;
     }
 
     /**
@@ -241,24 +183,14 @@ public final class NodeOptions {
      */
     public NodeOptions clusterName(String name) {
         LegalName.check("cluster", name);
-        return new NodeOptions(
-                advertise,
-                gateway,
-                drainTimeout,
-                bufferLimit,
-                ports,
-                relay,
-                links,
-                policyFile,
-                isSelfAssigning,
-                gracePeriod,
-                name.toLowerCase(Locale.ROOT),
-                paddingPercent);
+        var next = new Values(values);
+        next.clusterName = name.toLowerCase(Locale.ROOT);
+        return new NodeOptions(next);
     }
 
     /** Returns the name of the node's cluster, if it has been given one. */
     public Optional<String> clusterName() {
-        return clusterName.isEmpty() ? Optional.empty() : Optional.of(clusterName);
+        return values.clusterName.isEmpty() ? Optional.empty() : Optional.of(values.clusterName);
     }
 
     /**
@@ -275,19 +207,9 @@ public final class NodeOptions {
         if (percent < 0 || percent > 100) {
             throw new IllegalArgumentException("invalid padding of " + percent + " percent: expected 0 to 100");
         }
-        return new NodeOptions(
-                advertise,
-                gateway,
-                drainTimeout,
-                bufferLimit,
-                ports,
-                relay,
-                links,
-                policyFile,
-                isSelfAssigning,
-                gracePeriod,
-                clusterName,
-                percent);
+        var next = new Values(values);
+        next.paddingPercent = percent;
+        return new NodeOptions(next);
     }
 
     /**
@@ -296,73 +218,43 @@ public final class NodeOptions {
      * @since 0.7.0
      */
     public int padding() {
-        return paddingPercent;
+        return values.paddingPercent;
     }
 
     /** Sets whether the node may listen on free ports. The default is {@link PortPolicy#AUTO}. */
     public NodeOptions ports(PortPolicy policy) {
-        return new NodeOptions(
-                advertise,
-                gateway,
-                drainTimeout,
-                bufferLimit,
-                Objects.requireNonNull(policy),
-                relay,
-                links,
-                policyFile,
-                isSelfAssigning,
-                gracePeriod,
-                clusterName,
-                paddingPercent);
+        var next = new Values(values);
+        next.ports = Objects.requireNonNull(policy);
+        return new NodeOptions(next);
     }
 
     /** Returns whether the node may listen on free ports. */
     public PortPolicy ports() {
-        return ports;
+        return values.ports;
     }
 
     /** Sets the limits on the traffic that the node relays between other members. */
     public NodeOptions relay(RelayOptions limits) {
-        return new NodeOptions(
-                advertise,
-                gateway,
-                drainTimeout,
-                bufferLimit,
-                ports,
-                Objects.requireNonNull(limits),
-                links,
-                policyFile,
-                isSelfAssigning,
-                gracePeriod,
-                clusterName,
-                paddingPercent);
+        var next = new Values(values);
+        next.relay = Objects.requireNonNull(limits);
+        return new NodeOptions(next);
     }
 
     /** Returns the limits on the traffic that the node relays between other members. */
     public RelayOptions relay() {
-        return relay;
+        return values.relay;
     }
 
     /** Sets the TLS port and the proxy for the TCP links of nodes that cannot be dialed. */
     public NodeOptions links(LinkOptions settings) {
-        return new NodeOptions(
-                advertise,
-                gateway,
-                drainTimeout,
-                bufferLimit,
-                ports,
-                relay,
-                Objects.requireNonNull(settings),
-                policyFile,
-                isSelfAssigning,
-                gracePeriod,
-                clusterName,
-                paddingPercent);
+        var next = new Values(values);
+        next.links = Objects.requireNonNull(settings);
+        return new NodeOptions(next);
     }
 
     /** Returns the settings for TCP links. */
     public LinkOptions links() {
-        return links;
+        return values.links;
     }
 
     /**
@@ -375,31 +267,21 @@ public final class NodeOptions {
      * @param file a file that no other node uses
      */
     public NodeOptions policyFile(Path file) {
-        return new NodeOptions(
-                advertise,
-                gateway,
-                drainTimeout,
-                bufferLimit,
-                ports,
-                relay,
-                links,
-                Objects.requireNonNull(file),
-                isSelfAssigning,
-                gracePeriod,
-                clusterName,
-                paddingPercent);
+        var next = new Values(values);
+        next.policyFile = Objects.requireNonNull(file);
+        return new NodeOptions(next);
     }
 
     /** Returns the file in which the node stores access policies, or empty if it stores none. */
     public Optional<Path> policyFile() {
-        return Optional.ofNullable(policyFile);
+        return Optional.ofNullable(values.policyFile);
     }
 
     BufferBudget newBufferBudget() {
-        if (bufferLimit == SHARED_HEAP) {
+        if (values.bufferLimit == SHARED_HEAP) {
             return BufferBudget.ofSharedHeap(Runtime.getRuntime().maxMemory());
         }
-        return bufferLimit == OWN_HEAP ? BufferBudget.ofHeap() : new BufferBudget(bufferLimit);
+        return values.bufferLimit == OWN_HEAP ? BufferBudget.ofHeap() : new BufferBudget(values.bufferLimit);
     }
 
     /**
@@ -413,19 +295,9 @@ public final class NodeOptions {
             throw new IllegalArgumentException("cannot advertise " + parsed
                     + " as the data-path address: expected the unicast address of one host");
         }
-        return new NodeOptions(
-                parsed,
-                gateway,
-                drainTimeout,
-                bufferLimit,
-                ports,
-                relay,
-                links,
-                policyFile,
-                isSelfAssigning,
-                gracePeriod,
-                clusterName,
-                paddingPercent);
+        var next = new Values(values);
+        next.advertise = parsed;
+        return new NodeOptions(next);
     }
 
     /**
@@ -446,14 +318,14 @@ public final class NodeOptions {
         if (dataPath == null) {
             return null;
         }
-        if (advertise == null) {
+        if (values.advertise == null) {
             return withGossip(dataPath, config.gossip());
         }
-        if (dataPath.isIpv4() != advertise.isIpv4()) {
+        if (dataPath.isIpv4() != values.advertise.isIpv4()) {
             throw new IllegalArgumentException("node \"" + config.name() + "\": the data path is on " + dataPath
-                    + " but is advertised as " + advertise + ": both addresses must have the same IP version");
+                    + " but is advertised as " + values.advertise + ": both addresses must have the same IP version");
         }
-        return advertise;
+        return values.advertise;
     }
 
     private static IpAddress withGossip(IpAddress dataPath, @Nullable GossipConfig gossip) {
@@ -473,49 +345,52 @@ public final class NodeOptions {
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof NodeOptions that
-                && Objects.equals(advertise, that.advertise)
-                && gateway.equals(that.gateway)
-                && drainTimeout.equals(that.drainTimeout)
-                && bufferLimit == that.bufferLimit
-                && gracePeriod.equals(that.gracePeriod)
-                && clusterName.equals(that.clusterName)
-                && paddingPercent == that.paddingPercent
-                && ports == that.ports
-                && isSelfAssigning == that.isSelfAssigning
-                && relay.equals(that.relay)
-                && links.equals(that.links)
-                && Objects.equals(policyFile, that.policyFile);
+                && Objects.equals(values.advertise, that.values.advertise)
+                && values.gateway.equals(that.values.gateway)
+                && values.drainTimeout.equals(that.values.drainTimeout)
+                && values.bufferLimit == that.values.bufferLimit
+                && values.gracePeriod.equals(that.values.gracePeriod)
+                && values.clusterName.equals(that.values.clusterName)
+                && values.paddingPercent == that.values.paddingPercent
+                && values.ports == that.values.ports
+                && values.isSelfAssigning == that.values.isSelfAssigning
+                && values.relay.equals(that.values.relay)
+                && values.links.equals(that.values.links)
+                && Objects.equals(values.policyFile, that.values.policyFile);
     }
 
     @Override
     public int hashCode() {
         return Objects.hash(
-                advertise,
-                gateway,
-                drainTimeout,
-                bufferLimit,
-                ports,
-                relay,
-                links,
-                policyFile,
-                isSelfAssigning,
-                gracePeriod,
-                clusterName,
-                paddingPercent);
+                values.advertise,
+                values.gateway,
+                values.drainTimeout,
+                values.bufferLimit,
+                values.ports,
+                values.relay,
+                values.links,
+                values.policyFile,
+                values.isSelfAssigning,
+                values.gracePeriod,
+                values.clusterName,
+                values.paddingPercent);
     }
 
     @Override
     public String toString() {
-        return "advertise " + (advertise == null ? "none" : advertise) + ", gateway " + gateway + ", drain timeout "
-                + drainTimeout + (bufferLimit > 0 ? ", buffer limit " + bufferLimit : "")
-                + (bufferLimit == SHARED_HEAP ? ", shared heap" : "")
-                + (ports == PortPolicy.AUTO ? "" : ", ports " + ports)
-                + (relay.equals(RelayOptions.DEFAULT) ? "" : ", relay " + relay)
-                + (links.equals(LinkOptions.DEFAULT) ? "" : ", links: " + links)
-                + (policyFile == null ? "" : ", policy file " + policyFile)
-                + (gracePeriod.equals(DEFAULT.gracePeriod) ? "" : ", grace period " + gracePeriod)
-                + (clusterName.isEmpty() ? "" : ", cluster " + clusterName)
-                + (paddingPercent == DEFAULT.paddingPercent ? "" : ", padding " + paddingPercent + " %")
-                + (isSelfAssigning ? ", self-assigning" : "");
+        return "advertise " + (values.advertise == null ? "none" : values.advertise) + ", gateway " + values.gateway
+                + ", drain timeout "
+                + values.drainTimeout + (values.bufferLimit > 0 ? ", buffer limit " + values.bufferLimit : "")
+                + (values.bufferLimit == SHARED_HEAP ? ", shared heap" : "")
+                + (values.ports == PortPolicy.AUTO ? "" : ", ports " + values.ports)
+                + (values.relay.equals(RelayOptions.DEFAULT) ? "" : ", relay " + values.relay)
+                + (values.links.equals(LinkOptions.DEFAULT) ? "" : ", links: " + values.links)
+                + (values.policyFile == null ? "" : ", policy file " + values.policyFile)
+                + (values.gracePeriod.equals(DEFAULT.values.gracePeriod) ? "" : ", grace period " + values.gracePeriod)
+                + (values.clusterName.isEmpty() ? "" : ", cluster " + values.clusterName)
+                + (values.paddingPercent == DEFAULT.values.paddingPercent
+                        ? ""
+                        : ", padding " + values.paddingPercent + " %")
+                + (values.isSelfAssigning ? ", self-assigning" : "");
     }
 }
