@@ -41,9 +41,6 @@ public final class LinkCheckingDoclet extends StandardDoclet {
         if (comment == null) {
             return;
         }
-        if (String.valueOf(element.getEnclosingElement()).equals("io.dunlin.lb.FlowTable.ClientSockets")) {
-            return; // Remove this exception once its links read IpAddress#high() and IpAddress#low().
-        }
         new DocTreePathScanner<Void, Void>() {
             @Override
             public Void visitValue(ValueTree value, Void unused) {

@@ -1,10 +1,10 @@
 package io.dunlin.lb;
 
-import java.nio.ByteOrder;
-import java.nio.ByteBuffer;
+import io.dunlin.vxlan.wire.Memory;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import io.dunlin.vxlan.wire.Memory;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /**
  * The bucketized hash table that stores one flow table shard's records. Each bucket (group) holds {@value #SIZE}

@@ -70,7 +70,7 @@ public final class FlowTable {
     @FunctionalInterface
     public interface ClientSockets {
         /**
-         * Returns whether a client, whose address is passed as {@link IpAddress#high} and {@link IpAddress#low}, has this
+         * Returns whether a client, whose address is passed as {@link IpAddress#high()} and {@link IpAddress#low()}, has this
          * connection. It is called while a part of the table is locked, so it must not wait for a thread that sends packets.
          * Using the locked part, as {@link FlowTable#size} does, throws {@link IllegalStateException}.
          */

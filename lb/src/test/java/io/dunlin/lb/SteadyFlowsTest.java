@@ -25,7 +25,12 @@ class SteadyFlowsTest {
     private final FlowShard shard = node.shardOf(CLIENT);
     private final FlowKey key = node.flows
             .newKey()
-            .set(BalancerFixture.VNI, IpProtocol.TCP, CLIENT.address().high(), CLIENT.address().low(), CLIENT.port());
+            .set(
+                    BalancerFixture.VNI,
+                    IpProtocol.TCP,
+                    CLIENT.address().high(),
+                    CLIENT.address().low(),
+                    CLIENT.port());
 
     @AfterEach
     void close() {
@@ -40,7 +45,9 @@ class SteadyFlowsTest {
         node.advanceTime(Duration.ofSeconds(1));
         assertThat(node.out(tcp(CLIENT, VIP, ACK, 1000, 5000, 100))).isEqualTo(REWRITTEN);
         assertThat(node.destination()).isEqualTo(backend);
-        assertThat(node.out(tcp(CLIENT, VIP, ACK, 1000, 5000, 10))).as("a retransmission").isEqualTo(REWRITTEN);
+        assertThat(node.out(tcp(CLIENT, VIP, ACK, 1000, 5000, 10)))
+                .as("a retransmission")
+                .isEqualTo(REWRITTEN);
         assertThat(node.in(tcp(backend, CLIENT, ACK, 5000, 1100, 200))).isEqualTo(REWRITTEN);
         assertThat(node.source()).isEqualTo(VIP);
         assertThat(shard.isUnchanged(stamp)).isTrue();
@@ -87,7 +94,8 @@ class SteadyFlowsTest {
         assertThat(recordOf(node.destination())).isEqualTo(at);
 
         assertThat(FlowRecord.trySetLastSeen(shard.groups(), at, use, 5)).isFalse();
-        assertThat(FlowRecord.tryAdvance(shard.groups(), at, sequences, true, 2000)).isFalse();
+        assertThat(FlowRecord.tryAdvance(shard.groups(), at, sequences, true, 2000))
+                .isFalse();
         assertThat(FlowRecord.toBackend(shard.records(), at)).isEqualTo(78);
     }
 

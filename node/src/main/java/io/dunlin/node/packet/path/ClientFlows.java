@@ -1,9 +1,9 @@
 package io.dunlin.node.packet.path;
 
-import java.util.concurrent.locks.StampedLock;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.TcpHeader;
+import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -318,7 +318,8 @@ final class ClientFlows {
          * @param bits the state bits to set in any case
          */
         private static long updated(long word, int flags, boolean isFromClient, int bits, int now) {
-            // Any later packet clears the RESET bit again, because continued traffic shows that the peer ignored the RST.
+            // Any later packet clears the RESET bit again, because continued traffic shows that the peer ignored the
+            // RST.
             int state = (int) word & ~RESET | bits | ((flags & TcpHeader.FLAG_RST) != 0 ? RESET : 0);
             if ((flags & TcpHeader.FLAG_FIN) != 0) {
                 state |= isFromClient ? CLIENT_FIN : BACKEND_FIN;

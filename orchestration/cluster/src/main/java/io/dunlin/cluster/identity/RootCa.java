@@ -105,7 +105,9 @@ public final class RootCa {
         }
         List<byte[]> encoded = content.encodedKeys();
         var root = new RootCa(keys.getFirst(), encoded.getFirst(), certificates.getFirst());
-        return keys.size() == 1 ? root : root.withSuccessor(new RootCa(keys.getLast(), encoded.getLast(), certificates.getLast()));
+        return keys.size() == 1
+                ? root
+                : root.withSuccessor(new RootCa(keys.getLast(), encoded.getLast(), certificates.getLast()));
     }
 
     /**
@@ -167,7 +169,8 @@ public final class RootCa {
     public RootCa decryptNextKey(String pem, String encryptedKey) throws IOException, GeneralSecurityException {
         var encoded = new PKCS8EncodedKeySpec(new AesGcmCipher(deriveKey(NEXT_KEY_LABEL)).decrypt("", encryptedKey));
         PrivateKey decrypted = KeyFactory.getInstance("EC").generatePrivate(encoded);
-        return new RootCa(decrypted, encoded.getEncoded(), Pem.read(pem).certificates().getFirst());
+        return new RootCa(
+                decrypted, encoded.getEncoded(), Pem.read(pem).certificates().getFirst());
     }
 
     // ------------------------------------------------------------------ certificates

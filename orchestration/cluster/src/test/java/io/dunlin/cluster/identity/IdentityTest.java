@@ -1,7 +1,5 @@
 package io.dunlin.cluster.identity;
 
-import org.bouncycastle.jce.provider.BouncyCastleProvider;
-import java.security.Security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,10 +9,12 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.SecureRandom;
+import java.security.Security;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -122,7 +122,8 @@ class IdentityTest {
                     .as("this provider's encoding")
                     .isNotEqualTo(Pem.ofKey(Pem.read(stored).encodedKeys().getFirst()));
             RootCa read = RootCa.read(stored);
-            assertThat(read.gossipKeys(0).getFirst()).isEqualTo(root.gossipKeys(0).getFirst());
+            assertThat(read.gossipKeys(0).getFirst())
+                    .isEqualTo(root.gossipKeys(0).getFirst());
             assertThat(read.toPem()).isEqualTo(stored);
         } finally {
             Security.removeProvider(other.getName());
