@@ -256,7 +256,10 @@ class ServiceNodesTest {
             }
             assertThatThrownBy(() -> onTwo.service(ServiceSpec.named("web")))
                     .hasMessage("network \"backend\": service \"web\" is already being created");
-            assertThatThrownBy(() -> outcome.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
+            maker.interrupt(); // It would otherwise wait until this node has become the owner.
+            assertThatThrownBy(() -> outcome.get(30, TimeUnit.SECONDS))
+                    .cause()
+                    .hasMessage("interrupted while waiting for an address for service \"web\"");
             assertThat(onTwo.service(ServiceSpec.named("web")).vips()).isEqualTo(heard.vips());
         }
     }
