@@ -123,7 +123,7 @@ final class FlowShard {
         return true;
     }
 
-    /** Begins a read without the lock. Whatever is then read may be inconsistent until {@link #isUnchanged} confirms it. */
+    /** Begins a read without the lock. The values read may be inconsistent until {@link #isUnchanged} confirms them. */
     long stamp() {
         return stamp & ~1;
     }
