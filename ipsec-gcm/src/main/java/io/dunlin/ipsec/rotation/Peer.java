@@ -81,6 +81,9 @@ final class Peer {
     private boolean isUrgent;
     private boolean isPolled;
 
+    /** Whether {@link #checkForRollback} is waiting for the peer's status. */
+    private boolean isChecking;
+
     /** The newest key whose ESP sequence numbers this node may have used before a rollback, or null. */
     @Nullable
     private KeyId lastSuspectKey;
@@ -234,6 +237,7 @@ final class Peer {
             acknowledged = Math.max(acknowledged, Math.min(status.seen(), sequence));
             offers = status.offers();
             sendingKey = status.sendsBy();
+            finishCheck();
         }
         return true;
     }
@@ -412,6 +416,23 @@ final class Peer {
         isUrgent = true;
     }
 
+    /**
+     * Asks which sequence number the peer has seen, and after its answer sends it a new one, which a later check can find.
+     * In the other order, a restored node would repeat the number, and the peer's answer would look right.
+     */
+    void checkForRollback() {
+        isChecking = true;
+        isUrgent = true;
+    }
+
+    private void finishCheck() {
+        if (isChecking && acknowledged >= sequence) {
+            acknowledged = ++sequence; // The peer already has this state, so the message needs no acknowledgment.
+            isUrgent = true;
+        }
+        isChecking = false;
+    }
+
     /** Schedules a status message that the peer must acknowledge, even if the advertised state has not changed. */
     void requestAck() {
         sequence++;
@@ -452,9 +473,9 @@ final class Peer {
                 || owesAck() && nowNanos - sentNanos >= Math.max(backoffNanos, retryDelay(transmissions, retryNanos));
     }
 
-    /** Returns whether the peer has yet to acknowledge the latest status message. */
+    /** Returns whether the peer has yet to acknowledge the latest status message, or to answer a check. */
     boolean owesAck() {
-        return acknowledged < sequence;
+        return isChecking || acknowledged < sequence;
     }
 
     /** Returns whether both nodes have agreed on the given key, and no message is pending in either direction. */
@@ -462,7 +483,7 @@ final class Peer {
         return canSend()
                 && !isUrgent
                 && !wantsRotation
-                && acknowledged >= sequence
+                && !owesAck()
                 && inbox.peek() == null
                 && Objects.equals(newest, key);
     }
@@ -481,7 +502,7 @@ final class Peer {
         sentNanos = nowNanos;
         transmissions = isUrgent ? 1 : transmissions + 1;
         isUrgent = false;
-        boolean needsAnswer = isPolled || acknowledged < sequence;
+        boolean needsAnswer = isPolled || owesAck();
         isPolled = false;
         return new Status(
                 ownBoot,

@@ -129,7 +129,7 @@ final class StatusExchange {
     void pollRandomPeer(RandomGenerator random, long nowNanos) {
         if (nowNanos - lastPollNanos >= config.grace().toNanos()) {
             lastPollNanos = nowNanos;
-            peers.random(random).ifPresent(Peer::requestAck);
+            peers.random(random).ifPresent(Peer::checkForRollback);
         }
     }
 

@@ -176,6 +176,21 @@ class RotationTest {
         assertThat(cluster.nodes.values()).noneMatch(each -> each.rotation.isSetBack());
     }
 
+    /** The restored node repeats the poll. With a new number, it would look like the one that the peer has seen. */
+    @Test
+    void aRestoreIsDetectedAfterASinglePoll() {
+        cluster.start("a");
+        cluster.start("b");
+        cluster.advance(TestCluster.CONFIG.grace().multipliedBy(3).minusSeconds(2));
+        int moment = cluster.node("b").moment();
+        cluster.advance(Duration.ofSeconds(4)); // A longer gap would look like a pause to the restored node.
+
+        TestCluster.TestNode back = cluster.restoreSnapshot("b", moment);
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(back.rotation.isSetBack()).isTrue();
+    }
+
     @Test
     void aPeerForgottenByOnlyOneSideIsReachableAfterItReturns() {
         startThreeConvergedNodes();
