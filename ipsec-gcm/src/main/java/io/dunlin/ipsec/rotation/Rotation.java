@@ -544,6 +544,7 @@ public final class Rotation implements AutoCloseable {
         boolean wasPaused = isStarted && nowNanos - tickedNanos > config.pause().toNanos();
         if (wasPaused) {
             peers.forEach(Peer::requireConfirmation);
+            schedule.onPause(nowNanos - tickedNanos);
             areAdvertisementsStale = true;
         }
         if (wasPaused || !isStarted) {

@@ -68,6 +68,15 @@ final class RotationSchedule {
         return nowNanos - takeoverNanos >= 0;
     }
 
+    /** Extends the waits for peers by the time for which this node was paused, because it could not hear them. */
+    void onPause(long pausedNanos) {
+        neededAt.replaceAll((_, since) -> since + pausedNanos);
+        unusedSince.replaceAll((_, since) -> since + pausedNanos);
+        if (pendingSince != null) {
+            pendingSince += pausedNanos;
+        }
+    }
+
     /** Returns the key that should become the current one, or null if there is none. */
     @Nullable
     KeyId nextCurrent(KeyRing ring, long nowNanos) {

@@ -172,6 +172,19 @@ class KeyLifecycleTest {
     }
 
     @Test
+    void aNodeThatWasPausedKeepsTheKeyOfALaggingPeer() {
+        var node = new ScriptedNode(ringOf(K1, K2), "b", "c");
+        node.agree("b", K1, K2);
+        node.agree("c", K2);
+        node.run(GRACE);
+
+        node.nowNanos += RotationSchedule.PATIENCE * GRACE;
+        node.run(2 * GRACE);
+
+        assertThat(node.lastStatus("b").offers()).extracting(Offer::key).containsExactly(K1, K2);
+    }
+
+    @Test
     void onlyTheKeyWithWhichAFailedPeerStillSendsIsKept() {
         var node = new ScriptedNode(ringOf(K1, K2, K3), "b");
         node.agree("b", K2);

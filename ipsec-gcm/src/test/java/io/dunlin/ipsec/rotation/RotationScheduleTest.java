@@ -67,6 +67,25 @@ class RotationScheduleTest {
     }
 
     @Test
+    void aPauseExtendsTheWaitForAPromotion() {
+        assertThat(schedule.nextCurrent(pending, START)).isNull();
+        schedule.onPause(GRACE);
+
+        assertThat(schedule.nextCurrent(pending, OVERDUE + GRACE - 1)).isNull();
+        assertThat(schedule.nextCurrent(pending, OVERDUE + GRACE)).isEqualTo(K2);
+    }
+
+    @Test
+    void aPauseExtendsTheGracePeriod() {
+        report("b", K2);
+        assertThat(schedule.expired(promoted, START)).isEmpty();
+        schedule.onPause(GRACE);
+
+        assertThat(schedule.expired(promoted, START + 2 * GRACE - 1)).isEmpty();
+        assertThat(schedule.expired(promoted, START + 2 * GRACE)).containsExactly(K1);
+    }
+
+    @Test
     void noStepIsTakenWithoutHalfOfThePeers() {
         report("c", K1);
         for (long now : new long[] {START, OVERDUE, OVERDUE + GRACE}) {

@@ -1,14 +1,17 @@
 package io.dunlin.ipsec.rotation;
 
+import io.dunlin.ipsec.Spi;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,11 @@ final class SimulatedNode implements Outlet {
 
     /** For each SPI, the incarnation of this node that issued it. */
     final Map<Integer, Long> startOfSpi = new HashMap<>();
+
+    /** For each SPI that this node no longer accepts, the peers that it had just considered failed when it stopped. */
+    private final Map<Integer, BitSet> failedAtRetirement = new HashMap<>();
+
+    private Set<Spi> acceptedSpis = Set.of();
 
     final boolean[] couldSend;
     int side;
@@ -220,6 +228,14 @@ final class SimulatedNode implements Outlet {
     public void publish(AssociationTable table) {
         traffic.take(table);
         table.inbound().keySet().forEach(spi -> startOfSpi.putIfAbsent(spi.value(), boots));
+        var failed = new BitSet();
+        for (int peer = 0; peer < failedAt.length; peer++) {
+            failed.set(peer, world.now() - failedAt[peer] < RotationSimulation.NOTICE);
+        }
+        acceptedSpis.stream()
+                .filter(spi -> !table.inbound().containsKey(spi))
+                .forEach(spi -> failedAtRetirement.put(spi.value(), failed));
+        acceptedSpis = Set.copyOf(table.inbound().keySet());
     }
 
     // ---- packets
@@ -242,7 +258,7 @@ final class SimulatedNode implements Outlet {
         byte[] packet = traffic.seal(to.name, number).orElse(NOTHING);
         if (packet.length == 0) {
             world.held++;
-            if (couldSend[to.index] && !isSilenceExcused(to)) {
+            if (couldSend[to.index] && !isSilenceExcused(to, world.now())) {
                 world.fault(name + " can no longer send to " + to.name + "\n  " + this + "\n  " + to);
             }
             return;
@@ -289,20 +305,25 @@ final class SimulatedNode implements Outlet {
 
     /**
      * Returns whether a loss is acceptable: the sender has restarted since, did not yet know that the receiver had
-     * restarted, or one node considered the other failed at the time.
+     * restarted, or one node considered the other failed at the time. A receiver also retires keys without waiting for a
+     * failed sender, which keeps using them until the two have exchanged statuses.
      */
     private boolean isLossExcused(SimulatedNode to, byte[] packet, long sent, long ownBoots) {
-        Long start = to.startOfSpi.get(ByteBuffer.wrap(packet).getInt());
+        int spi = ByteBuffer.wrap(packet).getInt();
+        Long start = to.startOfSpi.get(spi);
+        boolean wasLeftBehind =
+                to.failedAtRetirement.getOrDefault(spi, new BitSet()).get(index);
         return boots != ownBoots
                 || start == null
                 || start != to.boots
                 || sent - failedAt[to.index] < RotationSimulation.NOTICE
-                || sent - to.failedAt[index] < RotationSimulation.NOTICE;
+                || sent - to.failedAt[index] < RotationSimulation.NOTICE
+                || (wasLeftBehind && isSilenceExcused(to, sent));
     }
 
     /** Returns whether a recent fault may have kept the two nodes from exchanging statuses. */
-    private boolean isSilenceExcused(SimulatedNode to) {
-        long lately = world.now() - RotationSimulation.RECOVERY;
+    private boolean isSilenceExcused(SimulatedNode to, long time) {
+        long lately = time - RotationSimulation.RECOVERY;
         return to.rotation == null
                 || Math.max(begunAt, to.begunAt) > lately
                 || Math.max(failedAt[to.index], to.failedAt[index]) > lately
