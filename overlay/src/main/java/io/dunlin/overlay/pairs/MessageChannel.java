@@ -1,6 +1,7 @@
 package io.dunlin.overlay.pairs;
 
 import io.dunlin.gossip.links.protocol.Handshake;
+import io.dunlin.gossip.links.protocol.KeyProofs;
 import io.dunlin.gossip.links.protocol.SessionCipher;
 import java.io.EOFException;
 import java.io.IOException;
@@ -20,6 +21,7 @@ final class MessageChannel {
     private final SocketChannel channel;
     private final SessionCipher sending;
     private final SessionCipher receiving;
+    private final KeyProofs proofs;
     private final ByteBuffer length = ByteBuffer.allocate(Character.BYTES);
     private @Nullable ByteBuffer frame;
     private @Nullable Runnable onNextMessage;
@@ -28,6 +30,13 @@ final class MessageChannel {
         this.channel = channel;
         this.sending = keys.sending();
         this.receiving = keys.receiving();
+        this.proofs = keys.proofs();
+    }
+
+    /** Returns whether this end no longer has the key that the peer has proven in the handshake. */
+    synchronized boolean isKeyRemoved() {
+        var _ = proofs.refresh(); // The next handshake proves the new keys, so they need not be sent.
+        return !proofs.hasCommonKey();
     }
 
     SocketChannel channel() {

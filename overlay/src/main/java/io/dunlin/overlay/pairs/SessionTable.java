@@ -34,7 +34,10 @@ final class SessionTable {
 
     private static final Duration LINGER = Duration.ofSeconds(5);
 
-    /** How long a session admits new connections. A caller that has lost its key or its access cannot renew it. */
+    /**
+     * How long a session admits new connections, and how long it can outlast the key of its handshake. A caller that has lost
+     * its key or its access cannot renew it.
+     */
     static final Duration ADMISSION = Duration.ofMinutes(5);
 
     /** The age at which a session has missed its renewals. A peer that the platform no longer lists is then given up. */
@@ -168,14 +171,24 @@ final class SessionTable {
         }
     }
 
-    /** Removes the sessions of failed handshakes and of peers that are proven gone, and wipes the keys that have lingered. */
+    /** Removes the sessions that have failed, or whose peer or key is gone, and wipes the keys that have lingered. */
     synchronized void tick(Predicate<IpAddress> isUnlisted) {
         long now = nanoClock.getAsLong();
         for (List<Session> sessions : List.copyOf(peers.values())) {
             Session newest = sessions.getLast();
             boolean isGone = newest.isOlderThan(SILENCE, now)
                     && isUnlisted.test(newest.peer().address());
-            sessions.stream().filter(session -> isGone || !session.isOpen()).forEach(this::remove);
+            for (Session session : sessions) {
+                if (isGone || !session.isOpen()) {
+                    remove(session);
+                } else if (session.isOlderThan(ADMISSION, now)
+                        && session.messages().isKeyRemoved()) {
+                    LOG.warn(
+                            "closing a session with {}, whose key has been removed",
+                            session.peer().address());
+                    remove(session);
+                }
+            }
         }
         List<Session> expired = closed.entrySet().stream()
                 .filter(entry -> now - entry.getValue() > LINGER.toNanos())

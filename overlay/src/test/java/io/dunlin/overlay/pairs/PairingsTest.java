@@ -43,19 +43,29 @@ class PairingsTest {
     private final List<Closeable> open = new ArrayList<>();
     private final RecordingDataPath clientPath = new RecordingDataPath();
     private final RecordingDataPath serverPath = new RecordingDataPath();
-    private final Pairings client = start(CLIENT, "client", 1, clientPath);
+    private final KeyRing clientKeys = KeyRing.of(secret(1));
+    private final KeyRing serverKeys = KeyRing.of(secret(1));
+    private final Pairings client = start(CLIENT, "client", clientKeys, clientPath);
     private volatile boolean isUnlisted;
 
     PairingsTest() throws IOException {}
 
     private Pairings start(IpAddress address, String name, int key, DataPath path) throws IOException {
+        return start(address, name, KeyRing.of(secret(key)), path);
+    }
+
+    private static byte[] secret(int key) {
         var secret = new byte[32];
         Arrays.fill(secret, (byte) key);
+        return secret;
+    }
+
+    private Pairings start(IpAddress address, String name, KeyRing keys, DataPath path) throws IOException {
         var pairings = new Pairings(
                 Pairings.listen(new InetSocketAddress(address.toInetAddress(), PORT)),
                 path,
                 new Workload(name + "-id", name, "shop", Map.of("tier", "back")),
-                KeyRing.of(secret),
+                keys,
                 _ -> isUnlisted,
                 clock::get,
                 supervisor);
@@ -66,7 +76,7 @@ class PairingsTest {
 
     private Pairings startServer() throws IOException {
         serverPath.ports = Set.of(80);
-        return start(SERVER, "server", 1, serverPath);
+        return start(SERVER, "server", serverKeys, serverPath);
     }
 
     private Answer ask(int port) {
@@ -216,6 +226,59 @@ class PairingsTest {
         isUnlisted = true;
         server.tick();
         assertThat(serverPath.removed).containsExactly(CLIENT);
+    }
+
+    @Test
+    void aCallerWhoseKeyWasRemovedLosesItsConnectionsWithItsAdmission() throws IOException {
+        Pairings server = startServer();
+        var _ = ask(80);
+
+        replaceKey(serverKeys);
+        advance(SessionTable.ADMISSION.minusSeconds(1));
+        server.tick();
+        assertThat(serverPath.removed).isEmpty();
+
+        advance(Duration.ofSeconds(1));
+        server.tick();
+        assertThat(serverPath.removed).containsExactly(CLIENT);
+    }
+
+    @Test
+    void aCallerLeavesAServerWhoseKeyWasRemoved() throws IOException {
+        var _ = startServer();
+        var _ = ask(80);
+        clientPath.isCalling = true;
+
+        replaceKey(clientKeys);
+        advance(SessionTable.ADMISSION);
+        client.tick();
+
+        assertThat(clientPath.removed).containsExactly(SERVER);
+    }
+
+    @Test
+    void aRenewalWithTheNewKeyKeepsTheConnections() throws Exception {
+        Pairings server = startServer();
+        var _ = ask(80);
+        String first = sendingKey(serverPath);
+        replaceKey(clientKeys);
+        replaceKey(serverKeys);
+        advance(Destination.RENEWAL);
+        client.tick();
+        Await.await(() -> server.sessionsWith(CLIENT) == 1 && !first.equals(sendingKey(serverPath)));
+
+        advance(SessionTable.ADMISSION);
+        server.tick();
+
+        assertThat(server.peers()).containsOnlyKeys(CLIENT);
+        assertThat(serverPath.removed).isEmpty();
+    }
+
+    private static void replaceKey(KeyRing keys) {
+        var _ = keys.install(secret(2));
+        var _ = keys.use(secret(2));
+        var _ = keys.remove(secret(1));
+        assertThat(keys.keys()).hasSize(1);
     }
 
     @Test
