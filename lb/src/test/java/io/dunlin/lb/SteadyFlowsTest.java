@@ -11,10 +11,14 @@ import static io.dunlin.lb.TestPackets.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.lb.TestPackets.AddressPort;
+import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -72,6 +76,37 @@ class SteadyFlowsTest {
         assertThat(node.destination()).isEqualTo(backend);
         assertThat(node.in(tcp(backend, CLIENT, ACK))).isEqualTo(PASSED);
         assertThat(stamps()).isEqualTo(before);
+    }
+
+    /** A service's bitmap of healthy backends covers only 64. */
+    @Test
+    void theFlowsOfEveryBackendOfALargeServiceTakeNoLock() {
+        List<Backend> many = IntStream.range(0, 70)
+                .mapToObj(n -> Backend.of("many." + n, "node-01", IpAddress.parse("10.0.1." + (n + 1))))
+                .toList();
+        node.change(service -> service.backends(many));
+        var reached = new HashSet<AddressPort>();
+        for (int n = 0; n < many.size(); n++) {
+            var client = new AddressPort(CLIENT.address(), CLIENT.port() + n);
+            AddressPort backend = node.connect(client);
+            reached.add(backend);
+            long before = stamps();
+
+            assertThat(node.out(tcp(client, VIP, ACK, 1000, 5000, 100))).isEqualTo(REWRITTEN);
+            assertThat(node.in(tcp(backend, client, ACK, 5000, 1100, 200))).isEqualTo(REWRITTEN);
+            assertThat(stamps()).as("%s", backend).isEqualTo(before);
+        }
+        assertThat(reached).hasSameSizeAs(many);
+    }
+
+    @Test
+    void aFlowOfAnUnhealthyBackendIsNotForwarded() {
+        var _ = node.connect(CLIENT);
+
+        node.change(service -> service.backends(
+                service.backends().stream().map(Backend::unhealthy).toList()));
+
+        assertThat(node.out(tcp(CLIENT, VIP, ACK, 1000, 5000, 100))).isNotEqualTo(REWRITTEN);
     }
 
     @Test
