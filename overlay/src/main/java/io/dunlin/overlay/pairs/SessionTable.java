@@ -184,7 +184,9 @@ final class SessionTable {
                 } else if (session.isOlderThan(ADMISSION, now)
                         && session.messages().isKeyRemoved()) {
                     LOG.warn(
-                            "closing a session with {}, whose key has been removed",
+                            "closing a session with {} ({}), because its key has been removed, which can reset"
+                                    + " connections: give both pods the same Secret",
+                            session.peer().workload().name(),
                             session.peer().address());
                     remove(session);
                 }

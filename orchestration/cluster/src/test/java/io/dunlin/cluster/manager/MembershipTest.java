@@ -121,6 +121,21 @@ class MembershipTest {
         assertThat(directory.resolve("host")).isEmptyDirectory();
     }
 
+    @Test
+    void halfOfFourManagersDemoteTheOthersIfTheyIncludeTheLeader() throws Exception {
+        Membership second = join("second", 2, Role.MANAGER);
+        Membership third = join("third", 3, Role.MANAGER);
+        Membership fourth = join("fourth", 4, Role.MANAGER);
+        await(() -> voting(second) == 4 && voting(fourth) == 4);
+        third.close();
+        fourth.close();
+
+        change(new Command.SetRole(third.node(), Role.WORKER));
+        change(new Command.SetRole(fourth.node(), Role.WORKER));
+
+        await(() -> voting(second) == 2);
+    }
+
     /** The other two managers are lost permanently. */
     @Test
     void aSurvivorForcesANewCluster() throws Exception {
