@@ -197,6 +197,7 @@ class ServicesNamespaceTest {
                     for i in range(15):
                         s = socket.socket(family, socket.SOCK_DGRAM)
                         s.settimeout(5)
+                        s.bind(("", 20000 + i))  # A random port may repeat, and would find its earlier flow.
                         s.connect((vip, 53))
                         s.send(b"who")
                         print(s.recv(99).decode())
