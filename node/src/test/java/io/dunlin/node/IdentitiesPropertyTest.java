@@ -173,7 +173,7 @@ class IdentitiesPropertyTest {
 
         void publish() {
             identities.publish(peers);
-            routes = routes.with(peers::writeRoutes);
+            routes = peers.writeRoutes(routes);
         }
 
         @Nullable

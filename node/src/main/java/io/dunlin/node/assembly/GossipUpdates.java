@@ -16,13 +16,19 @@ import io.dunlin.node.state.records.GroupRecord;
 import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.services.KnownServices;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Applies what other nodes announce, each batch as one change. Thread-safe. */
+/**
+ * Applies what other nodes announce, each batch as one change. Thread-safe.
+ *
+ * <p>A batch that runs out of memory is applied again from its start. Every step on its way must therefore be idempotent, and
+ * must keep its record of what is left to do until that is done. {@code HeapShortageTest} checks this.
+ */
 record GossipUpdates(
         NodeLock lock,
         ShutdownSequence shutdown,
@@ -35,21 +41,33 @@ record GossipUpdates(
     void learn(List<ClusterMember.Update> batch) {
         synchronized (lock) {
             try (var _ = lock.change()) {
-                if (!shutdown.isClosed()) {
-                    networks.all().forEach(network -> network.policies().learn());
-                    batch.forEach(this::learn);
-                    traversal.publishPeers();
-                    GossipedPeers known = peers; // The checker cannot see that the callback runs at once.
-                    groups.publish(known::vtepOf);
-                    for (AttachedNetwork network : networks.all()) {
-                        network.services().adoptOlderDefinitions();
-                        network.services().resolveConflicts();
-                        network.endpoints().resolveConflicts();
+                try {
+                    if (!shutdown.isClosed()) {
+                        apply(batch);
                     }
-                    peers.membershipLog().flush();
+                } catch (RuntimeException | Error e) {
+                    if (Supervisor.isOutOfMemory(e)) {
+                        lock.deferPublication(); // A service that is being replaced would vanish, and lose its flows.
+                    }
+                    throw e;
                 }
             }
         }
+    }
+
+    @GuardedBy("lock")
+    private void apply(List<ClusterMember.Update> batch) {
+        networks.all().forEach(network -> network.policies().learn());
+        batch.forEach(this::learn);
+        traversal.publishPeers();
+        GossipedPeers known = peers; // The checker cannot see that the callback runs at once.
+        groups.publish(known::vtepOf);
+        for (AttachedNetwork network : networks.all()) {
+            network.services().adoptOlderDefinitions();
+            network.services().resolveConflicts();
+            network.endpoints().resolveConflicts();
+        }
+        peers.membershipLog().flush();
     }
 
     @GuardedBy("lock")

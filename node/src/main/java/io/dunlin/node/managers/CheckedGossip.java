@@ -23,7 +23,6 @@ public final class CheckedGossip {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
 
     private final Managers managers;
-    private final Consumer<List<Update>> node;
     private final Consumer<Allocations> onAllocations;
     private final BiConsumer<String, String> onRejected;
     private final LongSupplier nanoClock;
@@ -45,12 +44,11 @@ public final class CheckedGossip {
             LongSupplier nanoClock,
             ErrorLog errors) {
         this.managers = managers;
-        this.node = node;
         this.onAllocations = onAllocations;
         this.onRejected = onRejected;
         this.nanoClock = nanoClock;
         Allocations stored = managers.allocations();
-        this.filter = new AllocationFilter(self, stored, new NodeRecordSigner(managers.authenticator()));
+        this.filter = new AllocationFilter(self, stored, new NodeRecordSigner(managers.authenticator()), node);
         onAllocations.accept(stored);
         this.unwatch = managers.watchAllocations(() -> {
             isUpdated.set(true);
@@ -84,21 +82,17 @@ public final class CheckedGossip {
     /** Filters a batch of gossip updates, and delivers the accepted updates to the node. */
     public synchronized void learn(List<Update> batch) {
         boolean hadUnreported = filter.hasUnreported();
-        List<Update> accepted = filter.filter(batch, nanoClock.getAsLong());
-        if (!hadUnreported && filter.hasUnreported()) {
-            wakeup.set();
+        try {
+            filter.filter(batch, nanoClock.getAsLong());
+        } finally {
+            if (!hadUnreported && filter.hasUnreported()) {
+                wakeup.set();
+            }
         }
-        deliver(accepted);
     }
 
     private synchronized boolean hasUnreported() {
         return filter.hasUnreported();
-    }
-
-    private void deliver(List<Update> changes) {
-        if (!changes.isEmpty()) {
-            node.accept(changes);
-        }
     }
 
     private boolean step() throws InterruptedException {
@@ -114,7 +108,7 @@ public final class CheckedGossip {
         if (isApplying) {
             Allocations latest = managers.allocations();
             onAllocations.accept(latest);
-            deliver(filter.update(latest, nanoClock.getAsLong()));
+            filter.update(latest, nanoClock.getAsLong());
             isApplying = false;
         }
         filter.report(nanoClock.getAsLong(), onRejected);

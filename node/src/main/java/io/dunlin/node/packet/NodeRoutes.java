@@ -66,8 +66,8 @@ public final class NodeRoutes {
         List<IpAddress> gossiped = addresses.stream()
                 .filter(address -> peers.isRoutedByGossip(vni, address))
                 .toList();
-        table.setRelease(table.getPlain().with(edit -> gossiped.forEach(address -> edit.removeRoute(vni, address))));
         peers.released(vni, gossiped);
+        table.setRelease(table.getPlain().with(edit -> gossiped.forEach(address -> edit.removeRoute(vni, address))));
         hasSuspended = true;
         workers.awaitBatches();
     }
@@ -78,19 +78,19 @@ public final class NodeRoutes {
     public void publish() {
         services.settleHolders();
         if (hasSuspended) {
-            hasSuspended = false;
             services.publishPending();
             workers.awaitBatches();
+            hasSuspended = false;
         }
         peers.vteps().publish(standIns::replace);
         identities.publish(peers); // before the routes, so that no packet arrives from an endpoint without identity
         if (pending.isEmpty() && !peers.hasChanges()) {
             return;
         }
-        table.setRelease(table.getPlain().with(edit -> {
-            pending.forEach(each -> each.accept(edit));
-            peers.writeRoutes(edit);
-        }));
+        ForwardingTable edited = pending.isEmpty()
+                ? table.getPlain()
+                : table.getPlain().with(edit -> pending.forEach(each -> each.accept(edit)));
+        table.setRelease(peers.writeRoutes(edited));
         pending.clear();
         workers.onRoutesChanged();
     }

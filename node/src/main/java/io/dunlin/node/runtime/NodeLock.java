@@ -34,8 +34,14 @@ public final class NodeLock {
     private final LongSupplier nanoClock;
     private final Runnable publish;
 
+    /** Allocated in advance, because after a change that has begun but cannot end, the node would publish no other. */
+    private final Change change = this::endChange;
+
     @GuardedBy("this")
     private int changeDepth;
+
+    @GuardedBy("this")
+    private boolean isDeferred;
 
     /**
      * The threads to unpark at the next change. {@code Object.wait} would pin a carrier on Java 21, and a latch loses its
@@ -68,12 +74,20 @@ public final class NodeLock {
     @GuardedBy("this")
     public Change change() {
         changeDepth++;
-        return this::endChange;
+        return change;
+    }
+
+    /** Lets the current modification end without publishing it, because it is half done and will be repeated. */
+    @GuardedBy("this")
+    public void deferPublication() {
+        isDeferred = true;
     }
 
     private synchronized void endChange() {
         changeDepth--;
-        if (changeDepth == 0) {
+        if (isDeferred) {
+            isDeferred = false;
+        } else if (changeDepth == 0) {
             publish.run();
             waiters.forEach(LockSupport::unpark);
         }

@@ -8,6 +8,8 @@ import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.RejectionLog;
+import io.dunlin.node.heap.FailingAllocations;
+import io.dunlin.node.heap.HeapShortage;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.ClusterMember.Update;
 import io.dunlin.node.state.peers.GossipedPeers;
@@ -29,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests which announcements the allocation filter lets into a node's peer table. */
 class AllocationFilterTest {
@@ -45,7 +48,10 @@ class AllocationFilterTest {
             new KnownServices("me", () -> 0, refusals, new ErrorLog("me"), () -> {}, () -> {}));
     private final Set<String> signers = new HashSet<>();
     private final AllocationFilter filter = new AllocationFilter(
-            "me", new Allocated(Map.of(), Set.of()), new NodeRecordSigner(new DigestAuthenticator("me", signers)));
+            "me",
+            new Allocated(Map.of(), Set.of()),
+            new NodeRecordSigner(new DigestAuthenticator("me", signers)),
+            this::learn);
     private final List<String> reported = new ArrayList<>();
     private long now;
 
@@ -87,11 +93,11 @@ class AllocationFilterTest {
     }
 
     private void hear(RowChange change) {
-        learn(filter.filter(List.of(new Update.Changed(change)), now));
+        filter.filter(List.of(new Update.Changed(change)), now);
     }
 
     private void allocateTo(String node, String... served) {
-        learn(filter.update(new Allocated(Map.of(ADDRESS, node), Set.of(served)), now));
+        filter.update(new Allocated(Map.of(ADDRESS, node), Set.of(served)), now);
     }
 
     private void learn(List<Update> batch) {
@@ -209,7 +215,7 @@ class AllocationFilterTest {
         allocateTo("b");
         assertThat(known()).isEmpty();
 
-        learn(filter.filter(List.of(new Update.OwnerExpired(EndpointRecord.TABLE, "a")), now));
+        filter.filter(List.of(new Update.OwnerExpired(EndpointRecord.TABLE, "a")), now);
         allocateTo("a");
         advance(GRACE);
         assertThat(known()).isEmpty();
@@ -244,5 +250,24 @@ class AllocationFilterTest {
         hear(new RowChange.Added(claim("a", ADDRESS)));
         hear(new RowChange.Removed(claim("a", ADDRESS), Cause.REMOVED));
         assertThat(known()).isEmpty();
+    }
+
+    @Test
+    @ExtendWith(FailingAllocations.class)
+    void aRevocationReachesTheNodeAfterAShortageOfMemory() throws Exception {
+        twoPeers();
+        var empty = new Allocated(Map.of(), Set.of());
+        HeapShortage.atEachAllocation(shortage -> {
+            shortage.retry(() -> hear(new RowChange.Added(claim("a", ADDRESS))));
+            shortage.retry(() -> allocateTo("a"));
+            assertThat(known()).extracting(Claim::owner).containsExactly("a");
+
+            shortage.retry(() -> hear(new RowChange.Added(claim("a", IpAddress.parse("10.0.0.3")))));
+            assertThat(known()).isEmpty();
+
+            hear(new RowChange.Added(claim("a", ADDRESS)));
+            shortage.retry(() -> filter.update(empty, now));
+            assertThat(known()).isEmpty();
+        });
     }
 }

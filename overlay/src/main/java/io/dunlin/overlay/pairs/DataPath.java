@@ -19,7 +19,7 @@ interface DataPath {
     /** Records that a peer was refused, because there are already too many. */
     void peerRefused(IpAddress peer);
 
-    /** Removes the route to a peer, and resets its connections. */
+    /** Removes the route to a peer, or what a failed call has left of it, and resets its connections. Idempotent. */
     void removePeer(IpAddress peer);
 
     /** Returns whether a packet of the given size reaches a peer and returns in time. */

@@ -55,7 +55,7 @@ public final class PairNode implements DataPath, Closeable {
     private final OverlayNetwork network;
     private final Endpoint endpoint;
     private final OverlayDatagramSocket probes;
-    private final Map<IpAddress, RemoteEndpoint> remotes = new ConcurrentHashMap<>();
+    private final Set<IpAddress> peers = ConcurrentHashMap.newKeySet();
     private final Map<IpAddress, Flag> probed = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
 
@@ -148,8 +148,8 @@ public final class PairNode implements DataPath, Closeable {
         String address = peer.toString();
         try {
             String name = "peer-" + address.replace('.', '-').replace(':', '-') + "-0";
-            remotes.put(
-                    peer, network.remote(RemoteSpec.named(name).address(address).vtep(address)));
+            network.remote(RemoteSpec.named(name).address(address).vtep(address));
+            peers.add(peer);
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw new IOException("the overlay cannot carry the address " + address + ": " + e.getMessage(), e);
         }
@@ -164,13 +164,16 @@ public final class PairNode implements DataPath, Closeable {
 
     @Override
     public void removePeer(IpAddress peer) {
-        RemoteEndpoint remote = remotes.remove(peer);
-        if (remote != null && !isClosed) {
+        peers.remove(peer);
+        if (!isClosed) {
             var _ = endpoint.socketHost().withTcp(tcp -> {
                 connectionsWith(tcp, peer).forEach(TcpConnection::onPeerGone);
                 return tcp;
             });
-            remote.close();
+            // Only the network knows of a remote whose addition has run out of memory.
+            network.remotes().stream()
+                    .filter(remote -> peer.equals(remote.spec().vtep()))
+                    .forEach(RemoteEndpoint::close);
         }
     }
 
@@ -198,7 +201,7 @@ public final class PairNode implements DataPath, Closeable {
         probed.put(peer, replies);
         try {
             // Counting the probes, instead of the time, keeps a pause of this JVM from ending the wait.
-            for (long left = timeout.dividedBy(PROBE_INTERVAL); left > 0 && remotes.containsKey(peer); left--) {
+            for (long left = timeout.dividedBy(PROBE_INTERVAL); left > 0 && peers.contains(peer); left--) {
                 probes.send(request, new InetSocketAddress(peer.toInetAddress(), PROBE_PORT));
                 if (replies.await(PROBE_INTERVAL.toNanos())) {
                     return true;

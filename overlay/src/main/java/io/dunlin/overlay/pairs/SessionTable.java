@@ -6,9 +6,11 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -23,6 +25,9 @@ import java.util.stream.Stream;
  *
  * <p>A session that is open here may have ended at the peer, because a partition can swallow its FIN. Any later handshake,
  * from either end, repairs that: it replaces the sending key, and makes this end check the sessions that have grown old.
+ *
+ * <p>Any change can run out of memory halfway. It therefore begins by noting what the data path has to follow, and the next
+ * {@link #tick} completes it.
  */
 final class SessionTable {
     private static final PrintableLog LOG = PrintableLog.of(SessionTable.class);
@@ -52,6 +57,11 @@ final class SessionTable {
 
     /** When each lingering session was closed. Guarded by this. */
     private final Map<Session, Long> closed = new HashMap<>();
+
+    // What the data path has yet to follow. Guarded by this.
+    private final Set<IpAddress> unsettledRoutes = new HashSet<>();
+    private final Set<Session> unwiped = new HashSet<>();
+    private boolean areKeysOutdated;
 
     SessionTable(DataPath dataPath, int port, LongSupplier nanoClock) {
         this.dataPath = dataPath;
@@ -96,6 +106,8 @@ final class SessionTable {
         of(address).stream()
                 .filter(other -> other.peer().boot() != session.peer().boot())
                 .forEach(this::remove);
+        settleRoute(address);
+        unsettledRoutes.add(address);
         try {
             if (of(address).size() >= MAX_SESSIONS_PER_PEER) {
                 remove(of(address).getFirst());
@@ -106,9 +118,11 @@ final class SessionTable {
             session.wipeKeys();
             throw e;
         }
+        areKeysOutdated = true;
         peers.put(
                 address, Stream.concat(of(address).stream(), Stream.of(session)).toList());
-        install();
+        settleRoute(address);
+        settleKeys();
         if (!session.isConfirmed()) {
             session.messages().onNextMessage(() -> confirm(session));
         }
@@ -116,10 +130,9 @@ final class SessionTable {
     }
 
     private synchronized void confirm(Session session) {
+        areKeysOutdated = true;
         session.confirm();
-        if (isSending(session)) {
-            installOrReport();
-        }
+        settleKeysOrReport();
     }
 
     /**
@@ -133,11 +146,6 @@ final class SessionTable {
                 var _ = session.ask(SessionLoop.HANDSHAKE_TIMEOUT);
             }
         }
-    }
-
-    private boolean isSending(Session session) {
-        List<Session> sessions = of(session.peer().address());
-        return !sessions.isEmpty() && sendingOf(sessions).equals(session);
     }
 
     private static Session sendingOf(List<Session> sessions) {
@@ -154,21 +162,24 @@ final class SessionTable {
         if (!of(address).contains(session)) {
             return;
         }
-        boolean wasSending = isSending(session);
+        areKeysOutdated |= sendingOf(of(address)).equals(session);
         List<Session> others =
                 of(address).stream().filter(other -> !other.equals(session)).toList();
-        if (others.isEmpty()) {
-            peers.remove(address);
-            dataPath.removePeer(address);
-        } else {
-            peers.put(address, others);
-        }
         closed.put(session, nanoClock.getAsLong());
+        unsettledRoutes.add(address);
+        peers.compute(address, (_, _) -> others.isEmpty() ? null : others);
+        settleRoute(address);
         if (closed.size() > MAX_PEERS) {
-            wipe(List.copyOf(closed.keySet()));
-        } else if (wasSending) {
-            installOrReport();
+            List.copyOf(closed.keySet()).forEach(this::expire);
         }
+        settleKeysOrReport();
+    }
+
+    private void settleRoute(IpAddress address) {
+        if (unsettledRoutes.contains(address) && !peers.containsKey(address)) {
+            dataPath.removePeer(address);
+        }
+        unsettledRoutes.remove(address);
     }
 
     /** Removes the sessions that have failed, or whose peer or key is gone, and wipes the keys that have lingered. */
@@ -196,9 +207,9 @@ final class SessionTable {
                 .filter(entry -> now - entry.getValue() > LINGER.toNanos())
                 .map(Map.Entry::getKey)
                 .toList();
-        if (!expired.isEmpty()) {
-            wipe(expired);
-        }
+        expired.forEach(this::expire);
+        List.copyOf(unsettledRoutes).forEach(this::settleRoute);
+        settleKeysOrReport();
     }
 
     /** Closes all sessions and wipes their keys. The data path must have stopped. */
@@ -208,20 +219,32 @@ final class SessionTable {
         closed.keySet().forEach(Session::close);
         closed.keySet().forEach(Session::wipeKeys);
         closed.clear();
+        unwiped.forEach(Session::wipeKeys);
+        unwiped.clear();
     }
 
-    private void wipe(List<Session> sessions) {
-        sessions.forEach(closed::remove);
-        installOrReport();
-        sessions.forEach(Session::wipeKeys);
+    private void expire(Session session) {
+        areKeysOutdated = true;
+        unwiped.add(session);
+        closed.remove(session);
     }
 
-    private void installOrReport() {
+    private void settleKeysOrReport() {
         try {
-            install();
+            settleKeys();
         } catch (IOException e) {
             LOG.warn("cannot update the keys of the sessions", e);
         }
+    }
+
+    /** Installs the current keys, and then wipes those that the data path has given up. */
+    private void settleKeys() throws IOException {
+        if (areKeysOutdated) {
+            install();
+            areKeysOutdated = false;
+        }
+        unwiped.forEach(Session::wipeKeys);
+        unwiped.clear();
     }
 
     private void install() throws IOException {
@@ -230,6 +253,8 @@ final class SessionTable {
                         .map(sessions -> sendingOf(sessions).outbound(port))
                         .toList(),
                 Stream.concat(peers.values().stream().flatMap(List::stream), closed.keySet().stream())
+                        .distinct()
+                        .filter(session -> !unwiped.contains(session))
                         .map(Session::inbound)
                         .toList()));
     }

@@ -70,7 +70,7 @@ public class MulticastPathBenchmark {
             IpAddress address = IpAddress.parse("10.0.0.2" + i);
             IpAddress vtep = IpAddress.parse("192.0.2.2" + i);
             table = table.with(edit -> edit.putRoute(VNI, address, new Route.Remote(vtep)));
-            directory.countStatic(VNI, vtep, 1);
+            directory.setStatic(VNI, vtep, "remote", true);
         }
         byte[] frame = Frames.ethernet(0x0100_5e00_0002L, Frames.macOf("10.0.0.21"), packet("10.0.0.21", JOINED_GROUP));
         byte[] datagram = Frames.vxlan(VNI.value(), frame);

@@ -241,27 +241,29 @@ public final class NetworkState {
      */
     public void assign(String owner, List<IpAddress> addresses, Function<IpAddress, Route> route) {
         synchronized (lock) {
+            names.add(owner);
             for (IpAddress address : addresses) {
                 owners.put(address, owner);
                 routes.edit(table -> table.putRoute(vni, address, route.apply(address)));
             }
-            names.add(owner);
             peers.taken(vni, addresses);
         }
     }
 
     /**
      * Releases addresses. If another node announces an endpoint with one of these addresses, traffic is then routed to
-     * that endpoint.
+     * that endpoint. Idempotent.
      */
     public void release(String owner, List<IpAddress> addresses) {
         synchronized (lock) {
+            peers.released(vni, addresses);
             for (IpAddress address : addresses) {
-                owners.remove(address);
-                routes.edit(table -> table.removeRoute(vni, address));
+                if (owner.equals(owners.get(address))) {
+                    routes.edit(table -> table.removeRoute(vni, address));
+                    owners.remove(address);
+                }
             }
             names.remove(owner);
-            peers.released(vni, addresses);
         }
     }
 

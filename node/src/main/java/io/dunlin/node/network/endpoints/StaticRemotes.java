@@ -53,6 +53,9 @@ public final class StaticRemotes {
         private final RemoteSpec spec;
         private final FacadeSlot facade = new FacadeSlot();
 
+        @GuardedBy("lock")
+        private boolean isReleased;
+
         private Remote(RemoteSpec spec) {
             this.spec = spec;
         }
@@ -65,17 +68,27 @@ public final class StaticRemotes {
             return facade;
         }
 
-        /** Removes the endpoint. Idempotent. */
+        /** Removes the endpoint. Idempotent. After a failure, the endpoint stays listed until a later call completes. */
         public void close() {
             synchronized (lock) {
-                try (var _ = lock.change()) {
-                    if (remotes.remove(spec.name(), this)) {
-                        groups.countStatic(network.vni(), Objects.requireNonNull(spec.vtep()), -1);
-                        services.detached("", spec.name(), recordOf(spec));
-                        network.release(spec.name(), spec.addresses());
-                        membership.addresses().detach(network.name(), spec.name());
+                if (equals(remotes.get(spec.name()))) {
+                    try (var _ = lock.change()) {
+                        release();
                     }
+                    remotes.remove(spec.name(), this);
                 }
+            }
+        }
+
+        /** The name is released last, because another endpoint may take it at once. */
+        @GuardedBy("lock")
+        private void release() {
+            if (!isReleased) {
+                groups.setStatic(network.vni(), Objects.requireNonNull(spec.vtep()), spec.name(), false);
+                services.detached("", spec.name(), recordOf(spec));
+                membership.addresses().detach(network.name(), spec.name());
+                network.release(spec.name(), spec.addresses());
+                isReleased = true;
             }
         }
     }
@@ -86,7 +99,7 @@ public final class StaticRemotes {
         }
     }
 
-    /** Adds the endpoints in one change, or none if one is rejected. */
+    /** Adds the endpoints in one change, or none if one is rejected. What an {@code Error} leaves behind can be closed. */
     public List<Remote> add(List<RemoteSpec> specs) {
         var known = new ArrayList<Remote>(specs.size());
         synchronized (lock) {
@@ -117,7 +130,7 @@ public final class StaticRemotes {
         MacAddress mac = remote.mac();
         var route = mac == null ? new Route.Remote(vtep) : new Route.Remote(vtep, mac.bits());
         network.assign(remote.name(), remote.addresses(), _ -> route);
-        groups.countStatic(network.vni(), vtep, 1);
+        groups.setStatic(network.vni(), vtep, remote.name(), true);
         services.attached("", remote.name(), recordOf(remote));
         return known;
     }

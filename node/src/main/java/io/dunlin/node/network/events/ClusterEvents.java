@@ -7,6 +7,8 @@ import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.Closeable;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -41,6 +43,13 @@ public final class ClusterEvents {
     /** Null while nobody listens. */
     @GuardedBy("lock")
     private @Nullable ClusterView view;
+
+    /** The latest difference, while a shortage of memory keeps it from the {@link #waiting} subscriptions. */
+    @GuardedBy("lock")
+    private @Nullable ClusterDiff undelivered;
+
+    @GuardedBy("lock")
+    private final Deque<Subscription> waiting = new ArrayDeque<>();
 
     /**
      * Creates an instance without subscriptions.
@@ -88,10 +97,21 @@ public final class ClusterEvents {
 
     @GuardedBy("lock")
     private void publish(ClusterView current) {
-        ClusterDiff diff = current.update(networks.get());
-        if (diff.size() > 0) {
-            subscriptions.forEach(subscription -> subscription.add(diff));
+        deliver();
+        waiting.clear();
+        waiting.addAll(subscriptions);
+        undelivered = current.update(networks.get());
+        deliver();
+    }
+
+    @GuardedBy("lock")
+    private void deliver() {
+        ClusterDiff diff = undelivered;
+        while (diff != null && diff.size() > 0 && !waiting.isEmpty()) {
+            waiting.getFirst().add(diff);
+            waiting.removeFirst();
         }
+        undelivered = null;
     }
 
     /** Closes all subscriptions. */

@@ -28,6 +28,9 @@ final class ClusterView {
     private final Set<String> stale = new LinkedHashSet<>();
     private Map<Vni, String> networks = Map.of();
 
+    /** The result of the latest update. Storing it needs memory, and must not fail once its difference is out. */
+    private Map<String, Published> unstored = Map.of();
+
     private record Published(@Nullable NodeState node, Map<EndpointId, EndpointState> endpoints) {
         static final Published ABSENT = new Published(null, Map.of());
     }
@@ -46,6 +49,7 @@ final class ClusterView {
      * @param attached the names of the networks that the local node is attached to
      */
     ClusterDiff update(Map<Vni, String> attached) {
+        store();
         if (!attached.equals(networks)) {
             stale.addAll(published.keySet());
             networks = attached;
@@ -57,14 +61,19 @@ final class ClusterView {
             compare(name, published.getOrDefault(name, Published.ABSENT), now, diff);
             updated.put(name, now);
         }
-        // The view changes last, so that the next update repeats this one if it has run out of memory.
-        updated.forEach((name, now) -> published.compute(name, (_, _) -> now.node() == null ? null : now));
+        unstored = updated;
         stale.clear();
         return diff;
     }
 
+    private void store() {
+        unstored.forEach((name, now) -> published.compute(name, (_, _) -> now.node() == null ? null : now));
+        unstored = Map.of();
+    }
+
     /** Returns the difference between an empty cluster and this view. */
     ClusterDiff snapshot() {
+        store();
         var diff = new ClusterDiff();
         published.forEach((name, now) -> compare(name, Published.ABSENT, now, diff));
         return diff;

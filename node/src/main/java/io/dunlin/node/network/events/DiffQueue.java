@@ -21,13 +21,20 @@ final class DiffQueue {
     /** Adds a copy of a difference. */
     void add(ClusterDiff diff) {
         if (size < capacity) {
-            diffs.addLast(new ClusterDiff());
+            var copy = new ClusterDiff();
+            copy.append(diff);
+            diffs.addLast(copy);
+            size += copy.size();
+        } else {
+            ClusterDiff last = diffs.getLast();
+            size -= last.size();
+            try {
+                last.append(diff);
+            } finally {
+                size += last.size();
+            }
         }
-        ClusterDiff last = diffs.getLast();
-        size -= last.size();
-        last.append(diff);
-        size += last.size();
-        if (last.size() == 0) {
+        if (diffs.getLast().size() == 0) {
             diffs.removeLast();
         }
     }

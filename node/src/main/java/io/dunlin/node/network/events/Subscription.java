@@ -4,6 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.ClusterListener;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.threads.Loop;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,15 +21,16 @@ final class Subscription {
     @GuardedBy("this")
     private final DiffQueue queue = new DiffQueue(MAX_QUEUED);
 
-    /** The state at the time of subscription, until the thread takes it. */
-    @GuardedBy("this")
-    private @Nullable ClusterDiff initial;
+    // Confined to the loop, which continues with them after it has run out of memory.
+    private @Nullable ClusterDiff taken;
+    private Queue<Consumer<ClusterListener>> calls = new ArrayDeque<>();
+    private boolean isInitial = true;
 
     private volatile boolean isClosed;
 
     Subscription(ClusterListener listener, ClusterDiff initial, String thread, ErrorLog errors) {
         this.listener = listener;
-        this.initial = initial;
+        this.taken = initial;
         this.errors = errors;
         this.loop = errors.supervisor().loop(thread, Loop.OnFailure.RESTART, this::step);
     }
@@ -45,25 +48,23 @@ final class Subscription {
     }
 
     private boolean step() throws InterruptedException {
-        ClusterDiff state = takeInitial();
-        if (state != null) {
-            try {
-                state.describe(this::call);
-            } finally {
-                call(ClusterListener::initialized); // The application may be waiting for it.
-            }
+        while (!calls.isEmpty()) {
+            call(calls.remove());
         }
-        ClusterDiff diff = take();
-        if (diff != null) {
-            diff.describe(this::call);
+        if (taken == null) {
+            taken = take();
+        }
+        if (taken != null) {
+            var described = new ArrayDeque<Consumer<ClusterListener>>();
+            taken.describe(described::add);
+            if (isInitial) {
+                described.add(ClusterListener::initialized);
+            }
+            calls = described;
+            taken = null;
+            isInitial = false;
         }
         return !isClosed;
-    }
-
-    private synchronized @Nullable ClusterDiff takeInitial() {
-        ClusterDiff state = initial;
-        initial = null;
-        return state;
     }
 
     /** Waits for the next difference. Returns null if the subscription has been closed. */

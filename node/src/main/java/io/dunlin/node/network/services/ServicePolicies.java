@@ -18,6 +18,7 @@ import io.dunlin.node.state.services.OwnPolicies;
 import io.dunlin.node.state.services.PolicyAnnouncements;
 import io.dunlin.node.state.services.PolicyStore;
 import io.dunlin.node.state.services.Seniority;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -73,6 +74,10 @@ public final class ServicePolicies {
 
     @GuardedBy("lock")
     private boolean isReviewScheduled;
+
+    /** Whether a change has run out of memory, so that the guards may lag behind the policies. */
+    @GuardedBy("lock")
+    private boolean wasInterrupted;
 
     private volatile ServiceRules snapshot = ServiceRules.NONE;
 
@@ -191,10 +196,13 @@ public final class ServicePolicies {
         synchronized (lock) {
             try (var _ = lock.change()) {
                 network.requireOpen();
-                if (!replacement.equals(managed)) {
+                if (!replacement.equals(managed) || wasInterrupted) {
                     managed = replacement;
                     guardAll();
                 }
+            } catch (RuntimeException | Error e) {
+                wasInterrupted |= Supervisor.isOutOfMemory(e);
+                throw e;
             }
         }
     }
@@ -245,17 +253,28 @@ public final class ServicePolicies {
                 return;
             }
             learnedRows = rows;
-            var local = new HashSet<String>();
-            network.endpoints().forEach(endpoint -> local.addAll(servicesOf(endpoint)));
-            if (gossiped.learn(rows, local::contains)) {
-                changed();
+            try {
+                learn(rows, seniority);
+            } catch (RuntimeException | Error e) {
+                if (Supervisor.isOutOfMemory(e)) {
+                    wasInterrupted = true;
+                    learnedRows = null;
+                }
+                throw e;
             }
-            if (gossiped.review(
-                            rows, local::contains, seniority, env.nanoClock().getAsLong())
-                    && !isReviewScheduled) {
-                env.supervisor().complete("dunlin-policy-review", this::reviewLater);
-                isReviewScheduled = true;
-            }
+        }
+    }
+
+    @GuardedBy("lock")
+    private void learn(SortedSet<Row> rows, Seniority seniority) {
+        var local = new HashSet<String>();
+        network.endpoints().forEach(endpoint -> local.addAll(servicesOf(endpoint)));
+        if (gossiped.learn(rows, local::contains) || wasInterrupted) {
+            changed();
+        }
+        if (gossiped.review(rows, local::contains, seniority, env.nanoClock().getAsLong()) && !isReviewScheduled) {
+            env.supervisor().complete("dunlin-policy-review", this::reviewLater);
+            isReviewScheduled = true;
         }
     }
 
@@ -357,6 +376,7 @@ public final class ServicePolicies {
                 sharedPolicies(),
                 (node, service) -> ofSwarm.contains(service) ? Optional.empty() : table.ownPolicyOf(node, service));
         network.endpoints().forEach(endpoint -> endpointGuards.update(endpoint, policiesOf(endpoint)));
+        wasInterrupted = false;
     }
 
     @GuardedBy("lock")

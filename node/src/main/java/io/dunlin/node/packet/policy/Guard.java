@@ -4,7 +4,6 @@ import io.dunlin.node.AccessPolicy;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -74,8 +73,8 @@ final class Guard {
         return now - (int) firstTraffic;
     }
 
-    void setClientPorts(Set<Integer> ports) {
-        clientPorts = ports.stream().mapToInt(Integer::intValue).sorted().toArray();
+    void setClientPorts(int[] sorted) {
+        clientPorts = sorted;
     }
 
     /** Returns whether an untracked TCP connection on this local port may be one that the endpoint opened earlier. */

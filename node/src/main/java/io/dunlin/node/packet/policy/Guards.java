@@ -32,6 +32,7 @@ public final class Guards {
     private static final long MAX_FLOW_BYTES = 64 << 20;
 
     private static final int HEAP_SHARE = 8;
+    private static final int[] NO_PORTS = {};
 
     /** The number of services up to which counts are kept after a service's last local backend has gone. */
     private static final int MAX_COUNTED_SERVICES = 4096;
@@ -111,12 +112,20 @@ public final class Guards {
             return;
         }
         guard = new Guard(created++, compile(vni, policies), new TrackedFlows(seed, budget));
-        networks.put(guard, vni);
-        publish(vni, addresses, guard);
-        // The ports are collected after the workers have begun to track, so that no connection falls between the two.
-        Set<Integer> ports = Set.of();
         try {
-            ports = clientPorts.get();
+            networks.put(guard, vni);
+            publish(vni, addresses, guard);
+        } catch (Error e) {
+            networks.remove(guard);
+            throw e;
+        }
+        // The ports are collected after the workers have begun to track, so that no connection falls between the two.
+        int[] ports = NO_PORTS;
+        try {
+            ports = clientPorts.get().stream()
+                    .mapToInt(Integer::intValue)
+                    .sorted()
+                    .toArray();
         } finally {
             guard.setClientPorts(ports);
         }
@@ -216,8 +225,11 @@ public final class Guards {
                 edit.put(vni.value(), address.high(), address.low(), guard);
             }
         }
+        // Nothing may fail between the two writes, because a guard whose network is not listed would admit all packets.
+        int[] covered =
+                networks.values().stream().mapToInt(Vni::value).distinct().toArray();
         byAddress = edit.commit();
-        vnis = networks.values().stream().mapToInt(Vni::value).distinct().toArray();
+        vnis = covered;
     }
 
     boolean covers(int vni) {

@@ -105,6 +105,7 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
             if (isModified) {
                 table = new IdentityTable(edit.commit());
             }
+            networks.values().forEach(NetworkIdentities::clearChanges);
         }
     }
 

@@ -56,7 +56,7 @@ final class NetworkIdentities {
 
     void removeOwn(Claim claim) {
         for (IpAddress address : claim.endpoint().addresses()) {
-            own.remove(address);
+            own.computeIfPresent(address, (_, held) -> held.key().equals(claim.key()) ? null : held);
             changed.add(address);
         }
     }
@@ -85,7 +85,7 @@ final class NetworkIdentities {
         return !changed.isEmpty() || !relabeled.isEmpty();
     }
 
-    /** Writes the identities that have changed since the previous call, and returns whether there were any. */
+    /** Writes the identities that have changed, and returns whether there were any. */
     boolean write(AddressMap.Edit<Identity> table, GossipedPeers peers, Admissions admissions) {
         if (!relabeled.isEmpty()) {
             published.forEach((address, identity) -> {
@@ -101,8 +101,12 @@ final class NetworkIdentities {
             Identity identity = claim == null ? null : identityOf(claim, own.containsKey(address), admissions);
             isModified |= replace(table, address, identity);
         }
-        changed = new HashSet<>();
         return isModified;
+    }
+
+    /** Forgets the changes, once the table that {@link #write} has edited is published. */
+    void clearChanges() {
+        changed = new HashSet<>();
     }
 
     void removeAll(AddressMap.Edit<Identity> table) {
@@ -110,7 +114,9 @@ final class NetworkIdentities {
     }
 
     private boolean replace(AddressMap.Edit<Identity> table, IpAddress address, @Nullable Identity identity) {
-        if (Objects.equals(identity, published.get(address))) {
+        // The two differ after an edit that has run out of memory before its commit.
+        if (Objects.equals(identity, published.get(address))
+                && Objects.equals(identity, table.get(vni.value(), address.high(), address.low()))) {
             return false;
         }
         if (identity == null) {

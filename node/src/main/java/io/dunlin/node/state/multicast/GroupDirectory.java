@@ -38,8 +38,8 @@ public final class GroupDirectory implements RowConsumer {
     private final Announcer announcer;
     private final GroupTable table = new GroupTable();
 
-    /** The multicast networks, each with the number of static endpoints behind each VTEP. */
-    private final Map<Vni, Map<IpAddress, Integer>> networks = new HashMap<>();
+    /** The multicast networks, each with the static endpoints behind each VTEP. */
+    private final Map<Vni, Map<IpAddress, Set<String>>> networks = new HashMap<>();
 
     private final Map<GroupRecord, Set<GroupMember>> local = new HashMap<>();
     private final Set<GroupMember> attached = new HashSet<>();
@@ -80,17 +80,16 @@ public final class GroupDirectory implements RowConsumer {
         publishAll(vni);
     }
 
-    /**
-     * Counts a static endpoint behind a VTEP.
-     *
-     * @param change 1 if the endpoint has been added, or -1 if it has been removed
-     */
-    public synchronized void countStatic(Vni vni, IpAddress vtep, int change) {
-        Map<IpAddress, Integer> vteps = networks.get(vni);
+    /** Adds or removes a static endpoint behind a VTEP. Idempotent. */
+    public synchronized void setStatic(Vni vni, IpAddress vtep, String endpoint, boolean exists) {
+        Map<IpAddress, Set<String>> vteps = networks.get(vni);
         if (vteps != null) {
-            int before = vteps.size();
-            vteps.merge(vtep, change, (count, _) -> count + change == 0 ? null : count + change);
-            if (vteps.size() != before) {
+            Set<String> behind = vteps.computeIfAbsent(vtep, _ -> new HashSet<>());
+            var _ = exists ? behind.add(endpoint) : behind.remove(endpoint);
+            if (behind.isEmpty()) {
+                vteps.remove(vtep);
+            }
+            if (behind.size() == (exists ? 1 : 0)) {
                 publishAll(vni);
             }
         }
@@ -268,7 +267,7 @@ public final class GroupDirectory implements RowConsumer {
     }
 
     private void write(AddressMap.Edit<Receivers> edit, GroupRecord group) {
-        Map<IpAddress, Integer> staticVteps = networks.get(group.vni());
+        Map<IpAddress, Set<String>> staticVteps = networks.get(group.vni());
         Set<GroupMember> members = local.getOrDefault(group, Set.of());
         Set<IpAddress> vteps = remote.vteps(group);
         IpAddress address = group.group();

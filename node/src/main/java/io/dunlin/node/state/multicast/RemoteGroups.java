@@ -47,16 +47,17 @@ final class RemoteGroups {
 
     void remove(String owner, String key) {
         Node node = nodes.get(owner);
-        GroupRecord group = node == null ? null : node.groups.remove(key);
+        GroupRecord group = node == null ? null : node.groups.get(key);
         if (node == null || group == null) {
             return;
         }
-        node.retained.remove(key);
+        onChanged.accept(group);
         byGroup.computeIfPresent(group, (_, members) -> members.remove(node) && members.isEmpty() ? null : members);
+        node.retained.remove(key);
+        node.groups.remove(key);
         if (node.groups.isEmpty()) {
             nodes.remove(owner);
         }
-        onChanged.accept(group);
     }
 
     /** Keeps a row of a failed node until {@link #discardRetained} is called, or the node announces it again. */
@@ -79,8 +80,8 @@ final class RemoteGroups {
         nodes.forEach((name, node) -> {
             IpAddress vtep = vtepOf.apply(name);
             if (!Objects.equals(vtep, node.vtep)) {
-                node.vtep = vtep;
                 node.groups.values().forEach(onChanged);
+                node.vtep = vtep;
             }
         });
     }

@@ -22,11 +22,12 @@ final class AddressClaims {
     @Nullable
     Claim add(IpAddress address, Claim claim) {
         TreeSet<Claim> claimants = claims.computeIfAbsent(claim.endpoint().vni(), _ -> new HashMap<>())
-                .computeIfAbsent(address, _ -> new TreeSet<>(Claim.BEST_FIRST));
-        Claim conflicting =
-                claimants.stream().filter(claim::conflictsWith).findFirst().orElse(null);
-        claimants.add(claim);
-        return conflicting;
+                .compute(address, (_, known) -> {
+                    TreeSet<Claim> all = known == null ? new TreeSet<>(Claim.BEST_FIRST) : known;
+                    all.add(claim); // The index must never have an empty set.
+                    return all;
+                });
+        return claimants.stream().filter(claim::conflictsWith).findFirst().orElse(null);
     }
 
     void remove(IpAddress address, Claim claim) {

@@ -175,9 +175,9 @@ public final class GossipedPeers implements RowConsumer {
                 }
             }
         } else if (peer.hasFailed) {
-            peer.hasFailed = false;
             vteps.forget(owner);
             setVtep(peer, null);
+            peer.hasFailed = false;
         }
         afterChange(owner, peer);
     }
@@ -253,21 +253,19 @@ public final class GossipedPeers implements RowConsumer {
         if (peer.vtep != null) {
             peer.endpoints.values().forEach(this::withdraw);
         }
-        peer.vtep = vtep;
         if (vtep != null) {
             peer.endpoints.values().forEach(this::enter);
         }
+        peer.vtep = vtep; // This comes last, so that an interrupted call is repeated in full.
     }
 
     private void replace(Peer peer, String key, @Nullable Claim claim) {
-        Claim before = peer.endpoints.replace(key, claim);
-        if (peer.vtep == null) {
-            return;
-        }
-        if (before != null) {
+        Claim before = peer.endpoints.get(key);
+        if (peer.vtep != null && before != null) {
             withdraw(before);
         }
-        if (claim != null) {
+        peer.endpoints.replace(key, claim);
+        if (peer.vtep != null && claim != null) {
             enter(claim);
         }
     }
@@ -398,8 +396,14 @@ public final class GossipedPeers implements RowConsumer {
         return network != null && network.admits(address) && !network.isTaken(address);
     }
 
-    /** Writes the routes that have changed since the previous call. */
-    public void writeRoutes(ForwardingTable.Edit table) {
+    /** Returns a copy of a table with the routes that have changed since the previous call. */
+    public ForwardingTable writeRoutes(ForwardingTable table) {
+        ForwardingTable written = changed.isEmpty() ? table : table.with(this::writeChanges);
+        changed.clear();
+        return written;
+    }
+
+    private void writeChanges(ForwardingTable.Edit table) {
         for (NetworkAddress networkAddress : changed) {
             if (!isRoutedByGossip(networkAddress.vni(), networkAddress.address())) {
                 continue;
@@ -411,7 +415,6 @@ public final class GossipedPeers implements RowConsumer {
                 table.putRoute(networkAddress.vni(), networkAddress.address(), route);
             }
         }
-        changed.clear();
     }
 
     private Route.@Nullable Remote route(NetworkAddress networkAddress) {

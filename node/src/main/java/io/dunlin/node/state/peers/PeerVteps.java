@@ -263,8 +263,8 @@ public final class PeerVteps {
     /** Passes on the peers that support paths, if they have changed since the last call. */
     public void publishPaths(Consumer<List<AnnouncedPeer>> listener) {
         if (havePathsChanged) {
-            havePathsChanged = false;
             listener.accept(List.copyOf(withPaths.values()));
+            havePathsChanged = false;
         }
     }
 
@@ -297,7 +297,6 @@ public final class PeerVteps {
         if (!hasChanged) {
             return;
         }
-        hasChanged = false;
         var taken = new HashSet<InetSocketAddress>();
         var standIns = new LinkedHashMap<IpAddress, InetSocketAddress>();
         listeners.values().stream().sorted(PRECEDENCE).forEach(listener -> {
@@ -309,5 +308,6 @@ public final class PeerVteps {
             }
         });
         dataPath.accept(standIns);
+        hasChanged = false;
     }
 }

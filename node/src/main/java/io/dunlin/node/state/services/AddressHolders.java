@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public final class AddressHolders {
     private final Map<NameInNetwork, List<IpAddress>> virtualIps = new HashMap<>();
     private final SequencedSet<NetworkAddress> vacant = new LinkedHashSet<>();
     private final SequencedSet<NetworkAddress> changed = new LinkedHashSet<>();
+    private final Set<NetworkAddress> handedOver = new LinkedHashSet<>();
 
     /** An endpoint and its services, or a service. All names are in lower case. */
     private record Holder(String name, boolean isService, List<String> services) {
@@ -92,44 +94,52 @@ public final class AddressHolders {
         List<IpAddress> after = record == null ? List.of() : record.vips();
         List<IpAddress> before = virtualIps.getOrDefault(service, List.of());
         if (!after.equals(before)) {
-            virtualIps.compute(service, (_, _) -> after.isEmpty() ? null : after);
             Stream.concat(before.stream(), after.stream()).forEach(address -> markChanged(service.vni(), address));
+            virtualIps.compute(service, (_, _) -> after.isEmpty() ? null : after);
         }
     }
 
     private Entry markChanged(Vni vni, IpAddress address) {
         var key = new NetworkAddress(vni, address);
-        changed.add(key);
+        Entry entry = entries.computeIfAbsent(key, _ -> new Entry());
         vacant.remove(key);
-        return entries.computeIfAbsent(key, _ -> new Entry());
+        changed.add(key);
+        return entry;
     }
 
-    /** Applies the updates, and returns the addresses that have passed from one holder to another. */
+    /** Applies the updates, and returns the addresses that have passed to another holder since {@link #clearHandovers}. */
     List<NetworkAddress> settle() {
-        var handedOver = new ArrayList<NetworkAddress>();
         while (!changed.isEmpty()) {
-            NetworkAddress address = changed.removeFirst();
-            Entry entry = Objects.requireNonNull(entries.get(address));
-            Holder before = entry.holder;
-            Holder after = holderOf(address, entry.claims);
-            if (after == null) {
-                vacant.add(address);
-                continue;
-            }
-            if (before != null && !before.isSame(after)) {
-                entry.formerNames = Stream.of(List.of(before.name()), before.services(), entry.formerNames)
-                        .flatMap(List::stream)
-                        .distinct()
-                        .limit(MAX_FORMER_NAMES)
-                        .toList();
-                handedOver.add(address);
-            }
-            entry.holder = after;
+            NetworkAddress address = changed.getFirst();
+            settle(address, Objects.requireNonNull(entries.get(address)));
+            changed.remove(address);
         }
         while (vacant.size() > MAX_VACANT) {
             entries.remove(vacant.removeFirst());
         }
-        return handedOver;
+        return List.copyOf(handedOver);
+    }
+
+    private void settle(NetworkAddress address, Entry entry) {
+        Holder before = entry.holder;
+        Holder after = holderOf(address, entry.claims);
+        if (after == null) {
+            vacant.add(address);
+            return;
+        }
+        if (before != null && !before.isSame(after)) {
+            entry.formerNames = Stream.of(List.of(before.name()), before.services(), entry.formerNames)
+                    .flatMap(List::stream)
+                    .distinct()
+                    .limit(MAX_FORMER_NAMES)
+                    .toList();
+            handedOver.add(address);
+        }
+        entry.holder = after;
+    }
+
+    void clearHandovers() {
+        handedOver.clear();
     }
 
     private @Nullable Holder holderOf(NetworkAddress address, List<Claim> claims) {

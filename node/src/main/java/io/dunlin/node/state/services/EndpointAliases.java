@@ -51,8 +51,8 @@ final class EndpointAliases {
         stale.addAll(byEndpoint.getOrDefault(endpoint, Set.of()));
     }
 
-    /** Returns the aliases that may have changed since the last call, each with its current addresses. */
-    Map<NameInNetwork, List<IpAddress>> takeChanges(
+    /** Returns the aliases that may have changed since {@link #clearChanges}, each with its current addresses. */
+    Map<NameInNetwork, List<IpAddress>> changes(
             Function<NameInNetwork, List<IpAddress>> addressesOfEndpoint, Predicate<NameInNetwork> isLive) {
         var changes = new HashMap<NameInNetwork, List<IpAddress>>();
         for (NameInNetwork alias : stale) {
@@ -66,7 +66,10 @@ final class EndpointAliases {
                             .limit(Service.MAX_BACKENDS)
                             .toList());
         }
-        stale.clear();
         return changes;
+    }
+
+    void clearChanges() {
+        stale.clear();
     }
 }

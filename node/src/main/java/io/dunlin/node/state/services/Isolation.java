@@ -10,7 +10,9 @@ import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +33,8 @@ public final class Isolation {
     /** The subnets of each isolated address's network. */
     private volatile AddressMap<Cidr[]> isolated = AddressMap.empty();
 
-    /** The number of announcements of each ingress endpoint's address, on this node and on others. */
-    private volatile AddressMap<Integer> ingresses = AddressMap.empty();
+    /** The announcements of each ingress endpoint's address, on this node and on others. */
+    private volatile AddressMap<Set<String>> ingresses = AddressMap.empty();
 
     /** Isolates the addresses of a local endpoint. */
     public void add(Vni vni, List<IpAddress> addresses, List<Cidr> subnets) {
@@ -54,20 +56,17 @@ public final class Isolation {
         isolated = edit.commit();
     }
 
-    /**
-     * Counts an announcement of an ingress endpoint.
-     *
-     * @param change 1 if the endpoint has been announced, or -1 if it has been withdrawn
-     */
-    public void countIngress(Vni vni, List<IpAddress> addresses, int change) {
-        AddressMap.Edit<Integer> edit = ingresses.edit();
+    /** Adds or removes an announcement of an ingress endpoint, which has a unique name. Idempotent. */
+    public void setIngress(Vni vni, List<IpAddress> addresses, String announcement, boolean isPresent) {
+        AddressMap.Edit<Set<String>> edit = ingresses.edit();
         for (IpAddress address : addresses) {
-            Integer before = edit.get(vni.value(), address.high(), address.low());
-            int count = (before == null ? 0 : before) + change;
-            if (count > 0) {
-                edit.put(vni.value(), address.high(), address.low(), count);
-            } else {
+            Set<String> before = edit.get(vni.value(), address.high(), address.low());
+            var after = new HashSet<>(before == null ? Set.of() : before);
+            var _ = isPresent ? after.add(announcement) : after.remove(announcement);
+            if (after.isEmpty()) {
                 edit.remove(vni.value(), address.high(), address.low());
+            } else {
+                edit.put(vni.value(), address.high(), address.low(), after);
             }
         }
         ingresses = edit.commit();

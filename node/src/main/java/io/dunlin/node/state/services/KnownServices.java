@@ -24,6 +24,7 @@ import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.services.ServiceDefinitions.Announcement;
+import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
@@ -89,6 +90,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final Set<NameInNetwork> changedServices = new LinkedHashSet<>();
     private final Set<NameInNetwork> changedEndpoints = new LinkedHashSet<>();
     private BiConsumer<Vni, Set<IpAddress>> onHandover = (_, _) -> {};
+    private boolean isOnChangedDue;
 
     /**
      * Creates an empty service registry.
@@ -258,8 +260,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     /** Records a service that this node announces, or removes it if the record is null. */
     public void announce(String key, @Nullable ServiceRecord record) {
         peerNames.setLocalService(key, record != null);
-        changedServices.addAll(
-                definitions.put(self, key, record == null ? null : new Announcement(record, self, false)));
+        definitions.put(self, key, record == null ? null : new Announcement(record, self, false), changedServices);
     }
 
     @Override
@@ -271,11 +272,11 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     public void put(Row row) {
         ServiceRecord record = recordIn(row);
         if (record == null) {
-            changedServices.addAll(definitions.put(row.owner(), row.key(), null));
+            definitions.put(row.owner(), row.key(), null, changedServices);
             return;
         }
         var announcement = new Announcement(record, row.owner(), false);
-        changedServices.addAll(definitions.put(row.owner(), row.key(), announcement));
+        definitions.put(row.owner(), row.key(), announcement, changedServices);
         GossipedPeers.Addresses network = networks.get(record.vni());
         if (network != null) {
             validate(announcement, network);
@@ -319,15 +320,14 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         Announcement before = definitions.announcement(row.owner(), row.key());
         Announcement held =
                 hasFailed && before != null ? new Announcement(before.record(), before.announcer(), true) : null;
-        changedServices.addAll(definitions.put(row.owner(), row.key(), held));
+        definitions.put(row.owner(), row.key(), held, changedServices);
     }
 
     @Override
     public void discardRetained(String table, String owner) {
         for (Announcement announcement : definitions.allOf(owner)) {
             if (announcement.isHeld()) {
-                changedServices.addAll(
-                        definitions.put(owner, announcement.record().key(), null));
+                definitions.put(owner, announcement.record().key(), null, changedServices);
             }
         }
     }
@@ -347,21 +347,21 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     /** Adds a local or statically configured endpoint. */
     public void attached(String owner, String name, EndpointRecord endpoint) {
         var claim = new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint);
-        peerNames.countLocalEndpoint(endpoint.vni(), name, 1);
+        peerNames.setLocalEndpoint(endpoint.vni(), name, true);
         entered(claim);
         ownEndpointWatchers.forEach(watcher -> watcher.entered(claim));
     }
 
     public void detached(String owner, String name, EndpointRecord endpoint) {
         var claim = new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint);
-        peerNames.countLocalEndpoint(endpoint.vni(), name, -1);
+        peerNames.setLocalEndpoint(endpoint.vni(), name, false);
         left(claim);
         ownEndpointWatchers.forEach(watcher -> watcher.left(claim));
     }
 
     @Override
     public void entered(Claim claim) {
-        countIngress(claim, 1);
+        setIngress(claim, true);
         holders.update(claim, true);
         definitions.touchRivals(claim.endpoint(), changedServices);
         endpoints.add(claim, nanoClock.getAsLong(), changedServices);
@@ -370,16 +370,17 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
 
     @Override
     public void left(Claim claim) {
-        countIngress(claim, -1);
+        setIngress(claim, false);
         holders.update(claim, false);
         definitions.touchRivals(claim.endpoint(), changedServices);
         endpoints.leave(claim, changedServices);
         changedEndpoints.add(EndpointClaims.nameOf(claim));
     }
 
-    private void countIngress(Claim claim, int change) {
+    private void setIngress(Claim claim, boolean isPresent) {
         if (!claim.isRetained() && claim.isIngress()) {
-            isolation.countIngress(claim.endpoint().vni(), claim.endpoint().addresses(), change);
+            EndpointRecord endpoint = claim.endpoint();
+            isolation.setIngress(endpoint.vni(), endpoint.addresses(), claim.owner() + "/" + claim.key(), isPresent);
         }
     }
 
@@ -404,11 +405,22 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         boolean isTouched = true;
         while (isTouched) {
             settleHolders();
-            isTouched = !changedServices.isEmpty();
+            isOnChangedDue |= !changedServices.isEmpty();
             publishChanges();
+            isTouched = isOnChangedDue;
             if (isTouched) {
-                onChanged.run();
+                runOnChanged();
             }
+        }
+    }
+
+    private void runOnChanged() {
+        isOnChangedDue = false; // The action may publish again.
+        try {
+            onChanged.run();
+        } catch (RuntimeException | Error e) {
+            isOnChangedDue |= Supervisor.isOutOfMemory(e);
+            throw e;
         }
     }
 
@@ -423,6 +435,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
             }
         }
         handedOver.forEach(onHandover);
+        holders.clearHandovers();
     }
 
     private void markChanged(Claim claim) {
@@ -449,20 +462,31 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
                 warnIfShared(name);
             }
         }
-        changes.setQualifiedOnly(peerNames.takeChanges());
-        changes.setEndpointAliases(endpointAliases.takeChanges(changes::addressesOf, endpoints::isLive));
+        changes.setQualifiedOnly(peerNames.changes());
+        changes.setEndpointAliases(endpointAliases.changes(changes::addressesOf, endpoints::isLive));
+        endpoints.expireDrainDeadlines();
+        Set<NameInNetwork> services = changes.services();
+        services.forEach(name -> served.add(name.vni().value()));
+        watches.changed(services);
+        try {
+            if (!changes.isEmpty()) {
+                publish(directory.getPlain().with(changes::applyTo));
+            }
+        } catch (RuntimeException e) {
+            clearChanges(); // Unlike a shortage of memory, a bug would recur and block all later changes.
+            throw e;
+        }
+        clearChanges();
+        if (!services.isEmpty()) {
+            onPublished.run();
+        }
+    }
+
+    private void clearChanges() {
         changedServices.clear();
         changedEndpoints.clear();
-        endpoints.expireDrainDeadlines();
-        if (!changes.isEmpty()) {
-            Set<NameInNetwork> services = changes.services();
-            services.forEach(name -> served.add(name.vni().value()));
-            publish(directory.getPlain().with(changes::applyTo));
-            if (!services.isEmpty()) {
-                onPublished.run();
-                watches.changed(services);
-            }
-        }
+        peerNames.clearChanges();
+        endpointAliases.clearChanges();
     }
 
     /**

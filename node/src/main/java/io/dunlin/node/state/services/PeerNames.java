@@ -41,8 +41,10 @@ final class PeerNames {
     // These collections are indexed by the row key in lower case.
     private final NavigableMap<String, Entry> candidates = new TreeMap<>();
     private final NavigableSet<String> localServices = new TreeSet<>();
-    private final Map<String, Integer> localEndpoints = new HashMap<>();
+    private final Map<String, Set<String>> localEndpoints = new HashMap<>();
     private final Set<String> stale = new HashSet<>();
+
+    private final Map<NameInNetwork, Boolean> changes = new HashMap<>();
 
     /** A name that is in use and may be external. */
     private static final class Entry {
@@ -69,10 +71,13 @@ final class PeerNames {
         }
     }
 
-    /** Counts the local endpoints and static remotes with a name. */
-    void countLocalEndpoint(Vni vni, String name, int change) {
-        String key = key(vni, name);
-        localEndpoints.merge(key, change, (before, _) -> before + change == 0 ? null : before + change);
+    /** Records whether this node has an endpoint or a static remote with exactly this name. */
+    void setLocalEndpoint(Vni vni, String name, boolean exists) {
+        localEndpoints.compute(key(vni, name), (_, known) -> {
+            Set<String> spellings = known == null ? new HashSet<>() : known;
+            var _ = exists ? spellings.add(name) : spellings.remove(name);
+            return spellings.isEmpty() ? null : spellings;
+        });
     }
 
     /** Records whether any node has a service with this name. */
@@ -95,16 +100,15 @@ final class PeerNames {
         return candidates.computeIfAbsent(key, _ -> new Entry(name));
     }
 
-    /** Returns the names whose status has changed since the last call, each with whether it now needs the network's name. */
-    Map<NameInNetwork, Boolean> takeChanges() {
-        var changes = new HashMap<NameInNetwork, Boolean>();
+    /** Returns the names whose status has changed since {@link #clearChanges}, each with whether it needs the network's name. */
+    Map<NameInNetwork, Boolean> changes() {
         for (String key : stale) {
             candidates.computeIfPresent(key, (_, entry) -> {
                 boolean exists = entry.isService || entry.isEndpoint;
                 boolean isQualifiedOnly = exists && !isLocal(key) && !isTaskOfLocalService(entry.name);
-                if (isQualifiedOnly != entry.isQualifiedOnly) {
-                    entry.isQualifiedOnly = isQualifiedOnly;
+                if (isQualifiedOnly != entry.isQualifiedOnly || changes.containsKey(entry.name)) {
                     changes.put(entry.name, isQualifiedOnly);
+                    entry.isQualifiedOnly = isQualifiedOnly;
                     warnIfQualifiedOnly(entry);
                 }
                 return exists ? entry : null;
@@ -112,6 +116,10 @@ final class PeerNames {
         }
         stale.clear();
         return changes;
+    }
+
+    void clearChanges() {
+        changes.clear();
     }
 
     private boolean isLocal(String key) {

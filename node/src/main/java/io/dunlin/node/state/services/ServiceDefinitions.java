@@ -60,36 +60,35 @@ public final class ServiceDefinitions {
 
     /** Tests the definitions of a network again, because this node has attached to it. */
     void review(Vni vni, Set<NameInNetwork> touched) {
-        allIn(vni)
-                .forEach(each ->
-                        touched.addAll(put(each.announcer(), each.record().key(), each)));
+        allIn(vni).forEach(each -> put(each.announcer(), each.record().key(), each, touched));
     }
 
     /**
      * Adds, replaces or removes the service announcement that a node has made under the given gossip table key.
      *
      * @param announcement the announcement, or null to remove it
-     * @return the names of the services that may have changed
+     * @param touched collects the names of the services that may have changed
      */
-    Set<NameInNetwork> put(String announcer, String key, @Nullable Announcement announcement) {
-        var touched = new HashSet<NameInNetwork>();
+    void put(String announcer, String key, @Nullable Announcement announcement, Set<NameInNetwork> touched) {
         var row = new Row(announcer, key);
-        Announcement before = announcement == null ? rows.remove(row) : rows.put(row, announcement);
+        Announcement before = rows.get(row);
         if (before != null) {
             touch(before.name(), touched);
-            remove(byName, before.name(), before);
             vipsOf(before).forEach(vip -> remove(byVip, vip, before));
+            remove(byName, before.name(), before);
+            updateContested(before.name());
         }
-        if (announcement != null && isUsable.test(announcement.record())) {
-            byName.computeIfAbsent(announcement.name(), _ -> new TreeSet<>(Announcement.BEST_FIRST))
-                    .add(announcement);
-            vipsOf(announcement)
-                    .forEach(vip -> byVip.computeIfAbsent(vip, _ -> new TreeSet<>(Announcement.BEST_FIRST))
-                            .add(announcement));
+        if (announcement == null) {
+            rows.remove(row);
+            return;
+        }
+        rows.put(row, announcement);
+        if (isUsable.test(announcement.record())) {
+            add(byName, announcement.name(), announcement);
+            vipsOf(announcement).forEach(vip -> add(byVip, vip, announcement));
             touch(announcement.name(), touched);
+            updateContested(announcement.name());
         }
-        touched.forEach(this::updateContested);
-        return touched;
     }
 
     private void updateContested(NameInNetwork name) {
@@ -148,6 +147,14 @@ public final class ServiceDefinitions {
         return announcement.record().vips().stream()
                 .map(address -> new Vip(announcement.record().vni(), address))
                 .toList();
+    }
+
+    private static <K> void add(Map<K, TreeSet<Announcement>> all, K key, Announcement announcement) {
+        all.compute(key, (_, known) -> {
+            TreeSet<Announcement> of = known == null ? new TreeSet<>(Announcement.BEST_FIRST) : known;
+            of.add(announcement); // An index must never have an empty set.
+            return of;
+        });
     }
 
     private static <K, S extends Set<Announcement>> void remove(Map<K, S> all, K key, Announcement announcement) {

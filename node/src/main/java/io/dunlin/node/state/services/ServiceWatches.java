@@ -13,7 +13,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +30,14 @@ public final class ServiceWatches {
 
     private final ErrorLog errors;
     private final List<Watch> watches = new CopyOnWriteArrayList<>(); // any thread may remove a watch
-    private final Set<NameInNetwork> pending = new LinkedHashSet<>();
+    private final SequencedSet<NameInNetwork> pending = new LinkedHashSet<>();
     private final List<Watch> closing = new ArrayList<>();
+
+    /**
+     * The service whose notification has run out of memory. It is repeated only once, so that a watcher that cannot start a
+     * thread does not hold up the node.
+     */
+    private @Nullable NameInNetwork interrupted;
 
     /** The delivery in progress, or null if there is none. */
     private volatile @Nullable Delivery delivery;
@@ -91,15 +97,21 @@ public final class ServiceWatches {
         if (watches.isEmpty()) {
             pending.clear();
             closing.clear();
+            interrupted = null;
             return;
         }
         var started = new Delivery();
         delivery = started;
         try {
+            NameInNetwork repeated = interrupted;
+            interrupted = null;
+            if (repeated != null) {
+                notifyWatchers(repeated, status);
+            }
             while (!pending.isEmpty()) {
-                List<NameInNetwork> batch = List.copyOf(pending);
-                pending.clear();
-                batch.forEach(service -> notifyWatchers(service, status));
+                interrupted = pending.removeFirst();
+                notifyWatchers(interrupted, status);
+                interrupted = null;
             }
             watches.removeAll(closing);
             closing.clear();

@@ -39,7 +39,7 @@ final class MulticastFixture {
 
     /** Sends all groups to a VTEP. */
     MulticastFixture sendTo(IpAddress vtep) {
-        directory.countStatic(vni, vtep, 1);
+        directory.setStatic(vni, vtep, "remote", true);
         return this;
     }
 }

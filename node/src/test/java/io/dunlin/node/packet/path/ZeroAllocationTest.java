@@ -349,7 +349,7 @@ class ZeroAllocationTest {
             bench.services
                     .isolation()
                     .add(new Vni(VNI), List.of(IpAddress.parse("10.0.0.2")), List.of(Cidr.parse("10.0.0.0/24")));
-            bench.services.isolation().countIngress(new Vni(VNI), List.of(IpAddress.parse("10.0.0.4")), 1);
+            bench.services.isolation().setIngress(new Vni(VNI), List.of(IpAddress.parse("10.0.0.4")), "a", true);
             List<ByteBuffer> packets = Stream.of("10.0.0.3", "10.0.0.4")
                     .map(to -> ByteBuffer.wrap(Ipv4Packet.of("10.0.0.2", to)
                             .carrying(Transport.udp(1, 2, payload(100)))

@@ -165,17 +165,17 @@ class GroupDirectoryTest {
 
     @Test
     void aStaticVtepGetsOneCopyOfEveryGroupUntilItsLastEndpointIsRemoved() {
-        directory.countStatic(VNI, VTEP, 1);
-        directory.countStatic(VNI, VTEP, 1);
+        directory.setStatic(VNI, VTEP, "one", true);
+        directory.setStatic(VNI, VTEP, "two", true);
         assertThat(vtepsOfGroup()).containsExactly(VTEP);
         Row row = row(RECORD.key(), RECORD.encode());
         directory.put(row);
         assertThat(vtepsOfGroup()).containsExactly(VTEP);
 
         directory.remove(row, false);
-        directory.countStatic(VNI, VTEP, -1);
+        directory.setStatic(VNI, VTEP, "one", false);
         assertThat(vtepsOfGroup()).containsExactly(VTEP);
-        directory.countStatic(VNI, VTEP, -1);
+        directory.setStatic(VNI, VTEP, "two", false);
         assertThat(vtepsOfGroup()).isEmpty();
     }
 

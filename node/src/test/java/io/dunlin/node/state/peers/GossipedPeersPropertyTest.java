@@ -63,7 +63,7 @@ class GossipedPeersPropertyTest {
         for (int step = 0; step < STEPS; step++) {
             run.step(random);
             if (random.nextInt(3) == 0) {
-                run.table = run.table.with(run.peers::writeRoutes);
+                run.table = run.peers.writeRoutes(run.table);
                 run.check();
             }
         }
@@ -178,7 +178,7 @@ class GossipedPeersPropertyTest {
             peers.taken(new Vni(vni), List.of(address));
         } else {
             open.remove(vni);
-            table = table.with(peers::writeRoutes);
+            table = peers.writeRoutes(table);
             table = table.with(edit -> {
                 peers.closed(new Vni(vni)).accept(edit);
                 taken.forEach(each -> edit.removeRoute(new Vni(vni), each));

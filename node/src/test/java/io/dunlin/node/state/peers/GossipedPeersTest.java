@@ -79,7 +79,7 @@ class GossipedPeersTest {
     }
 
     private @Nullable Route route(String address) {
-        table = table.with(peers::writeRoutes);
+        table = peers.writeRoutes(table);
         IpAddress parsed = IpAddress.parse(address);
         return table.route(VNI.value(), parsed.high(), parsed.low());
     }
