@@ -112,6 +112,11 @@
               <!-- Tests are compiled on the class path, as they are run, because some read management beans that
                    the module does not require. -->
               <useModulePath>false</useModulePath>
+              <!-- This test support is not in testkit, whose API is released. -->
+              <compileSourceRoots>
+                <root>${project.build.testSourceDirectory}</root>
+                <root>${project.basedir}/../gossip/src/test/java/io/dunlin/gossip/heap</root>
+              </compileSourceRoots>
             </configuration>
           </execution>
         </executions>

@@ -69,7 +69,7 @@
               <!-- This test support is not in testkit, whose API is released. -->
               <compileSourceRoots>
                 <root>${project.build.testSourceDirectory}</root>
-                <root>${project.basedir}/../node/src/test/java/io/dunlin/node/heap</root>
+                <root>${project.basedir}/../gossip/src/test/java/io/dunlin/gossip/heap</root>
               </compileSourceRoots>
             </configuration>
           </execution>

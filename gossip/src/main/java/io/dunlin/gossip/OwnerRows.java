@@ -7,6 +7,7 @@ import io.dunlin.gossip.table.TableCodec;
 import io.dunlin.gossip.table.TableMessage.Want;
 import io.dunlin.gossip.wire.Bytes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -41,6 +42,7 @@ final class OwnerRows {
     private long asOf;
     private long hash;
     private long bytes;
+    private boolean isInserting;
 
     /** The rows that belong to one table. They share a single copy of the table name. */
     private static final class TableRows {
@@ -119,8 +121,8 @@ final class OwnerRows {
 
     /** Applies a local write, assigning it the next version. A null value removes the row. */
     void write(String table, String key, @Nullable Bytes value, long nowNanos, ChangeListener changes) {
-        put(new Entry(table, key, version + 1, value), nowNanos, changes);
-        version++;
+        version++; // Even a write that fails halfway must not share its version with the next.
+        put(new Entry(table, key, version, value), nowNanos, changes);
         prune(nowNanos);
     }
 
@@ -181,10 +183,12 @@ final class OwnerRows {
     }
 
     private void insert(TableRows keyed, Row row) {
+        isInserting = true;
         keyed.rows.put(row.key(), row);
         byVersion.add(firstAfter(row.version()), row);
         hash += hash(row);
         bytes += bytes(row);
+        isInserting = false;
     }
 
     private void remove(Row row) {
@@ -198,6 +202,19 @@ final class OwnerRows {
         byVersion.remove(firstAfter(row.version()) - 1);
         hash -= hash(row);
         bytes -= bytes(row);
+    }
+
+    /** Derives the list, the hash and the size from the rows by key again, if an insertion has missed them. */
+    void repair() {
+        if (!isInserting) {
+            return;
+        }
+        byVersion.clear();
+        rows.values().forEach(keyed -> byVersion.addAll(keyed.rows.values()));
+        byVersion.sort(Comparator.comparingLong(Row::version));
+        hash = byVersion.stream().mapToLong(OwnerRows::hash).sum();
+        bytes = byVersion.stream().mapToLong(OwnerRows::bytes).sum();
+        isInserting = false;
     }
 
     /** Discards tombstones that exceed the age or count limit. */

@@ -164,6 +164,13 @@ final class Replica {
         }
     }
 
+    /** Recovers from an interrupted update. What was staged or buffered is fetched again. */
+    void repair() {
+        next = null;
+        outOfOrder = null;
+        rows.repair();
+    }
+
     void prune(long nowNanos) {
         rows.prune(nowNanos);
     }

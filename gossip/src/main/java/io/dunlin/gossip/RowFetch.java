@@ -83,7 +83,10 @@ final class RowFetch {
         long generation;
         long version;
         boolean announced;
-        boolean requested;
+
+        /** The number of the latest request that covers this fetch. */
+        long request;
+
         long notBefore;
         int tries;
     }
@@ -173,13 +176,14 @@ final class RowFetch {
 
     private void sendRequests() {
         long now = peers.nanoTime();
-        pending.entrySet().removeIf(entry -> !entry.getValue().requested && isDone(entry.getKey(), entry.getValue()));
+        pending.entrySet()
+                .removeIf(entry -> !isRequested(entry.getValue()) && isDone(entry.getKey(), entry.getValue()));
         while (requests.size() < MAX_REQUESTS) {
             var wants = new LinkedHashMap<String, Want>();
             String source = null;
             for (var entry : pending.entrySet()) {
                 PendingFetch want = entry.getValue();
-                if (want.requested || want.notBefore - now > 0) {
+                if (isRequested(want) || want.notBefore - now > 0) {
                     continue;
                 }
                 if (source == null) {
@@ -190,7 +194,7 @@ final class RowFetch {
                 } else if (!want.sources.contains(source) && !want.sources.isEmpty()) {
                     continue;
                 }
-                want.requested = true;
+                want.request = lastRequest + 1;
                 wants.put(entry.getKey(), wantOf(entry.getKey()));
                 if (wants.size() == MAX_WANTS) {
                     break;
@@ -201,9 +205,13 @@ final class RowFetch {
             }
             send(source, wants);
         }
-        if (pending.values().stream().anyMatch(want -> !want.requested)) {
+        if (pending.values().stream().anyMatch(want -> !isRequested(want))) {
             scheduleRequests(BUSY_BACKOFF.toNanos());
         }
+    }
+
+    private boolean isRequested(PendingFetch want) {
+        return requests.containsKey(want.request);
     }
 
     private Want wantOf(String owner) {
@@ -235,9 +243,9 @@ final class RowFetch {
     private void send(String source, Map<String, Want> wants) {
         long number = ++lastRequest;
         var request = new Request(source, wants);
-        requests.put(number, request);
         var fetch = new Fetch(peers.localName(), number, List.copyOf(wants.values()));
         peers.schedule(RETRY_TIMEOUT.toNanos(), () -> failed(number));
+        requests.put(number, request); // A request without its timeout would block its owners forever.
         peers.send(source, TableCodec.encode(fetch), sent -> {
             if (!sent) {
                 failed(number);
@@ -251,8 +259,8 @@ final class RowFetch {
             complete(request, false, 0);
             scheduleRequests(BUSY_BACKOFF.toNanos());
             if (late.size() < MAX_LATE) {
-                late.put(number, request);
                 peers.schedule(LATE_RESPONSE_TIMEOUT.toNanos(), () -> late.remove(number));
+                late.put(number, request);
             }
         }
     }
@@ -305,7 +313,6 @@ final class RowFetch {
             if (want == null) {
                 continue;
             }
-            want.requested = false;
             want.notBefore = peers.nanoTime() + pauseNanos;
             if (isDone(owner, want)) {
                 pending.remove(owner);

@@ -130,7 +130,8 @@ final class RowGossip {
      * member.
      */
     void announce(String owner) {
-        if (toAnnounce.add(owner) && !announcing) {
+        toAnnounce.add(owner);
+        if (!announcing) {
             peers.schedule(ANNOUNCE_INTERVAL.toNanos(), this::announceAll);
             announcing = true;
         }

@@ -40,9 +40,14 @@ final class RowServer {
             peers.send(fetch.sender(), new Busy(peers.localName(), fetch.request()));
             return;
         }
-        inFlight++;
         byte[] answer = TableCodec.encode(answer(fetch));
-        peers.send(fetch.sender(), answer, _ -> inFlight--);
+        int before = inFlight++;
+        try {
+            peers.send(fetch.sender(), answer, _ -> inFlight = Math.max(0, inFlight - 1));
+        } catch (RuntimeException | Error e) {
+            inFlight = before;
+            throw e;
+        }
     }
 
     private Rows answer(Fetch fetch) {

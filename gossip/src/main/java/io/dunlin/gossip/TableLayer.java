@@ -183,6 +183,7 @@ final class TableLayer implements Layer {
     private void prune() {
         try {
             store.prune(clock.nanoTime());
+            store.follow(running().peers::isMember, clock.nanoTime());
             publishStats();
         } finally { // reschedule even after a failure
             clock.schedule(PRUNE_INTERVAL.toNanos(), this::prune);
@@ -194,6 +195,7 @@ final class TableLayer implements Layer {
         if (!TableCodec.isTableMessage(data)) {
             return;
         }
+        store.repair();
         try {
             handle(TableCodec.decode(data), data);
         } catch (ProtocolException e) {
@@ -263,7 +265,11 @@ final class TableLayer implements Layer {
         generationStartNanos = now;
         superseded++;
         ownGeneration = Math.max(generation + 1, clock.currentTimeMillis());
-        store.supersede(ownGeneration, now);
+        try {
+            store.supersede(ownGeneration, now);
+        } finally {
+            ownGeneration = store.local().generation();
+        }
         running().gossip.localChanged();
     }
 

@@ -6,11 +6,13 @@ import io.dunlin.gossip.table.RowRange;
 import io.dunlin.gossip.table.TableMessage;
 import io.dunlin.gossip.wire.Bytes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,12 @@ final class TableStore {
     private final OwnerState local;
     private long rows;
     private long bytes;
+
+    /** Whether a change has begun and not ended. Between two calls, it means that the change has run out of memory. */
+    private boolean isChanging;
+
+    /** The member of whose {@linkplain #notifyForgotten end} the watchers have yet to hear. */
+    private @Nullable String forgotten;
 
     /** The replica of the rows written by one member, and whether that member is currently live. */
     private static final class OwnerState {
@@ -137,6 +145,7 @@ final class TableStore {
     }
 
     PutResult put(String table, String key, Bytes value, long nowNanos) {
+        repair();
         Row before = local.rows().get(table, key);
         if (before != null && before.value().equals(value)) {
             return new PutResult.Accepted(before);
@@ -159,6 +168,7 @@ final class TableStore {
 
     /** Removes this member's row. Returns whether it existed. */
     boolean remove(String table, String key, long nowNanos) {
+        repair();
         if (local.rows().get(table, key) == null) {
             return false;
         }
@@ -167,11 +177,13 @@ final class TableStore {
     }
 
     private void write(String table, String key, @Nullable Bytes value, long nowNanos) {
+        beginChange();
         long rowsBefore = local.rows().size();
         long bytesBefore = local.rows().bytes();
         local.rows().write(table, key, value, nowNanos, (before, after) -> show(before, after, Cause.REMOVED));
         count(local.rows().size() - rowsBefore, local.rows().bytes() - bytesBefore);
         updateBucketHash(local);
+        endChange();
     }
 
     /**
@@ -179,6 +191,7 @@ final class TableStore {
      * when a peer reports this member's rows at a higher generation or version than this member has written.
      */
     void supersede(long generation, long nowNanos) {
+        beginChange();
         Replica renewed = emptyReplica(localName, generation);
         for (Row row : local.rows().rows()) {
             renewed.rows()
@@ -191,10 +204,18 @@ final class TableStore {
         }
         local.replica = renewed;
         updateBucketHash(local);
+        endChange();
     }
 
     /** Applies a range of row updates received from a peer. See {@link Replica#apply} for {@code reset}. */
     ApplyResult apply(RowRange range, boolean reset, long nowNanos) {
+        beginChange();
+        ApplyResult result = store(range, reset, nowNanos);
+        endChange();
+        return result;
+    }
+
+    private ApplyResult store(RowRange range, boolean reset, long nowNanos) {
         if (range.owner().equals(localName)) {
             return ApplyResult.KNOWN;
         }
@@ -242,37 +263,58 @@ final class TableStore {
      * Marks a member as present and makes its rows visible. Members that have never sent table data are not tracked.
      */
     void joined(String name) {
+        beginChange();
         OwnerState known = owners.get(name);
         if (known != null && !known.present) {
             known.present = true;
             absent.remove(name);
+            forgotten = name;
             known.rows().rows().forEach(row -> show(null, row, Cause.REMOVED));
-            notifyForgotten(name);
+            notifyForgotten();
             updateBucketHash(known);
         }
+        endChange();
     }
 
     void failed(String name, long nowNanos) {
+        beginChange();
         OwnerState known = owners.get(name);
         if (known != null && known.present && known != local) {
-            hide(known, Cause.OWNER_FAILED);
             markAbsent(known, nowNanos);
+            hide(known, Cause.OWNER_FAILED);
             updateBucketHash(known);
         }
+        endChange();
     }
 
     void left(String name) {
+        beginChange();
         OwnerState known = owners.get(name);
         if (known != null && known != local) {
             hide(known, Cause.OWNER_LEFT);
             purge(name);
         }
+        endChange();
+    }
+
+    /** Catches up with the joins and departures whose report has run out of memory. */
+    void follow(Predicate<String> isMember, long nowNanos) {
+        List<String> outdated = owners.keySet().stream()
+                .filter(name -> !name.equals(localName) && isPresent(name) != isMember.test(name))
+                .toList();
+        for (String name : outdated) {
+            if (isMember.test(name)) {
+                joined(name);
+            } else {
+                failed(name, nowNanos);
+            }
+        }
     }
 
     private void hide(OwnerState known, Cause cause) {
         if (known.present) {
-            known.rows().rows().forEach(row -> show(row, null, cause));
             known.present = false;
+            known.rows().rows().forEach(row -> show(row, null, cause));
         }
     }
 
@@ -286,7 +328,8 @@ final class TableStore {
     private void purge(String name) {
         OwnerState known = owners.remove(name);
         if (absent.remove(name) != null) {
-            notifyForgotten(name);
+            forgotten = name;
+            notifyForgotten();
         }
         if (known != null) {
             count(-known.replica.size(), -known.replica.bytes());
@@ -298,8 +341,12 @@ final class TableStore {
      * Notifies watchers that a failed member's hidden rows are permanently removed. This happens when the member
      * rejoins without those rows, or is purged.
      */
-    private void notifyForgotten(String name) {
-        views.values().forEach(view -> view.forgot(name));
+    private void notifyForgotten() {
+        String name = forgotten;
+        if (name != null) {
+            views.values().forEach(view -> view.forgot(name));
+            forgotten = null;
+        }
     }
 
     /**
@@ -307,6 +354,7 @@ final class TableStore {
      * periodically.
      */
     void prune(long nowNanos) {
+        beginChange();
         for (OwnerState known : owners.values()) {
             known.replica.prune(nowNanos);
         }
@@ -315,6 +363,7 @@ final class TableStore {
                         > limits.absentKept().toNanos()) {
             purge(absent.firstEntry().getKey());
         }
+        endChange();
     }
 
     /**
@@ -365,6 +414,58 @@ final class TableStore {
     private void count(long moreRows, long moreBytes) {
         rows += moreRows;
         bytes += moreBytes;
+    }
+
+    // ---- recovery
+
+    private void beginChange() {
+        repair();
+        isChanging = true;
+    }
+
+    private void endChange() {
+        isChanging = false;
+    }
+
+    /**
+     * Derives the views, the counts and the hashes from the replicas again, if a change has been interrupted. Anti-entropy
+     * cannot find that damage, because it compares only the replicas.
+     */
+    void repair() {
+        if (!isChanging) {
+            return;
+        }
+        owners.entrySet().removeIf(each -> !each.getValue().present && !absent.containsKey(each.getKey()));
+        absent.keySet().removeIf(this::isPresent);
+        rows = 0;
+        bytes = 0;
+        Arrays.fill(buckets, 0);
+        for (OwnerState known : owners.values()) {
+            known.replica.repair();
+            count(known.replica.size(), known.replica.bytes());
+            known.digestHash = 0;
+            updateBucketHash(known);
+        }
+        views.values().forEach(view -> view.rows().forEach(this::repairShown));
+        owners.values().stream()
+                .filter(known -> known.present)
+                .flatMap(known -> known.rows().rows().stream())
+                .filter(row -> !view(row.table()).rows().contains(row))
+                .forEach(row -> show(null, row, Cause.REMOVED));
+        notifyForgotten();
+        endChange();
+    }
+
+    private void repairShown(Row shown) {
+        OwnerState known = owners.get(shown.owner());
+        if (known == null || !known.present) {
+            show(shown, null, known == null ? Cause.OWNER_LEFT : Cause.OWNER_FAILED);
+            return;
+        }
+        Row current = known.rows().get(shown.table(), shown.key());
+        if (!shown.equals(current)) {
+            show(shown, current, Cause.REMOVED);
+        }
     }
 
     // ---- digests

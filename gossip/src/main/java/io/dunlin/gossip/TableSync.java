@@ -111,8 +111,9 @@ final class TableSync {
         byte[] summary = TableCodec.encode(new Summary(peers.localName(), store.summary()));
         if (summary.length <= space) {
             out.accept(summary);
-            nextRound.cancel();
+            Clock.Timer replaced = nextRound;
             endRound(SEND_AFTER.toNanos());
+            replaced.cancel(); // This comes last, because the rounds would end if their successor found no memory.
         }
     }
 
@@ -160,12 +161,12 @@ final class TableSync {
             return pending;
         }
         var result = new CompletableFuture<Boolean>();
-        comparisons.put(member, result);
         peers.send(member, new Summary(peers.localName(), ~store.summary()));
         peers.schedule(COMPARISON_TIMEOUT.toNanos(), () -> {
             comparisons.remove(member, result);
             result.complete(false);
         });
+        comparisons.put(member, result);
         return result;
     }
 

@@ -35,18 +35,23 @@ final class TableView {
         return rows.subSet(Row.before(name, key), Row.after(name, key));
     }
 
+    /** Changes a row. If a watcher cannot be told, the row stays as it was, so that a later call can repeat the change. */
     void change(@Nullable Row before, @Nullable Row after, Cause cause) {
+        TreePSet<Row> unchanged = rows;
         var changed = before == null ? rows : rows.minus(before);
         rows = after == null ? changed : changed.plus(after);
         if (watchers.isEmpty()) {
             return;
         }
-        if (after == null) {
-            if (before != null) {
+        try {
+            if (after != null) {
+                dispatch(before == null ? new Added(after) : new Updated(before, after));
+            } else if (before != null) {
                 dispatch(new Removed(before, cause));
             }
-        } else {
-            dispatch(before == null ? new Added(after) : new Updated(before, after));
+        } catch (VirtualMachineError e) {
+            rows = unchanged;
+            throw e;
         }
     }
 

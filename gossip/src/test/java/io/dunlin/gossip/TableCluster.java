@@ -1,7 +1,5 @@
 package io.dunlin.gossip;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Message.Versions;
@@ -209,6 +207,7 @@ final class TableCluster {
         boolean up = true;
         private boolean left;
         private int part;
+        private boolean hasScheduled;
 
         Node(String name, int port, long startedMillis, boolean isForeign) {
             this.name = name;
@@ -234,6 +233,14 @@ final class TableCluster {
             if (!up) {
                 return;
             }
+            try {
+                sendGossip();
+            } finally {
+                time.after(gossipInterval.toNanos(), this::gossip);
+            }
+        }
+
+        private void sendGossip() {
             for (int i = 0; i < GOSSIP_NODES && !others.isEmpty(); i++) {
                 var messages = new ArrayList<byte[]>();
                 Member to = others.get(random.nextInt(others.size()));
@@ -248,7 +255,6 @@ final class TableCluster {
                     packet(this, to.address(), messages);
                 }
             }
-            time.after(gossipInterval.toNanos(), this::gossip);
         }
 
         private void pushPullRegularly() {
@@ -380,27 +386,38 @@ final class TableCluster {
 
         @Override
         public void execute(Runnable task) {
-            schedule(0, task);
-        }
-
-        /** Runs a task and tolerates injected memory exhaustion, as {@link GuardedClock} does. */
-        private void run(Runnable task) {
-            try {
-                task.run();
-            } catch (OutOfMemoryError e) {
-                assertThat(hasMemory).isFalse();
-            }
+            time.after(0, () -> {
+                if (up) {
+                    task.run();
+                }
+            });
         }
 
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
+            hasScheduled = true;
             var cancelled = new boolean[1];
             time.after(delayNanos, () -> {
                 if (up && !cancelled[0]) {
-                    run(task);
+                    runTimer(task);
                 }
             });
             return () -> cancelled[0] = true;
+        }
+
+        /** Repeats a timer that has run out of memory without scheduling another, as the event loop does. */
+        private void runTimer(Runnable task) {
+            hasScheduled = false;
+            try {
+                task.run();
+            } catch (OutOfMemoryError e) {
+                if (!hasScheduled) {
+                    schedule(Duration.ofSeconds(1).toNanos(), task);
+                }
+                if (hasMemory) {
+                    throw e;
+                }
+            }
         }
     }
 

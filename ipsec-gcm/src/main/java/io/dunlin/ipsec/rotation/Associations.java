@@ -161,20 +161,16 @@ final class Associations {
      * can still be using them.
      */
     void retire(KeyId key, long nowNanos) {
-        PerKey perKey = byKey.remove(key);
+        PerKey perKey = byKey.get(key);
         if (perKey != null) {
             retired.add(new Retired(nowNanos, perKey.keys));
+            byKey.remove(key);
         }
-    }
-
-    /** Removes all security associations and schedules their keys to be wiped. */
-    private void retireAll(long nowNanos) {
-        List.copyOf(byKey.keySet()).forEach(key -> retire(key, nowNanos));
     }
 
     /** Removes all security associations, and wipes every key without waiting for its grace period. */
     void wipeAll() {
-        retireAll(0);
+        List.copyOf(byKey.keySet()).forEach(key -> retire(key, 0));
         while (!retired.isEmpty()) {
             retired.remove().keys().forEach(SaKey::close);
         }
@@ -188,13 +184,13 @@ final class Associations {
     }
 
     /**
-     * Retires all security associations and returns an empty instance for this node's new boot ID. The new instance
-     * becomes responsible for wiping the retired keys.
+     * Returns an empty instance for this node's new boot ID, which becomes responsible for wiping all keys of this one.
+     * This instance stays unchanged, because after a failure it would otherwise recreate its associations.
      */
     Associations nextIncarnation(BootId boot, long nowNanos) {
-        retireAll(nowNanos);
         var next = new Associations(new Incarnation(self.name(), boot), packets, nextSpi);
         next.retired.addAll(retired);
+        byKey.values().forEach(perKey -> next.retired.add(new Retired(nowNanos, perKey.keys)));
         return next;
     }
 }

@@ -12,6 +12,7 @@ final class CallGuard implements Outlet {
     private final Outlet outlet;
     private final AtomicBoolean isInCall = new AtomicBoolean();
     private boolean isClosed;
+    private boolean wasInterrupted;
     private @Nullable RuntimeException failure;
     private @Nullable KeyRing unstored;
     private @Nullable AssociationTable unpublished;
@@ -34,10 +35,18 @@ final class CallGuard implements Outlet {
             if (failure != null) {
                 throw failure;
             }
+        } catch (VirtualMachineError e) {
+            wasInterrupted = true;
+            throw e;
         } finally {
             failure = null;
             isInCall.set(false);
         }
+    }
+
+    /** Returns whether a call has run out of memory halfway since the last {@link #retry}. */
+    boolean wasInterrupted() {
+        return wasInterrupted;
     }
 
     /** Runs the last call, unless it has already run. */
@@ -58,6 +67,7 @@ final class CallGuard implements Outlet {
         if (unpublished != null) {
             publish(unpublished);
         }
+        wasInterrupted = false;
     }
 
     @Override
@@ -67,12 +77,18 @@ final class CallGuard implements Outlet {
 
     @Override
     public void store(KeyRing ring) {
-        unstored = succeeds(() -> outlet.store(ring)) ? null : ring;
+        unstored = ring;
+        if (succeeds(() -> outlet.store(ring))) {
+            unstored = null;
+        }
     }
 
     @Override
     public void publish(AssociationTable table) {
-        unpublished = succeeds(() -> outlet.publish(table)) ? null : table;
+        unpublished = table;
+        if (succeeds(() -> outlet.publish(table))) {
+            unpublished = null;
+        }
     }
 
     private boolean succeeds(Runnable callback) {

@@ -133,8 +133,9 @@ public final class KeyRing implements AutoCloseable {
         }
         var fewer = new ArrayList<>(keys);
         fewer.remove(key);
+        var remaining = new KeyRing(fewer, current, dueMillis);
         key.close();
-        return new KeyRing(fewer, current, dueMillis);
+        return remaining;
     }
 
     KeyRing withDue(long due) {

@@ -75,6 +75,9 @@ public final class Rotation implements AutoCloseable {
     private Map<String, KeyProtection> protection = Map.of();
     private boolean isTableStale;
 
+    /** The key whose retirement is under way, or has been interrupted. */
+    private @Nullable KeyId retiring;
+
     /**
      * Whether the advertised state must be recomputed for every peer. A received status message does not set this flag,
      * because it affects only the state advertised to its sender.
@@ -349,6 +352,9 @@ public final class Rotation implements AutoCloseable {
 
     private void advance(long nowNanos, long wallMillis) {
         arePeersSteady = false;
+        if (guard.wasInterrupted()) {
+            recover(nowNanos);
+        }
         guard.retry();
         var _ = detectPause(nowNanos);
         tickedWallMillis = wallMillis;
@@ -384,6 +390,15 @@ public final class Rotation implements AutoCloseable {
         statuses.sendDue(nowNanos);
     }
 
+    /** Schedules all that a call may have left undone when it ran out of memory. */
+    private void recover(long nowNanos) {
+        areAdvertisementsStale = true;
+        isTableStale = true;
+        if (retiring != null) {
+            retire(retiring, nowNanos);
+        }
+    }
+
     // ------------------------------------------------------------------ queries
 
     /**
@@ -391,7 +406,12 @@ public final class Rotation implements AutoCloseable {
      * every few seconds, and it or {@link #detectPause} well within the {@linkplain RotationConfig#pause() pause threshold}.
      */
     public boolean isSteady() {
-        if (ring.isEmpty() || !ring.hasSingleKey() || isRotationRequested || isSetBack() || areAdvertisementsStale) {
+        if (guard.wasInterrupted()
+                || ring.isEmpty()
+                || !ring.hasSingleKey()
+                || isRotationRequested
+                || isSetBack()
+                || areAdvertisementsStale) {
             return false;
         }
         arePeersSteady = arePeersSteady || peers.areSteady(ring.newest());
@@ -512,10 +532,15 @@ public final class Rotation implements AutoCloseable {
     }
 
     private void retire(KeyId key, long nowNanos) {
+        retiring = key;
+        // The ring comes first, because associations that were recreated from its key would repeat their nonces.
+        if (ring.key(key) != null) {
+            change(ring.retire(key));
+        }
         schedule.forget(key);
         associations.retire(key, nowNanos);
         pairKeys.retire(key);
-        change(ring.retire(key));
+        retiring = null;
     }
 
     /** Starts over without keys. The new boot ID keeps nonces unique if a key of the discarded ring is fetched again. */

@@ -280,14 +280,21 @@ final class NodeCluster {
 
     private void scheduleGraceCheck(Duration delay, LostPeers lostPeers) {
         if (!isGraceCheckScheduled.getAndSet(true)) {
-            lostPeersThread.schedule(delay, () -> {
-                isGraceCheckScheduled.set(false);
-                SignsOfLife signs = membership.signsOfLife();
-                signs.replace(lostPeers.mayBeAlive());
-                updates.expireGracePeriods(signs::mayBeAlive)
-                        .ifPresentOrElse(next -> scheduleGraceCheck(next, lostPeers), signs::clear);
-            });
+            try {
+                lostPeersThread.schedule(delay, () -> checkGracePeriods(lostPeers));
+            } catch (Error e) {
+                isGraceCheckScheduled.set(false); // Otherwise no later failure would start a check either.
+                throw e;
+            }
         }
+    }
+
+    private void checkGracePeriods(LostPeers lostPeers) {
+        isGraceCheckScheduled.set(false);
+        SignsOfLife signs = membership.signsOfLife();
+        signs.replace(lostPeers.mayBeAlive());
+        updates.expireGracePeriods(signs::mayBeAlive)
+                .ifPresentOrElse(next -> scheduleGraceCheck(next, lostPeers), signs::clear);
     }
 
     private void onMessage(Bytes message) {

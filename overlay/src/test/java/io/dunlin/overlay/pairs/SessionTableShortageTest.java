@@ -2,12 +2,12 @@ package io.dunlin.overlay.pairs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.gossip.heap.FailingAllocations;
+import io.dunlin.gossip.heap.HeapShortage;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.EspTable;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.RemoteEndpoint;
-import io.dunlin.node.heap.FailingAllocations;
-import io.dunlin.node.heap.HeapShortage;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;

@@ -150,6 +150,8 @@ public final class ClusterKeys {
     private SecurityAssociations installed = SecurityAssociations.NONE;
     private boolean isRingSaved = true;
     private boolean isInstalled = true;
+    private boolean areMembersSet = true;
+    private boolean needsBootId;
     private boolean isStatusStale;
     private boolean hasReceived;
 
@@ -332,14 +334,21 @@ public final class ClusterKeys {
     /** Starts key agreement with a new node at once, unless a large cluster has just ticked. Thread-safe. */
     public void onNodesChanged() {
         if (!isTickPending.getAndSet(true)) {
-            agent.execute(() -> {
-                isTickPending.set(false);
-                ticks.onNodesChanged(nanoClock.getAsLong());
-                detectRollback();
-                if (ticks.mayTick(nanoClock.getAsLong(), members.size())) {
-                    tick();
-                }
-            });
+            try {
+                agent.execute(this::followNodes);
+            } catch (Error e) {
+                isTickPending.set(false); // Otherwise no later change would start a tick either.
+                throw e;
+            }
+        }
+    }
+
+    private void followNodes() {
+        isTickPending.set(false);
+        ticks.onNodesChanged(nanoClock.getAsLong());
+        detectRollback();
+        if (ticks.mayTick(nanoClock.getAsLong(), members.size())) {
+            tick();
         }
     }
 
@@ -413,7 +422,8 @@ public final class ClusterKeys {
      */
     private void detectRollback() {
         long now = nanoClock.getAsLong();
-        if (generation.isSetBack(now, wallClock.getAsLong(), NO_GENERATION) || rotation.isSetBack()) {
+        needsBootId |= generation.isSetBack(now, wallClock.getAsLong(), NO_GENERATION) || rotation.isSetBack();
+        if (needsBootId) {
             LOG.info(
                     "node {}: the clock jumped, or the machine was restored from a snapshot: negotiating new security associations",
                     name);
@@ -435,6 +445,7 @@ public final class ClusterKeys {
 
     private void beginAnew() {
         rotation.beginAnew(BootId.random(random), nanoClock.getAsLong());
+        needsBootId = false;
         node.onRollback();
         isStatusStale = true;
     }
@@ -445,11 +456,13 @@ public final class ClusterKeys {
                 .map(row -> new Member(row.owner(), row.generation()))
                 .sorted(Comparator.comparing(Member::name))
                 .toList();
-        if (!live.equals(members)) {
+        if (!live.equals(members) || !areMembersSet) {
             members.forEach(member -> absent.add(member.name()));
             live.forEach(member -> absent.remove(member.name()));
             members = live;
+            areMembersSet = false;
             rotation.members(members);
+            areMembersSet = true;
         }
     }
 
@@ -469,6 +482,7 @@ public final class ClusterKeys {
     }
 
     private void installAssociations() {
+        isInstalled = false;
         SecurityAssociations next = vteps.resolve(table, members);
         isInstalled = next.equals(installed);
         if (!isInstalled) {

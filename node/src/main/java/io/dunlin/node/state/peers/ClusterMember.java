@@ -176,16 +176,24 @@ public final class ClusterMember implements AutoCloseable {
         table.watch(new TableWatcher() {
             @Override
             public void changed(RowChange change) {
-                undelivered.incrementAndGet();
-                updates.add(new Update.Changed(change));
+                enqueue(new Update.Changed(change));
             }
 
             @Override
             public void forgot(String owner) {
-                undelivered.incrementAndGet();
-                updates.add(new Update.OwnerExpired(table.name(), owner));
+                enqueue(new Update.OwnerExpired(table.name(), owner));
             }
         });
+    }
+
+    private void enqueue(Update update) {
+        undelivered.incrementAndGet();
+        try {
+            updates.add(update);
+        } catch (OutOfMemoryError e) {
+            undelivered.decrementAndGet(); // Gossip reports the change again.
+            throw e;
+        }
     }
 
     private boolean dispatch(Consumer<List<Update>> learn) throws InterruptedException {

@@ -4,15 +4,18 @@ import io.dunlin.gossip.PutResult;
 import io.dunlin.gossip.Table;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.vxlan.threads.Supervisor;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a node's own rows, and repeats those that its full tables have refused. The limit therefore stays a problem until
+ * Writes a node's own rows, and repeats the writes that its full tables or a full heap have refused. The limit therefore stays a problem until
  * nothing is missing. Thread-safe.
  */
 final class OwnRows {
@@ -29,7 +32,8 @@ final class OwnRows {
 
     private record Place(String table, String key) {}
 
-    private record Write(Table table, Bytes value) {}
+    /** A write, whose value is null for a removal. */
+    private record Write(Table table, @Nullable Bytes value) {}
 
     /** Creates the rows of a node. The timer gets no task unless a row is refused. */
     OwnRows(String node, ScheduledExecutorService timer) {
@@ -37,32 +41,44 @@ final class OwnRows {
         this.timer = timer;
     }
 
-    synchronized void put(Table table, String key, Bytes value) {
-        var place = new Place(table.name(), key);
-        var write = new Write(table, value);
+    void put(Table table, String key, Bytes value) {
+        write(key, new Write(table, value));
+    }
+
+    void remove(Table table, String key) {
+        write(key, new Write(table, null));
+    }
+
+    private synchronized void write(String key, Write write) {
+        var place = new Place(write.table().name(), key);
         unaccepted.put(place, write);
         send(place, write, true);
     }
 
-    synchronized void remove(Table table, String key) {
-        unaccepted.remove(new Place(table.name(), key));
-        var _ = table.remove(key);
-    }
-
     private void send(Place place, Write write, boolean isFirst) {
-        var _ = write.table().put(place.key(), write.value()).thenAccept(result -> {
-            if (!(result instanceof PutResult.Refused(var reason))) {
+        Bytes value = write.value();
+        CompletableFuture<?> sent = value == null
+                ? write.table().remove(place.key())
+                : write.table().put(place.key(), value);
+        var _ = sent.whenComplete((result, failure) -> {
+            if (result instanceof PutResult.Refused(var reason)) {
+                if (isFirst) {
+                    LOG.warn("node {}: cannot announce {} {} yet: {}", node, place.table(), place.key(), reason);
+                }
+                scheduleRetry();
+            } else if (failure != null && Supervisor.isOutOfMemory(failure)) {
+                scheduleRetry();
+            } else {
                 // An equal value may have been written again, after a removal.
                 unaccepted.computeIfPresent(place, (_, latest) -> isSame(latest, write) ? null : latest);
-                return;
-            }
-            if (isFirst) {
-                LOG.warn("node {}: cannot announce {} {} yet: {}", node, place.table(), place.key(), reason);
-            }
-            if (!isRetryScheduled.getAndSet(true)) {
-                var _ = timer.schedule(this::retry, RETRY.toNanos(), TimeUnit.NANOSECONDS);
             }
         });
+    }
+
+    private void scheduleRetry() {
+        if (!isRetryScheduled.getAndSet(true)) {
+            var _ = timer.schedule(this::retry, RETRY.toNanos(), TimeUnit.NANOSECONDS);
+        }
     }
 
     @SuppressWarnings("ReferenceEquality")

@@ -1,4 +1,4 @@
-package io.dunlin.node.heap;
+package io.dunlin.gossip.heap;
 
 import java.io.IOException;
 import java.io.InputStream;

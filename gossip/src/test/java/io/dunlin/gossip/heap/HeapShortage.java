@@ -1,6 +1,5 @@
-package io.dunlin.node.heap;
+package io.dunlin.gossip.heap;
 
-import io.dunlin.vxlan.threads.Supervisor;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +34,8 @@ public final class HeapShortage {
     }
 
     /**
-     * Runs a trial twice for each allocation of its actions: once with only that allocation failing, and once with the rest
-     * of that action failing too.
+     * Runs a trial for each allocation of its actions, with that allocation failing. If the action goes on to allocate, the
+     * trial runs again with those allocations failing too.
      */
     public static void atEachAllocation(Trial trial) throws Exception {
         int count = 0;
@@ -49,8 +48,14 @@ public final class HeapShortage {
     }
 
     private static boolean failsAt(int index, Trial trial) throws Exception {
-        return new HeapShortage(each -> each == index).strikes(trial)
-                && new HeapShortage(each -> each >= index).strikes(trial);
+        var brief = new HeapShortage(each -> each == index);
+        if (!brief.strikes(trial)) {
+            return false;
+        }
+        if (brief.allocations > index + 1) {
+            var _ = new HeapShortage(each -> each >= index).strikes(trial);
+        }
+        return true;
     }
 
     private boolean strikes(Trial trial) throws Exception {
@@ -74,7 +79,7 @@ public final class HeapShortage {
             action.run();
             return true;
         } catch (RuntimeException | OutOfMemoryError e) {
-            if (error == null || !Supervisor.isOutOfMemory(e)) {
+            if (error == null || !(error.equals(e) || error.equals(e.getCause()))) {
                 throw e;
             }
             return false;
