@@ -108,6 +108,11 @@ public interface AddressCluster {
     /** Returns the number of other live members. */
     int others();
 
+    /** Returns whether the rows of another live member have arrived. They follow its membership, and can be late. */
+    default boolean hasRowsOfOthers() {
+        return others() > 0;
+    }
+
     /** Sends a message to a node over a gossip stream connection. The message may be lost or duplicated. */
     void send(String node, Bytes message);
 

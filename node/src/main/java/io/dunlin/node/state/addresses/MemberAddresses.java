@@ -108,6 +108,12 @@ public final class MemberAddresses implements AddressCluster {
     }
 
     @Override
+    public boolean hasRowsOfOthers() {
+        String self = member.config().name();
+        return nodes.rows().stream().anyMatch(row -> !row.owner().equals(self));
+    }
+
+    @Override
     public void send(String node, Bytes message) {
         member.sendReliably(node, message);
     }

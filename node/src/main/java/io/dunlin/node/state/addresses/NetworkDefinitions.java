@@ -59,6 +59,9 @@ final class NetworkDefinitions {
     private @Nullable Collection<Row> lastSnapshot;
     private long joinedAt = AddressTimes.NEVER;
 
+    /** One lost packet delays the first rows beyond the settling time, and without them every network looks new. */
+    private boolean hasRowsOfOthers;
+
     sealed interface Outcome {
         record Opened(NetworkRecord record) implements Outcome {}
 
@@ -254,7 +257,7 @@ final class NetworkDefinitions {
             return true;
         }
         long age = now - times.startedAt();
-        boolean hasJoined = joinedAt != AddressTimes.NEVER && now - joinedAt >= times.settleNanos();
+        boolean hasJoined = hasRowsOfOthers && joinedAt != AddressTimes.NEVER && now - joinedAt >= times.settleNanos();
         return hasJoined || age >= (times.hasSeeds() ? times.timeoutNanos() : times.settleNanos());
     }
 
@@ -268,6 +271,7 @@ final class NetworkDefinitions {
         if (joinedAt == AddressTimes.NEVER && cluster.others() > 0) {
             joinedAt = now;
         }
+        hasRowsOfOthers = hasRowsOfOthers || cluster.hasRowsOfOthers();
         readAnnouncements();
         for (PendingJoin opening : List.copyOf(pendingJoins.values())) {
             proceed(opening, now);

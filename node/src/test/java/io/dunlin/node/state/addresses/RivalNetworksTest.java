@@ -55,6 +55,28 @@ class RivalNetworksTest {
     }
 
     @Test
+    void aNewcomerWhoseFirstRowsAreLateFoundsNoRival() throws IOException {
+        for (int seed = 0; seed < 20; seed++) {
+            var cluster = new SimulatedAddresses(seed, PoolsConfig.DEFAULT, false);
+            SimulatedNode founder = cluster.start("founder");
+            founder.open(spec(0).vni(4096));
+            cluster.run(STEP);
+            founder.attach("first");
+            cluster.run(STEP);
+
+            cluster.detection = Duration.ofMillis(1);
+            cluster.delay = Duration.ofSeconds(3);
+            SimulatedNode newcomer = cluster.start("newcomer");
+            newcomer.open(spec(0).vni(4096));
+            newcomer.attach("second");
+            cluster.run(STEP);
+
+            assertThat(cluster.conflicts).as("seed %d", seed).isEmpty();
+            assertThat(founder.endpoints).containsKey("first");
+        }
+    }
+
+    @Test
     void aNewcomerThatMeetsTheLoserFirstStillJoinsTheWinner() throws IOException {
         for (int seed = 0; seed < 20; seed++) {
             var cluster = new SimulatedAddresses(seed, PoolsConfig.DEFAULT, true);

@@ -441,6 +441,11 @@ final class SimulatedAddresses {
         }
 
         @Override
+        public boolean hasRowsOfOthers() {
+            return nodes.keySet().stream().anyMatch(tables::isAlive);
+        }
+
+        @Override
         public void announce(String network, NetworkRecord record) {
             put(NetworkRecord.TABLE, network, record.encode());
         }
