@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Fails each allocation of two members in turn, while one of them changes its rows, fails and restarts. */
+@Tag("slow")
 @ExtendWith(FailingAllocations.class)
 class TableShortageTest {
     private static final Duration BRIEFLY = Duration.ofMillis(700);

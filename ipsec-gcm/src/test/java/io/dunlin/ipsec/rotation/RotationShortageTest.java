@@ -8,11 +8,13 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Fails each allocation of two nodes in turn. Their packets must pass afterwards, and no nonce may be used twice. */
 @SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
+@Tag("slow")
 @ExtendWith(FailingAllocations.class)
 class RotationShortageTest {
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  * Applies what other nodes announce, each batch as one change. Thread-safe.
  *
  * <p>A batch that runs out of memory is applied again from its start. Every step on its way must therefore be idempotent, and
- * must keep its record of what is left to do until that is done. {@code HeapShortageTest} checks this.
+ * must keep its record of what is left to do until that is done. {@code NodeShortageTest} checks this.
  */
 record GossipUpdates(
         NodeLock lock,

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Interrupts the changes of a session table at each of their allocations. The sessions and the node are real. */
 @Timeout(300)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
+@Tag("slow")
 @ExtendWith(FailingAllocations.class)
 class SessionTableShortageTest {
     private static final int PORT = 17_951;

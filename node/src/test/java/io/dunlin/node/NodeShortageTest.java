@@ -30,17 +30,21 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Interrupts a change at each of its allocations, repeats it, and compares the node with one that had enough memory. */
 @Timeout(300)
 @ExtendWith(FailingAllocations.class)
-class HeapShortageTest {
+class NodeShortageTest {
     private final LoopbackNodes nodes = new LoopbackNodes();
 
     @Test
+    @Tag("slow")
     void aBatchOfGossipUpdatesThatIsAppliedAgainHasItsWholeEffect() throws Exception {
         try (var node = new ObservedNode(nodes.config("self", "127.0.0.1"))) {
             List<List<Update>> batches = lifeOfTwoPeers();
@@ -143,6 +147,8 @@ class HeapShortageTest {
     }
 
     @Test
+    @Tag("slow")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
     void anAccessPolicyThatIsLearnedAgainIsEnforced() throws Exception {
         try (var cluster = new PolicyNodes(240)) {
             OverlayNode server = cluster.start(1);
