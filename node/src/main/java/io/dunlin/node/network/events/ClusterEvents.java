@@ -98,7 +98,6 @@ public final class ClusterEvents {
     @GuardedBy("lock")
     private void publish(ClusterView current) {
         deliver();
-        waiting.clear();
         waiting.addAll(subscriptions);
         undelivered = current.update(networks.get());
         deliver();
@@ -112,6 +111,7 @@ public final class ClusterEvents {
             waiting.removeFirst();
         }
         undelivered = null;
+        waiting.clear();
     }
 
     /** Closes all subscriptions. */

@@ -57,10 +57,9 @@ final class NetworkDefinitions {
     private final Map<String, Long> unusedSince = new HashMap<>();
     private final LogOnce warned = new LogOnce();
     private @Nullable Collection<Row> lastSnapshot;
-    private long joinedAt = AddressTimes.NEVER;
 
-    /** One lost packet delays the first rows beyond the settling time, and without them every network looks new. */
-    private boolean hasRowsOfOthers;
+    /** When the first rows of a peer arrived. Until then every network looks new, and one lost packet delays them by a second. */
+    private long joinedAt = AddressTimes.NEVER;
 
     sealed interface Outcome {
         record Opened(NetworkRecord record) implements Outcome {}
@@ -257,7 +256,7 @@ final class NetworkDefinitions {
             return true;
         }
         long age = now - times.startedAt();
-        boolean hasJoined = hasRowsOfOthers && joinedAt != AddressTimes.NEVER && now - joinedAt >= times.settleNanos();
+        boolean hasJoined = joinedAt != AddressTimes.NEVER && now - joinedAt >= times.settleNanos();
         return hasJoined || age >= (times.hasSeeds() ? times.timeoutNanos() : times.settleNanos());
     }
 
@@ -268,10 +267,9 @@ final class NetworkDefinitions {
     }
 
     void tick(long now) {
-        if (joinedAt == AddressTimes.NEVER && cluster.others() > 0) {
+        if (joinedAt == AddressTimes.NEVER && cluster.hasRowsOfOthers()) {
             joinedAt = now;
         }
-        hasRowsOfOthers = hasRowsOfOthers || cluster.hasRowsOfOthers();
         readAnnouncements();
         for (PendingJoin opening : List.copyOf(pendingJoins.values())) {
             proceed(opening, now);

@@ -148,7 +148,10 @@ public final class ServiceWatches {
             if (watch.vni.equals(service.vni())) {
                 try {
                     NodeClosing.runWatcher(() -> watch.watcher.changed(service.lowerCase(), status.apply(service)));
-                } catch (RuntimeException | AssertionError | LinkageError e) {
+                } catch (Throwable e) { // Other JVM languages throw undeclared checked exceptions.
+                    if (e instanceof OutOfMemoryError shortage) {
+                        throw shortage;
+                    }
                     errors.record("service watcher", e);
                 }
             }
