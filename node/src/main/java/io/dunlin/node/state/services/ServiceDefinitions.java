@@ -149,6 +149,7 @@ public final class ServiceDefinitions {
                 .toList();
     }
 
+    @SuppressWarnings("NonApiType") // Type arguments must match those of the indexes.
     private static <K> void add(Map<K, TreeSet<Announcement>> all, K key, Announcement announcement) {
         all.compute(key, (_, known) -> {
             TreeSet<Announcement> of = known == null ? new TreeSet<>(Announcement.BEST_FIRST) : known;
