@@ -173,7 +173,8 @@ class IdentitiesPropertyTest {
 
         void publish() {
             identities.publish(peers);
-            routes = peers.writeRoutes(routes);
+            routes = routes.with(peers::writeRoutes);
+            peers.clearChanges();
         }
 
         @Nullable

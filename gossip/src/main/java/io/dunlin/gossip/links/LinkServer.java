@@ -173,6 +173,10 @@ public final class LinkServer {
         } catch (IOException | RuntimeException e) {
             unproven.refuse(channel, counterFor(e));
             LOG.debug("refused a link from {}", HostPort.text(source), e);
+        } catch (OutOfMemoryError e) {
+            SocketStream.close(channel); // The client would otherwise wait for its timeout before it tries again.
+            unproven.refuse(channel, LinkCounter.NOT_ACCEPTED);
+            LOG.debug("could not accept a link", e);
         }
     }
 

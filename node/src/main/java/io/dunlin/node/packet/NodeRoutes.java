@@ -87,10 +87,11 @@ public final class NodeRoutes {
         if (pending.isEmpty() && !peers.hasChanges()) {
             return;
         }
-        ForwardingTable edited = pending.isEmpty()
-                ? table.getPlain()
-                : table.getPlain().with(edit -> pending.forEach(each -> each.accept(edit)));
-        table.setRelease(peers.writeRoutes(edited));
+        table.setRelease(table.getPlain().with(edit -> {
+            pending.forEach(each -> each.accept(edit));
+            peers.writeRoutes(edit);
+        }));
+        peers.clearChanges();
         pending.clear();
         workers.onRoutesChanged();
     }

@@ -88,7 +88,7 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
         network(vni).setLabels(service, labels);
     }
 
-    /** Publishes the pending changes. Must be called before {@link GossipedPeers#writeRoutes}, which clears them. */
+    /** Publishes the pending changes. Must be called before {@link GossipedPeers#clearChanges}. */
     public void publish(GossipedPeers peers) {
         peers.forEachChange((vni, address) -> {
             NetworkIdentities network = networks.get(vni);

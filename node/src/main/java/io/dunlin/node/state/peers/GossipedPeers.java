@@ -381,7 +381,7 @@ public final class GossipedPeers implements RowConsumer {
         return !changed.isEmpty();
     }
 
-    /** Passes each address whose route may have changed since the previous {@link #writeRoutes} to the action. */
+    /** Passes each address whose route may have changed since {@link #clearChanges} to the action. */
     public void forEachChange(BiConsumer<Vni, IpAddress> action) {
         changed.forEach(each -> action.accept(each.vni(), each.address()));
     }
@@ -396,14 +396,13 @@ public final class GossipedPeers implements RowConsumer {
         return network != null && network.admits(address) && !network.isTaken(address);
     }
 
-    /** Returns a copy of a table with the routes that have changed since the previous call. */
-    public ForwardingTable writeRoutes(ForwardingTable table) {
-        ForwardingTable written = changed.isEmpty() ? table : table.with(this::writeChanges);
+    /** Forgets the changes, once the table that {@link #writeRoutes} has edited is published. */
+    public void clearChanges() {
         changed.clear();
-        return written;
     }
 
-    private void writeChanges(ForwardingTable.Edit table) {
+    /** Writes the routes that have changed since {@link #clearChanges}. */
+    public void writeRoutes(ForwardingTable.Edit table) {
         for (NetworkAddress networkAddress : changed) {
             if (!isRoutedByGossip(networkAddress.vni(), networkAddress.address())) {
                 continue;

@@ -63,7 +63,8 @@ class GossipedPeersPropertyTest {
         for (int step = 0; step < STEPS; step++) {
             run.step(random);
             if (random.nextInt(3) == 0) {
-                run.table = run.peers.writeRoutes(run.table);
+                run.table = run.table.with(run.peers::writeRoutes);
+                run.peers.clearChanges();
                 run.check();
             }
         }
@@ -178,7 +179,8 @@ class GossipedPeersPropertyTest {
             peers.taken(new Vni(vni), List.of(address));
         } else {
             open.remove(vni);
-            table = peers.writeRoutes(table);
+            table = table.with(peers::writeRoutes);
+            peers.clearChanges();
             table = table.with(edit -> {
                 peers.closed(new Vni(vni)).accept(edit);
                 taken.forEach(each -> edit.removeRoute(new Vni(vni), each));

@@ -79,7 +79,8 @@ class GossipedPeersTest {
     }
 
     private @Nullable Route route(String address) {
-        table = peers.writeRoutes(table);
+        table = table.with(peers::writeRoutes);
+        peers.clearChanges();
         IpAddress parsed = IpAddress.parse(address);
         return table.route(VNI.value(), parsed.high(), parsed.low());
     }
