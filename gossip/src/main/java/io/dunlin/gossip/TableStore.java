@@ -1,6 +1,7 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.RowChange.Cause;
+import io.dunlin.gossip.log.Failures;
 import io.dunlin.gossip.table.OwnerDigest;
 import io.dunlin.gossip.table.RowRange;
 import io.dunlin.gossip.table.TableMessage;
@@ -343,9 +344,14 @@ final class TableStore {
      */
     private void notifyForgotten() {
         String name = forgotten;
-        if (name != null) {
-            views.values().forEach(view -> view.forgot(name));
-            forgotten = null;
+        forgotten = null;
+        try {
+            if (name != null) {
+                views.values().forEach(view -> view.forgot(name));
+            }
+        } catch (Error e) {
+            forgotten = Failures.isOutOfMemory(e) ? name : null; // A watcher's bug would recur, and block all changes.
+            throw e;
         }
     }
 

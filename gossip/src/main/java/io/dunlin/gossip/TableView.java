@@ -4,6 +4,7 @@ import io.dunlin.gossip.RowChange.Added;
 import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.gossip.RowChange.Removed;
 import io.dunlin.gossip.RowChange.Updated;
+import io.dunlin.gossip.log.Failures;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -35,7 +36,7 @@ final class TableView {
         return rows.subSet(Row.before(name, key), Row.after(name, key));
     }
 
-    /** Changes a row. If a watcher cannot be told, the row stays as it was, so that a later call can repeat the change. */
+    /** Changes a row. If there is no memory to tell a watcher, the row stays as it was, so that a later call can repeat the change. */
     void change(@Nullable Row before, @Nullable Row after, Cause cause) {
         TreePSet<Row> unchanged = rows;
         var changed = before == null ? rows : rows.minus(before);
@@ -49,8 +50,10 @@ final class TableView {
             } else if (before != null) {
                 dispatch(new Removed(before, cause));
             }
-        } catch (VirtualMachineError e) {
-            rows = unchanged;
+        } catch (Error e) {
+            if (Failures.isOutOfMemory(e)) {
+                rows = unchanged;
+            }
             throw e;
         }
     }

@@ -3,6 +3,7 @@ package io.dunlin.gossip;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.gossip.table.Entry;
 import io.dunlin.gossip.table.OwnerDigest;
@@ -104,6 +105,28 @@ class TablesTest {
         cluster.run(SECOND.multipliedBy(10));
         assertThat(rows("n1")).containsExactly("k=v");
         assertThat(rows("n4")).containsExactly("k=v");
+    }
+
+    @Test
+    void aWatcherThatKeepsThrowingErrorsDoesNotBlockTheTables() {
+        var store = new TableStore("self", 1, TableLimits.DEFAULT);
+        store.view("t").add(new TableWatcher() {
+            @Override
+            public void changed(RowChange change) {
+                throw new StackOverflowError();
+            }
+
+            @Override
+            public void forgot(String owner) {
+                throw new StackOverflowError();
+            }
+        });
+        var _ = store.apply(new RowRange("peer", 1, 0, 0, 0, 0, List.of()), false, 0);
+        assertThatThrownBy(() -> store.joined("peer")).isInstanceOf(StackOverflowError.class);
+        assertThatThrownBy(() -> store.put("t", "k", Bytes.EMPTY, 0)).isInstanceOf(StackOverflowError.class);
+
+        assertThat(store.put("other", "k", Bytes.EMPTY, 0)).isInstanceOf(PutResult.Accepted.class);
+        assertThat(store.view("t").rows()).hasSize(1);
     }
 
     @Test

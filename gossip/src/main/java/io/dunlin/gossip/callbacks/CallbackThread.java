@@ -63,7 +63,12 @@ public final class CallbackThread {
         lock.lock();
         try {
             Backlog.Outcome outcome = backlog.offer(owner, call);
-            wake();
+            try {
+                wake();
+            } catch (OutOfMemoryError e) {
+                // The call is queued, so its sender must not repeat it. The timer or the next call wakes the thread.
+                owner.reportNotWoken(name, e);
+            }
             return outcome;
         } finally {
             lock.unlock();

@@ -169,6 +169,12 @@ public final class Callbacks {
         }
     }
 
+    void reportNotWoken(String threadName, Throwable failure) {
+        if (isDue("not woken")) {
+            LOG.warn("gossip {}: cannot wake thread {}, so events may be late", member, threadName, failure);
+        }
+    }
+
     void reportFailure(Throwable failure) {
         if (isDue(failure.getClass().getName())) {
             LOG.error("gossip {}: a listener or watcher threw an exception", member, failure);
