@@ -338,6 +338,10 @@ final class AddressRequests {
         boolean isOwnerAbsent = !definition.owner().equals(self) && !cluster.isAlive(definition.owner());
         if (isOwnerAbsent && definitions.knowsCluster(now)) {
             if (!dropStoredIfInUse(attachment, definition, now)) {
+                if (!attachment.asksForStored) {
+                    // The owner may have granted other addresses to the current attempt, which would pass for a confirmation.
+                    attachment.number = ++latestAttempt;
+                }
                 attachment.addresses = attachment.stored;
                 attachment.moveTo(State.CLAIMING, now);
                 attachment.done.accept(new Outcome.Allocated(attachment.addresses));
