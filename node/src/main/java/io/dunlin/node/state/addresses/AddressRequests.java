@@ -339,7 +339,8 @@ final class AddressRequests {
         if (isOwnerAbsent && definitions.knowsCluster(now)) {
             if (!dropStoredIfInUse(attachment, definition, now)) {
                 if (!attachment.asksForStored) {
-                    // The owner may have granted other addresses to the current attempt, which would pass for a confirmation.
+                    // The owner may have granted other addresses to the current attempt, which would pass for a
+                    // confirmation.
                     attachment.number = ++latestAttempt;
                 }
                 attachment.addresses = attachment.stored;
