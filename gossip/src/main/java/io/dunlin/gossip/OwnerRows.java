@@ -42,6 +42,8 @@ final class OwnerRows {
     private long asOf;
     private long hash;
     private long bytes;
+
+    /** Stays set if an insertion runs out of memory, so that {@link #repair} completes it. */
     private boolean isInserting;
 
     /** The rows that belong to one table. They share a single copy of the table name. */

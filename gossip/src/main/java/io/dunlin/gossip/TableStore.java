@@ -44,10 +44,10 @@ final class TableStore {
     private long rows;
     private long bytes;
 
-    /** Whether a change has begun and not ended. Between two calls, it means that the change has run out of memory. */
+    /** Whether a change has begun and not ended. If it is set between two calls, that change has failed halfway. */
     private boolean isChanging;
 
-    /** The member of whose {@linkplain #notifyForgotten end} the watchers have yet to hear. */
+    /** The member that {@link #notifyForgotten} has yet to report to the watchers. */
     private @Nullable String forgotten;
 
     /** The replica of the rows written by one member, and whether that member is currently live. */

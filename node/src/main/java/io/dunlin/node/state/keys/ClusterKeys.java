@@ -150,8 +150,11 @@ public final class ClusterKeys {
     private SecurityAssociations installed = SecurityAssociations.NONE;
     private boolean isRingSaved = true;
     private boolean isInstalled = true;
+    /** Whether the rotation has taken {@link #members}. It has not if that call ran out of memory. */
     private boolean areMembersSet = true;
+    /** Whether a rollback has been detected, and the change of the boot ID has not completed yet. */
     private boolean needsBootId;
+
     private boolean isStatusStale;
     private boolean hasReceived;
 

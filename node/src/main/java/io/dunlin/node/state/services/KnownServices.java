@@ -90,6 +90,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final Set<NameInNetwork> changedServices = new LinkedHashSet<>();
     private final Set<NameInNetwork> changedEndpoints = new LinkedHashSet<>();
     private BiConsumer<Vni, Set<IpAddress>> onHandover = (_, _) -> {};
+
+    /** Whether services have changed since {@link #onChanged} last ran. It stays set if that runs out of memory. */
     private boolean isOnChangedDue;
 
     /**
