@@ -12,7 +12,7 @@ spec:
         - {name: dunlin-key, secret: {secretName: dunlin}}
       initContainers:
         - name: dunlin-agent
-          image: localhost/dunlin-agent:0.7.0-SNAPSHOT
+          image: localhost/dunlin-agent:0.8.0-SNAPSHOT
           volumeMounts: [{name: dunlin, mountPath: /dunlin}]
           resources:
             requests: {cpu: 10m}
