@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  *     versions are accepted. {@value #DEFAULT_PROTOCOL} is memberlist's default; 5 adds a checksum to packets
  * @param tables the size limits of the shared tables, or null to disable tables on this member. Plain memberlist
  *     members see table messages as unrecognized user messages
+ * @param isPlaintext whether the member may start without a key ring on an address other than loopback
  */
 public record GossipConfig(
         String name,
@@ -56,7 +57,8 @@ public record GossipConfig(
         boolean compression,
         Bytes meta,
         int protocol,
-        @Nullable TableLimits tables) {
+        @Nullable TableLimits tables,
+        boolean isPlaintext) {
     /** The default gossip port, the same as memberlist's. */
     public static final int DEFAULT_PORT = 7946;
 
@@ -149,7 +151,8 @@ public record GossipConfig(
                 true,
                 Bytes.EMPTY,
                 DEFAULT_PROTOCOL,
-                null);
+                null,
+                false);
     }
 
     /** Returns a copy that binds the given address, written as {@code HOST:PORT} or {@code HOST}. */
@@ -165,7 +168,8 @@ public record GossipConfig(
                 compression,
                 meta,
                 protocol,
-                tables);
+                tables,
+                isPlaintext);
     }
 
     /** Returns a copy that advertises the given address to other members. The port defaults to the listen port. */
@@ -181,7 +185,8 @@ public record GossipConfig(
                 compression,
                 meta,
                 protocol,
-                tables);
+                tables,
+                isPlaintext);
     }
 
     /** Returns a copy with the given seeds added. */
@@ -196,13 +201,35 @@ public record GossipConfig(
     /** Returns a copy with the protocol's intervals and timeouts. Use one profile on all members. */
     public GossipConfig profile(Profile profile) {
         return new GossipConfig(
-                name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables);
+                name,
+                listen,
+                advertise,
+                seeds,
+                profile,
+                label,
+                keyRing,
+                compression,
+                meta,
+                protocol,
+                tables,
+                isPlaintext);
     }
 
     /** Returns a copy with the cluster's name. Packets with a different label are rejected. */
     public GossipConfig label(String label) {
         return new GossipConfig(
-                name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables);
+                name,
+                listen,
+                advertise,
+                seeds,
+                profile,
+                label,
+                keyRing,
+                compression,
+                meta,
+                protocol,
+                tables,
+                isPlaintext);
     }
 
     /**
@@ -210,37 +237,103 @@ public record GossipConfig(
      * keeps running if the ring is closed after the start.
      */
     public GossipConfig encrypted(KeyRing keyRing) {
-        requireNonNull(keyRing, "keyRing is null: pass a key ring, or omit encrypted() for plaintext");
+        requireNonNull(keyRing, "keyRing is null: pass a key ring, or call plaintext() instead");
         return new GossipConfig(
-                name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables);
+                name,
+                listen,
+                advertise,
+                seeds,
+                profile,
+                label,
+                keyRing,
+                compression,
+                meta,
+                protocol,
+                tables,
+                isPlaintext);
+    }
+
+    /**
+     * Returns a copy that may start without a key ring on any address. Anyone who can reach such a member can join the
+     * cluster, and read and forge its traffic. A member that has a key ring still uses it.
+     *
+     * @since 0.8.0
+     */
+    public GossipConfig plaintext() {
+        return new GossipConfig(
+                name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables, true);
     }
 
     public GossipConfig compression(boolean wanted) {
         return new GossipConfig(
-                name, listen, advertise, seeds, profile, label, keyRing, wanted, meta, protocol, tables);
+                name, listen, advertise, seeds, profile, label, keyRing, wanted, meta, protocol, tables, isPlaintext);
     }
 
     /** Returns a copy with the metadata that is announced to all other members. */
     public GossipConfig meta(Bytes meta) {
         return new GossipConfig(
-                name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables);
+                name,
+                listen,
+                advertise,
+                seeds,
+                profile,
+                label,
+                keyRing,
+                compression,
+                meta,
+                protocol,
+                tables,
+                isPlaintext);
     }
 
     /** Returns a copy that sends messages in the given memberlist protocol version. */
     public GossipConfig protocol(int version) {
         return new GossipConfig(
-                name, listen, advertise, seeds, profile, label, keyRing, compression, meta, version, tables);
+                name,
+                listen,
+                advertise,
+                seeds,
+                profile,
+                label,
+                keyRing,
+                compression,
+                meta,
+                version,
+                tables,
+                isPlaintext);
     }
 
     /** Returns a copy with replicated tables enabled, subject to the given limits. */
     public GossipConfig tables(TableLimits limits) {
         return new GossipConfig(
-                name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, limits);
+                name,
+                listen,
+                advertise,
+                seeds,
+                profile,
+                label,
+                keyRing,
+                compression,
+                meta,
+                protocol,
+                limits,
+                isPlaintext);
     }
 
     /** Returns a copy with the seeds replaced by {@code seeds}. */
     public GossipConfig seeds(List<HostPort> seeds) {
         return new GossipConfig(
-                name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables);
+                name,
+                listen,
+                advertise,
+                seeds,
+                profile,
+                label,
+                keyRing,
+                compression,
+                meta,
+                protocol,
+                tables,
+                isPlaintext);
     }
 }

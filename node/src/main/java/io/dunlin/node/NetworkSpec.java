@@ -6,6 +6,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -18,15 +19,16 @@ import org.jspecify.annotations.Nullable;
  * @param subnets the subnets, at most one per IP version. The first host address of each is the gateway address, unless a
  *     swarm defines another; see {@link OverlayNetwork#gateways}. If empty, the subnets are inherited from the cluster's existing network with this name.
  *     If there is no such network, they are allocated from the address pools ({@link PoolsConfig})
- * @param isEncrypted whether packets are encrypted on the underlay and unencrypted ones are dropped; must be the same
- *     on all nodes. A specification without a VNI or subnet inherits this setting from an existing network
+ * @param encryption whether packets are encrypted on the underlay and unencrypted ones are dropped; must be the same
+ *     on all nodes. A specification without a VNI or subnet inherits encryption from an existing network, but never
+ *     plaintext
  * @param isInternal whether external DNS names are reported as nonexistent instead of being resolved upstream. A node
  *     that joins an internal network inherits this setting
  * @param mtu the maximum size of an inner IP packet in bytes, or 0 to derive it from the underlay MTU. The MTU must be
  *     the same on all nodes
  */
 public record NetworkSpec(
-        String name, @Nullable Vni vni, List<Cidr> subnets, boolean isEncrypted, boolean isInternal, int mtu) {
+        String name, @Nullable Vni vni, List<Cidr> subnets, Encryption encryption, boolean isInternal, int mtu) {
     /** The lowest VNI that is allocated automatically. Docker's overlay driver uses the same value. */
     public static final int FIRST_VNI = 4096;
 
@@ -37,6 +39,20 @@ public record NetworkSpec(
     static final int MIN_HOST_BITS = 2;
 
     /**
+     * What a specification says about encryption.
+     *
+     * @since 0.8.0
+     */
+    public enum Encryption {
+        /** Encrypted, except on a {@linkplain NodeConfig#plaintext plaintext} node, or one on loopback that has no keys. */
+        DEFAULT,
+        /** Encrypted on every node. */
+        REQUIRED,
+        /** Plain VXLAN. */
+        PLAINTEXT
+    }
+
+    /**
      * Validates the components.
      *
      * @throws IllegalArgumentException if a value is invalid
@@ -44,6 +60,7 @@ public record NetworkSpec(
     public NetworkSpec {
         LegalName.check("network", name);
         subnets = List.copyOf(subnets);
+        Objects.requireNonNull(encryption, "encryption");
         if (mtu != 0 && (mtu < 576 || mtu > 65_535)) {
             throw new IllegalArgumentException("network \"" + name + "\": invalid MTU " + mtu
                     + ": expected 576 to 65535 (at least 1280 with IPv6), or 0 to derive it from the underlay");
@@ -68,6 +85,12 @@ public record NetworkSpec(
         }
     }
 
+    /** Creates the specification of a network whose encryption has been decided. */
+    public NetworkSpec(
+            String name, @Nullable Vni vni, List<Cidr> subnets, boolean isEncrypted, boolean isInternal, int mtu) {
+        this(name, vni, subnets, isEncrypted ? Encryption.REQUIRED : Encryption.PLAINTEXT, isInternal, mtu);
+    }
+
     /** Returns a specification for an unencrypted network whose VNI, subnets and MTU are chosen automatically. */
     public static NetworkSpec named(String name) {
         return new NetworkSpec(name, null, List.of(), false, false, 0);
@@ -75,14 +98,14 @@ public record NetworkSpec(
 
     /** Sets the VXLAN network identifier. */
     public NetworkSpec vni(int vni) {
-        return new NetworkSpec(name, new Vni(vni), subnets, isEncrypted, isInternal, mtu);
+        return new NetworkSpec(name, new Vni(vni), subnets, encryption, isInternal, mtu);
     }
 
     /** Adds a subnet. */
     public NetworkSpec subnet(String cidr) {
         var all = new ArrayList<>(subnets);
         all.add(Cidr.parse(cidr));
-        return new NetworkSpec(name, vni, all, isEncrypted, isInternal, mtu);
+        return new NetworkSpec(name, vni, all, encryption, isInternal, mtu);
     }
 
     /**
@@ -91,19 +114,43 @@ public record NetworkSpec(
      * security associations}. A node without any drops the traffic, and {@linkplain OverlayNode#health reports} that.
      */
     public NetworkSpec encrypted() {
-        return new NetworkSpec(name, vni, subnets, true, isInternal, mtu);
+        return new NetworkSpec(name, vni, subnets, Encryption.REQUIRED, isInternal, mtu);
+    }
+
+    /**
+     * Sends and accepts plain VXLAN, as a kernel VXLAN peer requires. Anyone on the underlay can then read and forge the
+     * network's traffic.
+     *
+     * @since 0.8.0
+     */
+    public NetworkSpec plaintext() {
+        return new NetworkSpec(name, vni, subnets, Encryption.PLAINTEXT, isInternal, mtu);
+    }
+
+    /** Returns whether the network is encrypted. {@link OverlayNetwork#spec} tells what a node has made of the default. */
+    public boolean isEncrypted() {
+        return !isPlaintext();
+    }
+
+    /**
+     * Returns whether the network sends and accepts plain VXLAN.
+     *
+     * @since 0.8.0
+     */
+    public boolean isPlaintext() {
+        return encryption == Encryption.PLAINTEXT;
     }
 
     /** Makes the network internal: DNS queries for external names are not forwarded upstream. */
     public NetworkSpec internal() {
-        return new NetworkSpec(name, vni, subnets, isEncrypted, true, mtu);
+        return new NetworkSpec(name, vni, subnets, encryption, true, mtu);
     }
 
     /**
      * Sets the overlay MTU, which is the maximum size of an inner IP packet. If 0, it is derived from the underlay MTU.
      */
     public NetworkSpec mtu(int bytes) {
-        return new NetworkSpec(name, vni, subnets, isEncrypted, isInternal, bytes);
+        return new NetworkSpec(name, vni, subnets, encryption, isInternal, bytes);
     }
 
     /**

@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  *     {@value FlowTable#LEAST_FLOWS} to {@value FlowTable#MOST_FLOWS}. Memory is allocated on demand, 110 bytes per
  *     flow. Most of it is in direct buffers, which count against {@code -XX:MaxDirectMemorySize} (by default the
  *     maximum heap size). When the table is full, the least useful flow is evicted
+ * @param isPlaintext whether the node has {@linkplain #plaintext() opted out} of keys and encryption
  */
 public record NodeConfig(
         String name,
@@ -60,7 +61,8 @@ public record NodeConfig(
         KeysConfig keys,
         PoolsConfig pools,
         NamesConfig names,
-        int maxFlows) {
+        int maxFlows,
+        boolean isPlaintext) {
     /** The IANA-assigned VXLAN port (RFC 7348 section 8.2). */
     public static final int VXLAN_PORT = VxlanHeader.PORT;
 
@@ -170,7 +172,8 @@ public record NodeConfig(
                 KeysConfig.DEFAULT,
                 PoolsConfig.DEFAULT,
                 NamesConfig.DEFAULT,
-                FlowTable.DEFAULT_MAX_FLOWS);
+                FlowTable.DEFAULT_MAX_FLOWS,
+                false);
     }
 
     /** Sets the node's IPv4 or IPv6 address on the underlay. */
@@ -235,6 +238,17 @@ public record NodeConfig(
     }
 
     /**
+     * Lets the node gossip without a key, and makes its networks {@linkplain NetworkSpec#plaintext plaintext}, except those
+     * that are explicitly {@linkplain NetworkSpec#encrypted encrypted}. Without a key, anyone who can reach the node can
+     * join its cluster. A node that has a key still encrypts its gossip.
+     *
+     * @since 0.8.0
+     */
+    public NodeConfig plaintext() {
+        return with(builder -> builder.isPlaintext = true);
+    }
+
+    /**
      * Enables discovery of other nodes and their endpoints through gossip, with the given settings. The seeds and
      * the key that were set before are kept, unless these settings have their own.
      */
@@ -291,6 +305,7 @@ public record NodeConfig(
         private PoolsConfig pools;
         private NamesConfig names;
         private int maxFlows;
+        private boolean isPlaintext;
 
         Builder(NodeConfig from) {
             this.name = from.name;
@@ -306,6 +321,7 @@ public record NodeConfig(
             this.pools = from.pools;
             this.names = from.names;
             this.maxFlows = from.maxFlows;
+            this.isPlaintext = from.isPlaintext;
         }
 
         NodeConfig config() {
@@ -322,7 +338,8 @@ public record NodeConfig(
                     keys,
                     pools,
                     names,
-                    maxFlows);
+                    maxFlows,
+                    isPlaintext);
         }
     }
 }

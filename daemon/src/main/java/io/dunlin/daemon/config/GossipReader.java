@@ -56,7 +56,8 @@ final class GossipReader {
                         compression,
                         Bytes.EMPTY,
                         GossipConfig.DEFAULT_PROTOCOL,
-                        TableLimits.DEFAULT));
+                        TableLimits.DEFAULT,
+                        false));
     }
 
     private static MappingReader section(MappingReader top) {

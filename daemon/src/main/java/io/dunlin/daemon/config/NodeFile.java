@@ -211,8 +211,8 @@ public final class NodeFile {
         var node = BadInput.validated(
                 path.location(),
                 () -> new NodeConfig(
-                        name, address, port, mtu, socket, workers, offloads, aead, gossip, keys, pools, names,
-                        maxFlows));
+                        name, address, port, mtu, socket, workers, offloads, aead, gossip, keys, pools, names, maxFlows,
+                        false));
         var _ = BadInput.validated(path.location(), () -> Optional.ofNullable(options.reachedAt(node)));
         var networks = top
                 .mappings(

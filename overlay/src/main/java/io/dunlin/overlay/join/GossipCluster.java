@@ -169,7 +169,8 @@ final class GossipCluster implements Cluster {
                 tuned.keys(),
                 tuned.pools(),
                 tuned.names(),
-                tuned.maxFlows());
+                tuned.maxFlows(),
+                tuned.isPlaintext());
     }
 
     private GossipConfig gossip() throws IOException {

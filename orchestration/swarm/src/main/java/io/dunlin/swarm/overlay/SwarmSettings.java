@@ -67,6 +67,7 @@ public final class SwarmSettings {
                 config.keys(),
                 config.pools(),
                 config.names(),
-                config.maxFlows());
+                config.maxFlows(),
+                config.isPlaintext());
     }
 }
