@@ -763,7 +763,7 @@ components:
         packets: {type: string, enum: [open, blocked, unknown]}
         lastContact: {type: string, format: date-time}
         endpoints: {type: integer}
-        keys: {type: string, enum: [shared, pairwise, signed]}
+        keys: {type: string, enum: [pairwise, signed]}
         path: {$ref: '#/components/schemas/Path'}
     Path:
       type: object

@@ -85,7 +85,7 @@ class StatusCommandTest {
                                 null)),
                 List.of(backend),
                 List.of(web),
-                new KeysReply(3, "2026-01-31T12:00:00Z", List.of(), 2, Map.of("shared", 0, "signed", 2)),
+                new KeysReply(3, "2026-01-31T12:00:00Z", List.of(), 2, Map.of("pairwise", 0, "signed", 2)),
                 List.of(new StatusReply.Waiting("endpoint web.2 of backend", "process 7 does not run")),
                 List.of(
                         new Problem(Problem.WAITING, "endpoint web.2 of backend", "process 7 does not run"),

@@ -8,12 +8,11 @@ import java.util.random.RandomGenerator;
  * Identifies one incarnation of a node: 16 random bytes, generated at startup and whenever the node may have been
  * restored from a snapshot. Not secret.
  *
- * <p>A node that supports the pairwise key exchange replaces the first six bytes with a marker. Earlier versions treat
- * a boot ID as opaque, so this needs no change to their messages. It also ties the capability to one incarnation, so a
- * peer notices an upgrade or a downgrade exactly when it notices the restart.
+ * <p>A node replaces the first six bytes with a marker, without which version 0.7.0 would skip the key exchange. A status
+ * whose boot ID lacks it is refused.
  */
 public record BootId(long high, long low) {
-    /** The marker, "dunkx1" in ASCII. An earlier version generates it by chance once in 2^48 starts. */
+    /** The marker, "dunkx1" in ASCII. */
     private static final long MARKER = 0x6475_6e6b_7831_0000L;
 
     private static final long MARKER_MASK = 0xffff_ffff_ffff_0000L;

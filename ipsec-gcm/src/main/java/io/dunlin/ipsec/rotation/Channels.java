@@ -25,9 +25,8 @@ import org.jspecify.annotations.Nullable;
  * version (1) = 3 │ 2 │ any message │ tag (16)
  * </pre>
  *
- * <p>Proofs and tags cover both names and all preceding bytes. Plain messages are exchanged only with peers that are
- * not {@linkplain PeerAuthenticator#authenticatesMessages known to authenticate}. Such a peer may already require
- * authentication of this node, so once it has signed a status, it is sent both forms.
+ * <p>Proofs and tags cover both names and all preceding bytes. Plain messages are exchanged only where there are no
+ * certificates.
  */
 final class Channels {
     private static final byte VERSION = 3;
@@ -45,7 +44,7 @@ final class Channels {
 
     private final String name;
     private final PeerAuthenticator authenticator;
-    private final @Nullable HybridKem kem;
+    private final HybridKem kem;
     private final Outlet outlet;
     private @Nullable MessageKeys keys;
 
@@ -55,10 +54,9 @@ final class Channels {
      * @param share the sender's share if the message is signed, and otherwise null
      */
     @SuppressWarnings("ArrayRecordComponent") // the arrays are never modified, and messages are never compared
-    record Received(byte[] content, boolean isAuthentic, byte @Nullable [] share) {}
+    record Received(byte[] content, byte @Nullable [] share) {}
 
-    /** @param kem null if this node takes no part in key exchanges; its authenticator then knows no identities */
-    Channels(String name, PeerAuthenticator authenticator, @Nullable HybridKem kem, Outlet outlet) {
+    Channels(String name, PeerAuthenticator authenticator, HybridKem kem, Outlet outlet) {
         this.name = name;
         this.authenticator = authenticator;
         this.kem = kem;
@@ -67,8 +65,7 @@ final class Channels {
 
     /** Returns whether plain messages in the peer's name are refused. */
     boolean isRequired(Peer peer) {
-        return authenticator.authenticatesMessages(peer.name())
-                || authenticator.identity(peer.name()).equals(PeerIdentity.UNKNOWN);
+        return authenticator.identity(peer.name()).mustSign();
     }
 
     boolean isEstablished(Peer peer) {
@@ -87,7 +84,7 @@ final class Channels {
     Received open(Peer peer, byte[] message) throws MalformedMessageException {
         Received received;
         if (message.length == 0 || message[0] != VERSION) {
-            received = isRequired(peer) ? null : new Received(message, false, null);
+            received = isRequired(peer) ? null : new Received(message, null);
         } else if (message.length > SIGNED_HEADER && message[1] == SIGNED) {
             received = openSigned(peer, message);
         } else if (message.length > OVERHEAD && message[1] == TAGGED) {
@@ -110,8 +107,7 @@ final class Channels {
             return null;
         }
         peer.channel().setMutual(Arrays.equals(message, ECHO, ECHO + ECHO_LENGTH, keys().share(), 0, ECHO_LENGTH));
-        return new Received(
-                Arrays.copyOfRange(message, SIGNED_HEADER, end), true, Arrays.copyOfRange(message, HEADER, ECHO));
+        return new Received(Arrays.copyOfRange(message, SIGNED_HEADER, end), Arrays.copyOfRange(message, HEADER, ECHO));
     }
 
     private @Nullable Received openTagged(Peer peer, byte[] message) {
@@ -123,7 +119,7 @@ final class Channels {
             return null;
         }
         peer.channel().setMutual(true);
-        return new Received(Arrays.copyOfRange(message, HEADER, end), true, null);
+        return new Received(Arrays.copyOfRange(message, HEADER, end), null);
     }
 
     /**
@@ -148,36 +144,27 @@ final class Channels {
 
     /** Sends any message except a status. */
     void send(Peer peer, byte[] message) {
-        if (isEstablished(peer)) {
+        if (!isRequired(peer)) {
+            outlet.send(peer.name(), message);
+        } else if (isEstablished(peer)) {
             outlet.send(peer.name(), tag(peer, message));
         }
-        sendPlain(peer, message);
     }
 
     void sendStatus(Peer peer, Status status) {
+        if (isEstablished(peer)
+                && peer.channel().isMutual()
+                && peer.transmissions() % TRANSMISSIONS_PER_SIGNATURE != 0) {
+            outlet.send(peer.name(), tag(peer, RotationCodec.encode(status)));
+        } else {
+            sendWithoutKey(peer, status);
+        }
+    }
+
+    /** Sends a status to a run of the peer that may not have the message key. */
+    void sendWithoutKey(Peer peer, Status status) {
         byte[] message = RotationCodec.encode(status);
-        boolean isEstablished = isEstablished(peer);
-        if (isEstablished && peer.channel().isMutual() && peer.transmissions() % TRANSMISSIONS_PER_SIGNATURE != 0) {
-            outlet.send(peer.name(), tag(peer, message));
-        } else if (isEstablished || isRequired(peer)) {
-            outlet.send(peer.name(), sign(peer, message));
-        }
-        sendPlain(peer, message);
-    }
-
-    /** Sends a status to a new run of the peer, which does not have the message key. */
-    void sendChallenge(Peer peer, Status challenge, Received claim) {
-        byte[] message = RotationCodec.encode(challenge);
-        if (claim.isAuthentic()) {
-            outlet.send(peer.name(), sign(peer, message));
-        }
-        sendPlain(peer, message);
-    }
-
-    private void sendPlain(Peer peer, byte[] message) {
-        if (!isRequired(peer)) {
-            outlet.send(peer.name(), message);
-        }
+        outlet.send(peer.name(), isRequired(peer) ? sign(peer, message) : message);
     }
 
     private byte[] sign(Peer peer, byte[] status) {
@@ -214,9 +201,6 @@ final class Channels {
     /** The key pair is generated on first use, because only a swarm needs it. */
     private MessageKeys keys() {
         if (keys == null) {
-            if (kem == null) {
-                throw new IllegalStateException("a node without key exchanges cannot authenticate messages");
-            }
             keys = kem.messageKeys();
         }
         return keys;

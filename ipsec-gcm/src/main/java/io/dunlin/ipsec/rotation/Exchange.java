@@ -24,7 +24,7 @@ final class Exchange implements AutoCloseable {
     private HybridKem.@Nullable Initiator initiator;
 
     private @Nullable RingKey pairKey;
-    private @Nullable PeerProof proof;
+    private @Nullable PeerIdentity peer;
     private int transmissions;
     private long sentNanos;
 
@@ -43,18 +43,18 @@ final class Exchange implements AutoCloseable {
 
     /** Creates the responder's side, which is complete from the start. */
     static Exchange ofReply(
-            ExchangeMessage reply, byte[] requestTranscript, byte[] transcript, RingKey pairKey, PeerProof proof) {
+            ExchangeMessage reply, byte[] requestTranscript, byte[] transcript, RingKey pairKey, PeerIdentity peer) {
         var exchange = new Exchange(reply, requestTranscript, transcript);
         exchange.pairKey = pairKey;
-        exchange.proof = proof;
+        exchange.peer = peer;
         return exchange;
     }
 
     /** Completes the initiator's side, and wipes its private keys. */
-    void complete(RingKey key, PeerProof peerProof) {
+    void complete(RingKey key, PeerIdentity identity) {
         close();
         pairKey = key;
-        proof = peerProof;
+        peer = identity;
     }
 
     byte[] requestTranscript() {
@@ -71,10 +71,10 @@ final class Exchange implements AutoCloseable {
         return pairKey;
     }
 
-    /** Returns the peer's proof, or null if the exchange is not complete. */
+    /** Returns the identity under which the peer's share was accepted, or null if the exchange is not complete. */
     @Nullable
-    PeerProof proof() {
-        return proof;
+    PeerIdentity peer() {
+        return peer;
     }
 
     int transmissions() {

@@ -82,7 +82,7 @@ final class KeyExchanges {
         for (Peer peer : isFullPass ? peers.after(name) : senders) {
             Incarnation incarnation = peer.incarnation();
             boolean mayWait = !isFullPass && peer.canSend();
-            if (incarnation == null || !keys.isPairwise(incarnation) || mayWait) {
+            if (incarnation == null || mayWait) {
                 continue;
             }
             Progress progress = receive(ownBoot, ring, peer, incarnation, nowNanos);
@@ -122,7 +122,6 @@ final class KeyExchanges {
                 return false;
             }
             HybridKem.Initiator initiator = kem.initiate();
-            // Every version that authenticates its messages also supports independent pair keys.
             int length = channels.isEstablished(peer)
                     ? Math.max(config.keyLength(), clusterKey.length())
                     : ExchangeMessage.MIXED;
@@ -178,13 +177,13 @@ final class KeyExchanges {
         if (existing != null || keys.isFull(key.id())) {
             return false;
         }
-        PeerProof proof = authenticate(peer.name(), requestTranscript, request);
+        PeerIdentity identity = authenticate(peer.name(), requestTranscript, request);
         HybridKem.Response response = kem.respond(request.share());
         var reply = new ExchangeMessage(
                 true, request.to(), request.from(), key.id(), request.keyLength(), response.share(), EMPTY);
         byte[] transcript = reply.transcript(name, peer.name(), requestTranscript);
         RingKey pairKey = pairKey(key, reply, response.secret(), transcript);
-        var exchange = Exchange.ofReply(reply, requestTranscript, transcript, pairKey, proof);
+        var exchange = Exchange.ofReply(reply, requestTranscript, transcript, pairKey, identity);
         keys.add(key.id(), incarnation, exchange);
         send(peer, exchange, nowNanos);
         return true;
@@ -197,8 +196,8 @@ final class KeyExchanges {
             return false;
         }
         byte[] transcript = reply.transcript(peer.name(), name, exchange.requestTranscript());
-        PeerProof proof = authenticate(peer.name(), transcript, reply);
-        exchange.complete(pairKey(key, reply, initiator.finish(reply.share()), transcript), proof);
+        PeerIdentity identity = authenticate(peer.name(), transcript, reply);
+        exchange.complete(pairKey(key, reply, initiator.finish(reply.share()), transcript), identity);
         return true;
     }
 
@@ -208,12 +207,15 @@ final class KeyExchanges {
                 : key.replace(secret, transcript, reply.keyLength());
     }
 
-    private PeerProof authenticate(String peer, byte[] transcript, ExchangeMessage message) throws InvalidKeyException {
-        var proof = new PeerProof(transcript, message.proof());
-        if (proof.protection(authenticator.identity(peer), authenticator) == null) {
+    /** A signature that was valid once stays valid, even if its certificate is renewed or its root CA is replaced. */
+    private PeerIdentity authenticate(String peer, byte[] transcript, ExchangeMessage message)
+            throws InvalidKeyException {
+        PeerIdentity identity = authenticator.identity(peer);
+        String signer = identity.signer();
+        if (identity.mustSign() && (signer == null || !authenticator.verify(signer, transcript, message.proof()))) {
             throw new InvalidKeyException("the key share was not signed by " + peer);
         }
-        return proof;
+        return identity;
     }
 
     private void send(Peer peer, Exchange exchange, long nowNanos) {

@@ -3,12 +3,6 @@ package io.dunlin.ipsec.rotation;
 /** Describes who else can obtain the keys of the security associations between two nodes. Weakest first. */
 public enum KeyProtection {
     /**
-     * The keys derive only from the cluster key, so every member can derive them. This is the case if the peer runs
-     * version 0.1.0 or 0.2.0.
-     */
-    SHARED,
-
-    /**
      * The keys include the secret of an unauthenticated key exchange between the two nodes. A member that only listens
      * cannot derive them, but one that forges messages can insert itself between the nodes.
      */

@@ -6,13 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds this node's key exchanges, and decides from which key the security associations with a peer are derived:
- * <ul>
- *   <li>If both boot IDs are {@linkplain BootId#supportsKeyExchange marked}, from the <em>pair key</em>, which mixes the
- *       cluster key with the secret of the exchange. The peer's signature must be valid if its identity requires one.
- *   <li>Otherwise from the cluster key itself, as in versions 0.1.0 and 0.2.0, unless the peer's identity requires a
- *       signature. A member that forges a peer's boot ID therefore cannot downgrade such a pair.
- * </ul>
+ * Holds this node's key exchanges. The security associations with a peer derive only from the <em>pair key</em> of a
+ * completed exchange, and only while the peer has the identity under which that exchange was accepted.
  *
  * <p>For one cluster key and one incarnation of a peer, the result is always the same key or none. Like
  * {@link Associations}, an exchange is kept until its cluster key is retired, even if the peer has left.
@@ -21,53 +16,35 @@ final class PairKeys {
     /** The maximum number of exchanges per cluster key. It bounds memory use if a peer keeps changing its boot ID. */
     static final int MAX_PER_KEY = 1 << 14;
 
-    private final boolean isEnabled;
     private final PeerAuthenticator authenticator;
     private final Map<KeyId, Map<Incarnation, Exchange>> byKey = new HashMap<>();
 
-    /**
-     * Creates an instance without exchanges.
-     *
-     * @param isEnabled whether this node performs key exchanges
-     */
-    PairKeys(boolean isEnabled, PeerAuthenticator authenticator) {
-        this.isEnabled = isEnabled;
+    PairKeys(PeerAuthenticator authenticator) {
         this.authenticator = authenticator;
-    }
-
-    boolean isPairwise(Incarnation peer) {
-        return isEnabled && peer.boot().supportsKeyExchange();
     }
 
     /** Returns how the associations for a cluster key and a peer are protected, or null if there must be none. */
     @Nullable
     KeyProtection protection(KeyId key, Incarnation peer) {
-        PeerIdentity identity = authenticator.identity(peer.name());
-        if (!isPairwise(peer)) {
-            return identity.mustSign() ? null : KeyProtection.SHARED;
-        }
         Exchange exchange = find(key, peer);
-        PeerProof proof = exchange == null ? null : exchange.proof();
-        return proof == null ? null : proof.protection(identity, authenticator);
+        PeerIdentity identity = authenticator.identity(peer.name());
+        if (exchange == null || !identity.equals(exchange.peer())) {
+            return null;
+        }
+        return identity.mustSign() ? KeyProtection.SIGNED : KeyProtection.PAIRWISE;
     }
 
     /** Returns whether a peer is refused the given key for good, as opposed to waiting for its exchange. */
     boolean isRefused(KeyId key, Incarnation peer) {
         Exchange exchange = find(key, peer);
-        return (!isPairwise(peer) || exchange != null && exchange.proof() != null) && protection(key, peer) == null;
+        return exchange != null && exchange.peer() != null && protection(key, peer) == null;
     }
 
     /** Returns the key from which the associations with a peer are derived, or null if there must be none. */
     @Nullable
     RingKey keyFor(RingKey key, Incarnation peer) {
-        if (protection(key.id(), peer) == null) {
-            return null;
-        }
-        if (!isPairwise(peer)) {
-            return key;
-        }
         Exchange exchange = find(key.id(), peer);
-        return exchange == null ? null : exchange.pairKey();
+        return exchange == null || protection(key.id(), peer) == null ? null : exchange.pairKey();
     }
 
     @Nullable

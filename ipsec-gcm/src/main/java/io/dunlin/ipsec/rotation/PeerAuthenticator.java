@@ -34,14 +34,6 @@ public interface PeerAuthenticator {
     /** Returns what is known about the peer of the given name. Called often, so it must be fast. */
     PeerIdentity identity(String peer);
 
-    /**
-     * Returns whether the peer runs a version that authenticates all its key messages, so that plain ones in its name
-     * must be refused. Like its identity, this must never come from gossip. Called often, so it must be fast.
-     */
-    default boolean authenticatesMessages(String peer) {
-        return false;
-    }
-
     /** Returns a number that changes whenever another method may have a different result for a peer. */
     long revision();
 

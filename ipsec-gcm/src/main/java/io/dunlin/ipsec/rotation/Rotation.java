@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * receives offers. No single peer can stop a rotation: {@code RotationSchedule} limits each wait, {@code KeyFetcher}
  * limits the keys that enter the ring, and in a swarm, {@code Channels} keeps a peer from speaking for another.
  *
- * <p>Two nodes that both support it run a {@linkplain KeyProtection key exchange} between steps 1 and 2, and derive
- * their associations from its secret. The secret is wiped together with the cluster key.
+ * <p>Each pair of nodes runs a {@linkplain KeyProtection key exchange} between steps 1 and 2, and derives
+ * its associations from its secret. The secret is wiped together with the cluster key.
  *
  * <p>{@code io.dunlin.ipsec.endpoint.EspEndpoint} runs this state machine, and is what most programs need.
  *
@@ -60,9 +60,7 @@ public final class Rotation implements AutoCloseable {
     private final PairKeys pairKeys;
     private final Peers peers;
 
-    /** Null if this node takes no part in key exchanges. */
-    private final @Nullable KeyExchanges exchanges;
-
+    private final KeyExchanges exchanges;
     private final Channels channels;
     private final KeyFetcher fetcher;
     private final RotationSchedule schedule;
@@ -96,27 +94,12 @@ public final class Rotation implements AutoCloseable {
     private long identityRevision;
 
     /**
-     * Creates a state machine without key exchanges, which derives security associations only from the cluster key.
+     * Creates a state machine.
      *
      * @param name the name of this node
      * @param boot the current boot ID of this node
      * @param ring the key ring loaded from {@link KeyRingFile}, or the empty ring; this object takes ownership of it
-     * @param random the source of key material, which must be cryptographically secure in production
-     */
-    public Rotation(
-            String name,
-            BootId boot,
-            KeyRing ring,
-            RotationConfig config,
-            LeaderRule rule,
-            RandomGenerator random,
-            Outlet outlet) {
-        this(name, boot, ring, config, rule, random, outlet, null, PeerAuthenticator.NONE);
-    }
-
-    /**
-     * Creates a state machine that runs a key exchange with every peer that supports it.
-     *
+     * @param random the source of key material
      * @param authenticator signs and verifies the exchanges; {@link PeerAuthenticator#NONE} if there are no certificates
      */
     public Rotation(
@@ -128,19 +111,6 @@ public final class Rotation implements AutoCloseable {
             SecureRandom random,
             Outlet outlet,
             PeerAuthenticator authenticator) {
-        this(name, boot, ring, config, rule, random, outlet, new HybridKem(random), authenticator);
-    }
-
-    private Rotation(
-            String name,
-            BootId boot,
-            KeyRing ring,
-            RotationConfig config,
-            LeaderRule rule,
-            RandomGenerator random,
-            Outlet outlet,
-            @Nullable HybridKem kem,
-            PeerAuthenticator authenticator) {
         Objects.requireNonNull(boot, "boot");
         Objects.requireNonNull(rule, "rule");
         this.name = Objects.requireNonNull(name, "name");
@@ -149,25 +119,21 @@ public final class Rotation implements AutoCloseable {
         this.random = Objects.requireNonNull(random, "random");
         this.guard = new CallGuard(Objects.requireNonNull(outlet, "outlet"));
         this.authenticator = Objects.requireNonNull(authenticator, "authenticator");
-        this.pairKeys = new PairKeys(kem != null, authenticator);
+        var kem = new HybridKem(random);
+        this.pairKeys = new PairKeys(authenticator);
         this.peers = new Peers(pairKeys);
         this.channels = new Channels(name, authenticator, kem, guard);
         this.fetcher = new KeyFetcher(peers, channels, config, random);
         this.schedule = new RotationSchedule(peers, config, random);
         this.generator = new KeyGenerator(() -> rule.leader(members).equals(name), peers, schedule, config, random);
         this.statuses = new StatusExchange(name, peers, channels, config, this::boot, this::refresh);
-        this.exchanges =
-                kem == null ? null : new KeyExchanges(name, peers, pairKeys, kem, authenticator, channels, config);
+        this.exchanges = new KeyExchanges(name, peers, pairKeys, kem, authenticator, channels, config);
         this.associations = new Associations(
-                new Incarnation(name, marked(boot)), HARD_LIMIT * config.packetLimit(), random.nextInt());
+                new Incarnation(name, boot.withKeyExchange()), HARD_LIMIT * config.packetLimit(), random.nextInt());
     }
 
     private BootId boot() {
         return associations.self().boot();
-    }
-
-    private BootId marked(BootId boot) {
-        return exchanges == null ? boot : boot.withKeyExchange();
     }
 
     // ------------------------------------------------------------------ inputs
@@ -238,7 +204,7 @@ public final class Rotation implements AutoCloseable {
     }
 
     private void changeBootId(BootId boot, long nowNanos) {
-        associations = associations.nextIncarnation(marked(boot), nowNanos);
+        associations = associations.nextIncarnation(boot.withKeyExchange(), nowNanos);
         pairKeys.retireAll();
         generator.holdOff(nowNanos);
         statuses.reset();
@@ -268,7 +234,7 @@ public final class Rotation implements AutoCloseable {
             if (received == null) {
                 return;
             }
-            if (exchanges != null && Fragments.isFragment(received.content())) {
+            if (Fragments.isFragment(received.content())) {
                 if (peer.inbox().add(received.content())) {
                     statuses.pendingPeers().add(peer);
                 }
@@ -504,8 +470,7 @@ public final class Rotation implements AutoCloseable {
 
     /** Advances the key exchanges, and returns the peers with a new pair key. */
     private List<Peer> exchangeKeys(boolean isTick, Set<Peer> senders, long nowNanos) {
-        List<Peer> completed =
-                exchanges == null ? List.of() : exchanges.advance(boot(), ring, isTick, senders, nowNanos);
+        List<Peer> completed = exchanges.advance(boot(), ring, isTick, senders, nowNanos);
         isTableStale |= !completed.isEmpty();
         return completed;
     }

@@ -2,7 +2,6 @@ package io.dunlin.ipsec.rotation;
 
 import io.dunlin.ipsec.rotation.RotationMessage.Status;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -68,24 +67,23 @@ final class StatusExchange {
     }
 
     void receive(Peer peer, Status status, Channels.Received received, KeyRing ring) throws MalformedMessageException {
+        if (!status.from().supportsKeyExchange()) {
+            peer.channel().setRejected(true);
+            return;
+        }
         BootId own = boot.get();
         if (peer.acknowledgesUnsentStatus(status, own)) {
             onRollbackReported(peer, status, ring);
         }
-        Incarnation before = peer.incarnation();
         boolean isApplied = peer.apply(status, own);
         Incarnation after = peer.incarnation();
-        if (after != null && after.boot().equals(status.from())) {
-            byte[] share = received.share();
-            if (share != null) {
-                channels.acceptShare(peer, share);
-            } else if (!received.isAuthentic() && !after.equals(before)) {
-                peer.channel().reset(); // The new run may be of an earlier version.
-            }
+        byte[] share = received.share();
+        if (share != null && after != null && after.boot().equals(status.from())) {
+            channels.acceptShare(peer, share);
         }
         BootId claimant = peer.unverifiedBootId();
         if (!isApplied && claimant != null && claimant.equals(status.from())) {
-            channels.sendChallenge(peer, peer.challenge(own, claimant), received);
+            channels.sendWithoutKey(peer, peer.challenge(own, claimant));
         } else if (isApplied || status.answer()) {
             // reply even to an outdated status message, so that a peer restored from a snapshot can detect the restore
             if (status.answer()) {
@@ -106,20 +104,13 @@ final class StatusExchange {
         if (!isNew) {
             return;
         }
-        boolean isAuthenticated = false;
         for (Peer peer : peers) {
-            isAuthenticated |= channels.isRequired(peer);
             if (peer.isParticipating()) {
                 peer.poll();
                 pendingPeers.add(peer);
             }
         }
-        // A member can forge a second report in the name of a peer that does not authenticate its messages.
-        List<Peer> witnesses = peers.rollbackWitnesses();
-        long credible = isAuthenticated
-                ? witnesses.stream().filter(channels::isRequired).count()
-                : witnesses.size();
-        isSetBack |= credible > 1 || peers.size() == 1;
+        isSetBack |= peers.rollbackWitnesses().size() > 1 || peers.size() == 1;
     }
 
     /**

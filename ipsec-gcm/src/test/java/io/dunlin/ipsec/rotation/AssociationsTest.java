@@ -26,7 +26,7 @@ class AssociationsTest {
     private static final Incarnation PEER = new Incarnation("b", PEER_BOOT);
 
     private final Associations associations = new Associations(new Incarnation("a", OWN_BOOT), 100, 5);
-    private final Peer peer = new Peer("b", 0, new PairKeys(false, PeerAuthenticator.NONE));
+    private final Peer peer = new Peer("b", 0, TestKeys.exchangedKeys());
 
     @BeforeEach
     void meetThePeer() {

@@ -8,8 +8,6 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ChannelsTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -31,8 +29,8 @@ class ChannelsTest {
     }
 
     private void startSwarm() {
-        List.of("a", "b").forEach(name -> authority.admit(name, true));
-        cluster.versions = authority::of;
+        List.of("a", "b").forEach(name -> authority.admit(name));
+        cluster.authenticators = authority::of;
         start();
     }
 
@@ -58,6 +56,19 @@ class ChannelsTest {
     }
 
     @Test
+    void aTagDoesNotReplaceTheSignatureOfAnExchange() {
+        startSwarm();
+        long epoch = cluster.node("a").epoch();
+
+        authority.spoilsProofs = true;
+        cluster.node("a").rotation.rotate();
+        cluster.advance(Duration.ofSeconds(2));
+
+        assertThat(cluster.node("b").rotation.unauthenticated()).containsExactly("a");
+        assertThat(cluster.node("b").epoch()).isEqualTo(epoch);
+    }
+
+    @Test
     void noTruncatedMessageIsAnswered() {
         startSwarm();
         List<TestCluster.Message> genuine = List.copyOf(sent);
@@ -72,29 +83,6 @@ class ChannelsTest {
 
         assertThat(sent).isEmpty();
         rotate();
-    }
-
-    /** The managers' news of an upgrade reaches one node long before the other. */
-    @ParameterizedTest
-    @ValueSource(strings = {"a", "b"})
-    void nodesWhoseRostersDisagreeKeepRotatingAndRestarting(String informed) {
-        var stale = new TestAuthority();
-        for (String name : List.of("a", "b")) {
-            authority.admitReleased(name);
-            stale.admitReleased(name);
-        }
-        cluster.versions = name -> (name.equals(informed) ? authority : stale).of(name);
-        start();
-        assertThat(sent).as("version 0.3.0 knows no other formats").allMatch(message -> message.bytes()[0] < 3);
-
-        List.of("a", "b").forEach(name -> authority.admit(name, true));
-        rotate();
-
-        for (String name : List.of("a", "b")) {
-            cluster.restart(name);
-            cluster.advance(MINUTE);
-            rotate();
-        }
     }
 
     @Test

@@ -76,13 +76,13 @@ class HostileWorkerTest {
             this.honest = IntStream.range(0, size).mapToObj(i -> "node-" + i).toList();
             this.forger = new KeyForger(
                     WORKER, honest, authority.of(WORKER), TestRotations.seeded(random.split()), cluster::inject);
-            cluster.versions = authority::of;
+            cluster.authenticators = authority::of;
             cluster.tap = this::carry;
-            authority.admit(WORKER, true);
+            authority.admit(WORKER);
             cluster.start(WORKER);
             cluster.wallMillis++;
             for (String name : honest) {
-                authority.admit(name, true);
+                authority.admit(name);
                 cluster.start(name);
             }
             cluster.advance(Duration.ofSeconds(30));

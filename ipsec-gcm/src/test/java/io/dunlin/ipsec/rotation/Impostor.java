@@ -2,7 +2,6 @@ package io.dunlin.ipsec.rotation;
 
 import java.util.List;
 import java.util.SplittableRandom;
-import org.jspecify.annotations.Nullable;
 
 /** A member that intercepts a victim's messages to one peer, and answers them in that peer's name. */
 @SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
@@ -16,9 +15,9 @@ final class Impostor implements Outlet, AutoCloseable {
     /**
      * Starts intercepting.
      *
-     * @param authenticator the member's own authenticator, or null to pose as a version without key exchanges
+     * @param authenticator the member's own authenticator
      */
-    Impostor(TestCluster cluster, String claimed, String victim, @Nullable PeerAuthenticator authenticator) {
+    Impostor(TestCluster cluster, String claimed, String victim, PeerAuthenticator authenticator) {
         this.cluster = cluster;
         this.claimed = claimed;
         this.victim = victim;
@@ -28,6 +27,7 @@ final class Impostor implements Outlet, AutoCloseable {
                 claimed, BootId.random(random), KeyRing.EMPTY, TestCluster.CONFIG, random, this, authenticator);
         rotation.members(List.of(new Member(victim, 0), new Member(claimed, 1)));
         cluster.tap = this::intercept;
+        rotation.tick(cluster.nowNanos(), cluster.wallMillis);
     }
 
     private boolean intercept(TestCluster.Message message) {

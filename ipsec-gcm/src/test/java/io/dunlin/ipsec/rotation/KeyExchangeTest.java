@@ -1,7 +1,6 @@
 package io.dunlin.ipsec.rotation;
 
 import static io.dunlin.ipsec.rotation.KeyProtection.PAIRWISE;
-import static io.dunlin.ipsec.rotation.KeyProtection.SHARED;
 import static io.dunlin.ipsec.rotation.KeyProtection.SIGNED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests what the key exchange between nodes a and b protects against a third member, the relay. */
 @Tag("slow")
@@ -35,8 +35,8 @@ class KeyExchangeTest {
 
     @BeforeEach
     void admitAll() {
-        List.of("a", "b", "relay").forEach(name -> authority.admit(name, true));
-        cluster.versions = authority::of;
+        List.of("a", "b", "relay").forEach(name -> authority.admit(name));
+        cluster.authenticators = authority::of;
         cluster.tap = eavesdropper::read;
     }
 
@@ -72,10 +72,9 @@ class KeyExchangeTest {
     }
 
     private RingKey pairKey(String node, String peer) {
-        Incarnation plain = cluster.node(peer).incarnation();
         RingKey key = cluster.node(node).ring().keys().getLast();
         return Objects.requireNonNull(
-                pairKeysAt(node).keyFor(key, new Incarnation(peer, plain.boot().withKeyExchange())));
+                pairKeysAt(node).keyFor(key, cluster.node(peer).incarnation()));
     }
 
     /** Returns a packet in each direction between a and b, after checking that the receiver accepts it. */
@@ -87,12 +86,17 @@ class KeyExchangeTest {
         return List.of(there, back);
     }
 
-    /** The row in which b is old is the positive control: the same procedure decrypts everything. */
+    private void removeCertificates() {
+        cluster.authenticators = _ -> PeerAuthenticator.NONE;
+    }
+
+    /** The next test is the positive control: with the pair's own key, the same procedure decrypts. */
     @ParameterizedTest
-    @CsvSource({"SIGNED, 0", "PAIRWISE, 0", "SHARED, 6"})
-    void allMessagesAndTheRelaysOwnKeysDecryptOnlyWithoutTheExchange(KeyProtection protection, int readable) {
-        authority.setPublished(protection == SIGNED);
-        cluster.versions = name -> protection == SHARED && name.equals("b") ? null : authority.of(name);
+    @EnumSource
+    void allMessagesAndTheRelaysOwnKeysDecryptNothing(KeyProtection protection) {
+        if (protection == PAIRWISE) {
+            removeCertificates();
+        }
         start();
         var packets = new ArrayList<byte[]>();
         for (int i = 0; i < 3; i++) {
@@ -100,12 +104,10 @@ class KeyExchangeTest {
             packets.addAll(capture());
             cluster.node("relay").ring().keys().forEach(eavesdropper::steal);
             eavesdropper.steal(pairKey("relay", "a"));
-            if (protection != SHARED) {
-                eavesdropper.steal(pairKey("relay", "b"));
-            }
+            eavesdropper.steal(pairKey("relay", "b"));
             rotate();
         }
-        assertThat(eavesdropper.readable(packets)).isEqualTo(readable);
+        assertThat(eavesdropper.readable(packets)).isZero();
     }
 
     @Test
@@ -131,13 +133,12 @@ class KeyExchangeTest {
     @ParameterizedTest
     @CsvSource({"a, b, false", "b, a, false", "a, b, true", "b, a, true"})
     void aMemberOfASwarmCanNeitherInsertItselfNorClaimThatAPeerIsOld(String claimed, String victim, boolean asOld) {
-        // Otherwise, the impostor would not get as far as the exchange.
-        List.of(claimed, victim).forEach(authority::admitReleased);
         start();
-        try (var impostor = new Impostor(cluster, claimed, victim, asOld ? null : authority.of("relay"))) {
+        try (var impostor =
+                new Impostor(cluster, claimed, victim, asOld ? PeerAuthenticator.NONE : authority.of("relay"))) {
             cluster.restart(victim);
             cluster.advance(MINUTE);
-            assertThat(impostor.hasClusterKey()).isTrue();
+            assertThat(impostor.hasClusterKey()).isFalse();
             assertThat(impostor.reads()).isFalse();
             assertThat(impostor.forges()).isFalse();
             assertThat(protectionAt(victim)).containsOnlyKeys("relay");
@@ -150,59 +151,26 @@ class KeyExchangeTest {
 
     /** Documents the limit without certificates, and shows that the impostor of the previous test can succeed. */
     @ParameterizedTest
-    @CsvSource({"a, b, false", "b, a, false", "a, b, true"})
-    void anImpostorSucceedsUntilSignaturesAreRequired(String claimed, String victim, boolean asOld) {
-        authority.setPublished(false);
+    @CsvSource({"a, b", "b, a"})
+    void anImpostorSucceedsWithoutCertificates(String claimed, String victim) {
+        removeCertificates();
         start();
-        try (var impostor = new Impostor(cluster, claimed, victim, asOld ? null : authority.of("relay"))) {
+        try (var impostor = new Impostor(cluster, claimed, victim, PeerAuthenticator.NONE)) {
             cluster.restart(victim);
             cluster.advance(MINUTE);
+            assertThat(impostor.hasClusterKey()).isTrue();
             assertThat(impostor.reads()).isTrue();
             assertThat(impostor.forges()).isTrue();
-            assertThat(protectionAt(victim)).containsEntry(claimed, asOld ? SHARED : PAIRWISE);
-
-            authority.setPublished(true);
-            cluster.advance(Duration.ofSeconds(1));
-            assertThat(impostor.reads()).isFalse();
-            assertThat(impostor.forges()).isFalse();
         }
-    }
-
-    @Test
-    void genuineKeysStayInUseWhenSignaturesBecomeRequired() {
-        authority.setPublished(false);
-        start();
-        AssociationTable before = cluster.node("a").rotation.table();
-        authority.setPublished(true);
-        cluster.advance(SECONDS);
-        assertThat(protectionAt("a")).isEqualTo(Map.of("b", SIGNED, "relay", SIGNED));
-        assertThat(cluster.node("a").rotation.table()).isSameAs(before);
     }
 
     @Test
     void aNodeLosesItsAssociationsWhenAnotherTakesItsName() {
         start();
-        authority.set("b", new PeerIdentity("the successor", true));
+        authority.set("b", PeerIdentity.of("the successor"));
         cluster.advance(SECONDS);
         assertThat(cluster.packet("a", "b")).isEmpty();
         assertThat(cluster.packet("b", "a")).isEmpty();
-    }
-
-    @Test
-    void aDowngradedNodeGetsOnlyTheOldMessagesOnceTheManagersKnowOfIt() {
-        start();
-        cluster.versions = _ -> null;
-        cluster.restart("b");
-        cluster.advance(SECONDS);
-        assertThat(cluster.packet("a", "b")).isEmpty();
-
-        authority.admit("b", false);
-        cluster.advance(SECONDS);
-        long malformed = cluster.node("b").rotation.malformed();
-        rotate();
-        capture();
-        assertThat(protectionAt("a")).isEqualTo(Map.of("b", SHARED, "relay", SIGNED));
-        assertThat(cluster.node("b").rotation.malformed()).isEqualTo(malformed);
     }
 
     @Test
@@ -235,7 +203,7 @@ class KeyExchangeTest {
 
     @Test
     void aRelayThatDropsTheExchangeGetsNoFallbackToTheClusterKey() {
-        authority.setPublished(false);
+        removeCertificates();
         cluster.tap = message -> !Fragments.isFragment(message.bytes());
         start();
         assertThat(cluster.node("a").ring().isEmpty()).isFalse();
@@ -248,15 +216,14 @@ class KeyExchangeTest {
 
     @Test
     void aPeerThatWasRejectedIsNotReportedAfterItRestartsWithAValidIdentity() {
-        authority.set("a", new PeerIdentity("the predecessor", true));
+        authority.set("a", PeerIdentity.of("the predecessor"));
         start();
         assertThat(cluster.node("b").rotation.unauthenticated()).containsExactly("a");
 
-        authority.admit("a", false);
-        cluster.versions = _ -> null;
+        authority.admit("a");
         cluster.restart("a");
         cluster.advance(SECONDS);
-        assertThat(protectionAt("b")).containsEntry("a", SHARED);
+        assertThat(protectionAt("b")).containsEntry("a", SIGNED);
         assertThat(cluster.node("b").rotation.unauthenticated()).isEmpty();
     }
 
@@ -282,7 +249,7 @@ class KeyExchangeTest {
         start();
         assertThat(cluster.node("a").ring().isEmpty()).isTrue();
 
-        authority.admit("a", true);
+        authority.admit("a");
         cluster.advance(SECONDS);
 
         capture();
@@ -316,12 +283,14 @@ class KeyExchangeTest {
     @ParameterizedTest
     @CsvSource({"255, false", "100, true"})
     void messagesFitInAGossipPacketWithTheLongestNames(int nameLength, boolean isSwarm) {
-        authority.setPublished(isSwarm);
+        if (!isSwarm) {
+            removeCertificates();
+        }
         List<String> names = List.of("x".repeat(nameLength), "y".repeat(nameLength));
         var lengths = new ArrayList<Integer>();
         cluster.tap = message -> lengths.add(message.bytes().length + 2 * nameLength);
         for (String name : names) {
-            authority.admit(name, true);
+            authority.admit(name);
             cluster.start(name);
         }
         cluster.advance(MINUTE);

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -104,7 +105,7 @@ class OldCapturesTest {
         List<byte[]> old = capture();
         turn();
         TestCluster.TestNode wiped = wipe("c");
-        assertThat(readable(old, wiped.ring().keys())).isZero();
+        assertThat(readable(old, keysOf(wiped))).isZero();
         for (byte[] packet : old) {
             assertThat(wiped.traffic.open(packet)).isEmpty();
         }
@@ -118,17 +119,29 @@ class OldCapturesTest {
         assertThat(latin(hall.node("a").disk)).contains(latin(retired));
         turn();
         for (TestCluster.TestNode station : hall.nodes.values()) {
-            assertThat(readable(old, station.ring().keys())).as(station.name).isZero();
+            assertThat(readable(old, keysOf(station))).as(station.name).isZero();
             assertThat(latin(station.disk)).as(station.name).doesNotContain(latin(retired));
         }
     }
 
-    /** Documents a limit of nodes without key exchanges: the cluster key decrypts all traffic since it was generated. */
     @Test
-    void theKeyInUseOpensAllThatWasRecordedSinceItWasMade() {
+    void onlyThePairKeyOpensWhatWasRecordedUnderTheKeyInUse() {
         List<byte[]> recent = capture();
-        TestCluster.TestNode wiped = wipe("c");
-        assertThat(readable(recent, wiped.ring().keys())).isEqualTo(recent.size());
+        assertThat(readable(recent, hall.node("c").ring().keys())).isZero();
+        assertThat(readable(recent, keysOf(hall.node("c"))))
+                .as("the packets from and to c")
+                .isEqualTo(4);
+    }
+
+    /** Returns a node's cluster keys and pair keys. */
+    private List<RingKey> keysOf(TestCluster.TestNode node) {
+        var keys = new ArrayList<>(node.ring().keys());
+        for (RingKey key : node.ring().keys()) {
+            for (Incarnation peer : everSeen) {
+                Optional.ofNullable(node.rotation.pairKeys().keyFor(key, peer)).ifPresent(keys::add);
+            }
+        }
+        return keys;
     }
 
     private static String latin(byte[] bytes) {

@@ -7,12 +7,14 @@ import static io.dunlin.ipsec.rotation.TestKeys.OWN_BOOT;
 import static io.dunlin.ipsec.rotation.TestKeys.PEER_BOOT;
 import static io.dunlin.ipsec.rotation.TestKeys.RETRY;
 import static io.dunlin.ipsec.rotation.TestKeys.isWiped;
+import static io.dunlin.ipsec.rotation.TestKeys.offersOf;
 import static io.dunlin.ipsec.rotation.TestKeys.ringKey;
 import static io.dunlin.ipsec.rotation.TestKeys.ringOf;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.ipsec.OutboundSa;
+import io.dunlin.ipsec.rotation.RotationMessage.Fetch;
+import io.dunlin.ipsec.rotation.RotationMessage.Status;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,8 +27,8 @@ class PairKeyLifecycleTest {
 
     @BeforeEach
     void admitBoth() {
-        authority.admit("a", true);
-        authority.admit("b", true);
+        authority.admit("a");
+        authority.admit("b");
         a.setLiving("b");
         b.setLiving("a");
     }
@@ -51,8 +53,7 @@ class PairKeyLifecycleTest {
         converse();
         assertThat(a.rotation.protection()).containsEntry("b", KeyProtection.SIGNED);
         assertThat(b.rotation.protection()).containsEntry("a", KeyProtection.SIGNED);
-        return requireNonNull(
-                a.rotation.pairKeys().keyFor(ringKey(K1), new Incarnation("b", PEER_BOOT.withKeyExchange())));
+        return requireNonNull(a.rotation.pairKeys().keyFor(ringKey(K1), new Incarnation("b", PEER_BOOT)));
     }
 
     @Test
@@ -88,7 +89,7 @@ class PairKeyLifecycleTest {
         converse();
         assertThat(a.rotation.isSteady()).isTrue();
 
-        authority.set("b", new PeerIdentity("another node", true));
+        authority.set("b", PeerIdentity.of("another node"));
         assertThat(a.rotation.isSteady()).isFalse();
         a.tick();
 
@@ -106,16 +107,36 @@ class PairKeyLifecycleTest {
     }
 
     @Test
-    void aNodeIntroducesItselfAndKeepsItsAssociationWhenSignaturesBecomeRequired() {
-        authority.setPublished(false);
-        converse();
-        OutboundSa before = a.outbound("b");
+    void aPeerThatClaimsToHaveNoKeyExchangeGetsNoAssociationAndIsReported() {
+        var node = new ScriptedNode("a", OWN_BOOT, ringOf(K1), PeerAuthenticator.NONE);
+        node.setLiving("b");
+        node.tick();
 
-        authority.setPublished(true);
-        a.tick();
+        for (long number = 1; number <= 3; number++) {
+            long seen = node.lastStatus("b").number();
+            node.receive("b", new Status(new BootId(2, 2), OWN_BOOT, number, seen, true, false, K1, K1, offersOf(K1)));
+            node.settle();
+            node.run(RETRY);
+        }
 
-        assertThat(a.outbox).hasSize(1);
-        assertThat(a.outbound("b")).isSameAs(before);
-        assertThat(a.rotation.protection()).containsEntry("b", KeyProtection.SIGNED);
+        assertThat(node.published).isEqualTo(AssociationTable.EMPTY);
+        assertThat(node.sent("b", Status.class))
+                .allMatch(status -> status.offers().isEmpty());
+        assertThat(node.rotation.unauthenticated()).containsExactly("b");
+
+        node.agree("b", K1);
+        assertThat(node.rotation.protection()).containsEntry("b", KeyProtection.PAIRWISE);
+        assertThat(node.rotation.unauthenticated()).isEmpty();
+    }
+
+    @Test
+    void aListedPeerThatSendsPlainMessagesGetsNeitherAnAssociationNorTheClusterKey() {
+        a.receive("b", new Status(PEER_BOOT, OWN_BOOT, 1, 0, true, false, K1, K1, offersOf(K1)));
+        a.receive("b", new Fetch());
+        a.settle();
+
+        assertThat(a.outbox).isEmpty();
+        assertThat(a.published).isEqualTo(AssociationTable.EMPTY);
+        assertThat(a.rotation.unauthenticated()).containsExactly("b");
     }
 }

@@ -23,7 +23,7 @@ class PeerTest {
     private static final long QUICK_RETRY = Duration.ofMillis(200).toNanos();
     private static final Peer.Advertisement STATE = new Peer.Advertisement(PEER_BOOT, false, K1, null, List.of());
 
-    private final Peer peer = new Peer("b", 10, new PairKeys(false, PeerAuthenticator.NONE));
+    private final Peer peer = new Peer("b", 10, TestKeys.exchangedKeys());
 
     @BeforeEach
     void meetThePeer() {

@@ -34,23 +34,18 @@ final class RotationCost {
     /** The cost for one node. */
     record NodeCost(long sent, long bytes, int maxQueued, long workNanos, long switchedNanos, int published) {}
 
-    /** Creates a cluster of nodes without key exchanges. */
-    RotationCost(long seed, int size) {
-        this(seed, size, _ -> null, OptionalInt.empty());
-    }
-
     /**
      * Creates a cluster.
      *
-     * @param versions returns a node's authenticator, or null for a node without key exchanges
+     * @param authenticators returns a node's authenticator
      * @param hub if present, the only node that the others know. It has the cost of any node in a full cluster, but the
      *     simulation runs n key exchanges instead of n²/2. Its peers answer sooner, which makes its queue longer
      */
-    RotationCost(long seed, int size, Function<String, @Nullable PeerAuthenticator> versions, OptionalInt hub) {
+    RotationCost(long seed, int size, Function<String, PeerAuthenticator> authenticators, OptionalInt hub) {
         random = new SplittableRandom(seed);
         var members = new ArrayList<Member>();
         for (int i = 0; i < size; i++) {
-            nodes.add(new Node(i, versions));
+            nodes.add(new Node(i, authenticators));
             members.add(new Member(nodes.get(i).name, hub.equals(OptionalInt.of(i)) ? -1 : i));
         }
         for (int i = 0; i < size; i++) {
@@ -105,7 +100,7 @@ final class RotationCost {
         private int published;
         private @Nullable KeyId before;
 
-        Node(int index, Function<String, @Nullable PeerAuthenticator> versions) {
+        Node(int index, Function<String, PeerAuthenticator> authenticators) {
             name = "node-" + index;
             rotation = TestRotations.create(
                     name,
@@ -114,7 +109,7 @@ final class RotationCost {
                     RotationConfig.DEFAULT,
                     random.split(),
                     this,
-                    versions.apply(name));
+                    authenticators.apply(name));
         }
 
         boolean isSettledAt(long epoch) {

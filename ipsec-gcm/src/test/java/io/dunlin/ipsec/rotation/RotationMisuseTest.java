@@ -32,7 +32,13 @@ class RotationMisuseTest {
         }
     };
     private final Rotation rotation = TestRotations.create(
-            "a", new BootId(1, 1), KeyRing.EMPTY, RotationConfig.DEFAULT, new SplittableRandom(1), outlet, null);
+            "a",
+            new BootId(1, 1),
+            KeyRing.EMPTY,
+            RotationConfig.DEFAULT,
+            new SplittableRandom(1),
+            outlet,
+            PeerAuthenticator.NONE);
 
     @BeforeEach
     void lead() {

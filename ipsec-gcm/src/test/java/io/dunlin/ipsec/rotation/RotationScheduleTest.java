@@ -29,7 +29,7 @@ class RotationScheduleTest {
     private static final long START = 1_000 * GRACE;
     private static final long OVERDUE = START + Duration.ofMinutes(5).toNanos();
 
-    private final Peers peers = new Peers(new PairKeys(false, PeerAuthenticator.NONE));
+    private final Peers peers = new Peers(TestKeys.exchangedKeys());
     private final RotationSchedule schedule =
             new RotationSchedule(peers, RotationConfig.DEFAULT, new SplittableRandom(1));
     private final KeyRing pending = ringOf(K1, K2);

@@ -7,7 +7,6 @@ import io.dunlin.gossip.heap.HeapShortage;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -24,9 +23,8 @@ class RotationShortageTest {
         final TestCluster cluster = new TestCluster();
         final HeapShortage shortage;
 
-        Run(HeapShortage shortage, @Nullable PeerAuthenticator version) {
+        Run(HeapShortage shortage) {
             this.shortage = shortage;
-            cluster.versions = _ -> version;
             cluster.start("a", TestKeys.ringOf(TestKeys.K1));
             cluster.start("b");
             cluster.markMembersComplete();
@@ -69,7 +67,7 @@ class RotationShortageTest {
     @Test
     void theFirstKeyExchangeCompletes() throws Exception {
         HeapShortage.atEachAllocation(shortage -> {
-            try (var run = new Run(shortage, PeerAuthenticator.NONE)) {
+            try (var run = new Run(shortage)) {
                 run.await(MAX_SECONDS, () -> true);
             }
         });
@@ -78,7 +76,7 @@ class RotationShortageTest {
     @Test
     void aKeyRotationCompletes() throws Exception {
         HeapShortage.atEachAllocation(shortage -> {
-            try (var run = new Run(shortage, null)) {
+            try (var run = new Run(shortage)) {
                 run.await(0, () -> true);
                 run.cluster.advance(TestCluster.CONFIG.grace());
                 run.a().rotate();
@@ -92,7 +90,7 @@ class RotationShortageTest {
     @Test
     void aNewBootIdTakesEffect() throws Exception {
         HeapShortage.atEachAllocation(shortage -> {
-            try (var run = new Run(shortage, null)) {
+            try (var run = new Run(shortage)) {
                 run.await(0, () -> true);
                 AssociationTable before = run.a().table();
                 var random = new SplittableRandom(1);

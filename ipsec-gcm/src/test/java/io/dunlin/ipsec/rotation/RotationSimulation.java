@@ -47,18 +47,8 @@ final class RotationSimulation {
     static final double STORM = 0.9;
     static final int RECORDED = 256;
 
-    /** The versions that the nodes run. */
-    enum Versions {
-        /** No node supports key exchanges, as in versions 0.1.0 and 0.2.0. */
-        OLD,
-        /** Each start of a node may be an upgrade or a downgrade. There are no certificates. */
-        MIXED,
-        /** All nodes sign their key exchanges. */
-        SIGNED
-    }
-
     final long seed;
-    final Versions versions;
+    final KeyProtection protection;
     final TestAuthority authority = new TestAuthority();
 
     /** The number of packets sent under each kind of protection. */
@@ -84,13 +74,13 @@ final class RotationSimulation {
 
     record Recorded(SimulatedNode to, ByteBuffer packet) {}
 
-    RotationSimulation(long seed, int size, Versions versions) {
-        this.versions = versions;
+    RotationSimulation(long seed, int size, KeyProtection protection) {
+        this.protection = protection;
         this.seed = seed;
         this.random = new SplittableRandom(seed);
         for (int i = 0; i < size; i++) {
             nodes.add(new SimulatedNode(this, "node-" + i, i, size));
-            authority.admit("node-" + i, true);
+            authority.admit("node-" + i);
         }
     }
 

@@ -2,7 +2,6 @@ package io.dunlin.ipsec.rotation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.ipsec.rotation.RotationSimulation.Versions;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,44 +17,36 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RotationSimulationTest {
     @ParameterizedTest
     @EnumSource
-    void losesNothingInAShortRun(Versions versions) {
-        assertThat(holds(1, 3, 30, versions)).isNotEmpty();
+    void losesNothingInAShortRun(KeyProtection protection) {
+        assertThat(holds(1, 3, 30, protection)).containsExactly(protection);
     }
 
     @Tag("slow")
     @ParameterizedTest
     @CsvSource({"1, 3, 70", "2, 4, 60", "3, 5, 40", "4, 8, 30"})
     void losesNothingThroughTwoHundredRotations(long seed, int nodes, int rotations) {
-        assertThat(holds(seed, nodes, rotations, Versions.OLD)).containsExactly(KeyProtection.SHARED);
+        assertThat(holds(seed, nodes, rotations, KeyProtection.PAIRWISE)).containsExactly(KeyProtection.PAIRWISE);
     }
 
     @Tag("slow")
     @ParameterizedTest
     @CsvSource({"5, 3, 70", "6, 5, 40"})
     void losesNothingWithSignedKeyExchanges(long seed, int nodes, int rotations) {
-        assertThat(holds(seed, nodes, rotations, Versions.SIGNED)).containsExactly(KeyProtection.SIGNED);
-    }
-
-    @Tag("slow")
-    @ParameterizedTest
-    @CsvSource({"9, 3, 60", "10, 5, 30"})
-    void losesNothingThroughUpgradesAndDowngrades(long seed, int nodes, int rotations) {
-        assertThat(holds(seed, nodes, rotations, Versions.MIXED))
-                .containsExactly(KeyProtection.SHARED, KeyProtection.PAIRWISE);
+        assertThat(holds(seed, nodes, rotations, KeyProtection.SIGNED)).containsExactly(KeyProtection.SIGNED);
     }
 
     @Test
     @EnabledIfSystemProperty(named = "dunlin.long", matches = "true", disabledReason = "takes minutes: -Plong")
     void losesNothingInLargerClustersAndWithManySeeds() {
         for (long seed = 100; seed < 130; seed++) {
-            holds(seed, 3 + (int) (seed % 10), 200, seed % 2 == 0 ? Versions.SIGNED : Versions.MIXED);
+            holds(seed, 3 + (int) (seed % 10), 200, seed % 2 == 0 ? KeyProtection.SIGNED : KeyProtection.PAIRWISE);
         }
-        holds(1000, 30, 200, Versions.OLD);
+        holds(1000, 30, 200, KeyProtection.PAIRWISE);
     }
 
     /** Runs a simulation, and returns the kinds of protection under which packets were sent. */
-    private static Set<KeyProtection> holds(long seed, int nodes, int rotations, Versions versions) {
-        var simulation = new RotationSimulation(seed, nodes, versions);
+    private static Set<KeyProtection> holds(long seed, int nodes, int rotations, KeyProtection protection) {
+        var simulation = new RotationSimulation(seed, nodes, protection);
         simulation.run(rotations);
         assertThat(simulation.faults()).as(simulation.toString()).isEmpty();
         // Check that the run was meaningful: faults occurred, and most packets still got through.

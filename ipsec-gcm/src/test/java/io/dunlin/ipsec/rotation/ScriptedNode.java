@@ -9,13 +9,13 @@ import static io.dunlin.ipsec.rotation.TestKeys.ringKey;
 import static java.util.Objects.requireNonNull;
 
 import io.dunlin.ipsec.OutboundSa;
+import io.dunlin.ipsec.exchange.Fragments;
 import io.dunlin.ipsec.rotation.RotationMessage.Grant;
 import io.dunlin.ipsec.rotation.RotationMessage.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** One state machine whose output is recorded. The test plays its peers, and decides when it ticks. */
 @SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
@@ -43,14 +43,14 @@ final class ScriptedNode implements Outlet {
     private final String name;
     private long peerSequence;
 
-    /** Creates the node "a" without key exchanges, and runs its first tick. */
+    /** Creates the node "a" without certificates, and runs its first tick. */
     ScriptedNode(KeyRing ring, String... peers) {
-        this("a", OWN_BOOT, ring, null);
+        this("a", OWN_BOOT, ring, PeerAuthenticator.NONE);
         setLiving(peers);
         tick();
     }
 
-    ScriptedNode(String name, BootId boot, KeyRing ring, @Nullable PeerAuthenticator authenticator) {
+    ScriptedNode(String name, BootId boot, KeyRing ring, PeerAuthenticator authenticator) {
         this.name = name;
         rotation =
                 TestRotations.create(name, boot, ring, CONFIG, new SplittableRandom(boot.low()), this, authenticator);
@@ -76,7 +76,12 @@ final class ScriptedNode implements Outlet {
         }
     }
 
+    /** Delivers a message from a peer, whose key exchanges count as completed. */
     void receive(String from, RotationMessage message) {
+        keys().forEach(key -> TestKeys.completeExchanges(rotation.pairKeys(), from, key));
+        if (message instanceof Grant grant) {
+            TestKeys.completeExchanges(rotation.pairKeys(), from, grant.key().id());
+        }
         rotation.receive(from, RotationCodec.encode(message), nowNanos);
     }
 
@@ -118,7 +123,7 @@ final class ScriptedNode implements Outlet {
     /** Returns all messages of one type that the node has sent to a peer. */
     <T extends RotationMessage> List<T> sent(String peer, Class<T> type) {
         return outbox.stream()
-                .filter(message -> message.to().equals(peer))
+                .filter(message -> message.to().equals(peer) && !Fragments.isFragment(message.bytes()))
                 .map(ScriptedNode::decode)
                 .filter(type::isInstance)
                 .map(type::cast)

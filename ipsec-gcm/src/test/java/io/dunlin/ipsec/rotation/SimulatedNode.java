@@ -95,11 +95,8 @@ final class SimulatedNode implements Outlet {
         Arrays.fill(failedAt, world.now());
         Arrays.fill(couldSend, false);
         view = List.of();
-        PeerAuthenticator authenticator = switch (world.versions) {
-            case OLD -> null;
-            case MIXED -> world.random.nextInt(3) == 0 ? null : PeerAuthenticator.NONE;
-            case SIGNED -> world.authority.of(name);
-        };
+        PeerAuthenticator authenticator =
+                world.protection == KeyProtection.SIGNED ? world.authority.of(name) : PeerAuthenticator.NONE;
         rotation = TestRotations.create(
                 name,
                 BootId.random(world.random),

@@ -44,7 +44,7 @@ class SteadyRotationTest {
 
         assertThat(node.outbox).isEmpty();
         assertThat(node.published).isSameAs(table).isSameAs(rotation.table());
-        assertThat(rotation.protection()).isEqualTo(Map.of("b", KeyProtection.SHARED, "c", KeyProtection.SHARED));
+        assertThat(rotation.protection()).isEqualTo(Map.of("b", KeyProtection.PAIRWISE, "c", KeyProtection.PAIRWISE));
         assertThat(rotation.unauthenticated()).isEmpty();
     }
 

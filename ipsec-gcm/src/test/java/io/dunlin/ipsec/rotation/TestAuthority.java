@@ -5,9 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Stands in for a swarm's managers and certificates. A proof is the signer's ID and the transcript, padded to the
@@ -17,29 +15,17 @@ final class TestAuthority {
     private static final int PROOF_LENGTH = 560;
 
     private final Map<String, PeerIdentity> identities = new HashMap<>();
-    private final Set<String> released = new HashSet<>();
-    private boolean isPublished = true;
     private long revision;
 
-    void admit(String name, boolean mustSign) {
-        set(name, new PeerIdentity(idOf(name), mustSign));
-    }
+    /** Whether the proofs that are made from now on are invalid. */
+    boolean spoilsProofs;
 
-    /** Lists a node as version 0.3.0, which signs its key exchanges but no other message. */
-    void admitReleased(String name) {
-        admit(name, true);
-        released.add(name);
+    void admit(String name) {
+        set(name, PeerIdentity.of(idOf(name)));
     }
 
     void set(String name, PeerIdentity identity) {
         identities.put(name, identity);
-        released.remove(name);
-        revision++;
-    }
-
-    /** Sets whether the nodes know each other's identities, which they do not while a manager is old. */
-    void setPublished(boolean published) {
-        isPublished = published;
         revision++;
     }
 
@@ -59,12 +45,7 @@ final class TestAuthority {
         return new PeerAuthenticator() {
             @Override
             public PeerIdentity identity(String peer) {
-                return isPublished ? identities.getOrDefault(peer, PeerIdentity.UNKNOWN) : PeerIdentity.ANONYMOUS;
-            }
-
-            @Override
-            public boolean authenticatesMessages(String peer) {
-                return identity(peer).mustSign() && !released.contains(peer);
+                return identities.getOrDefault(peer, PeerIdentity.UNKNOWN);
             }
 
             @Override
@@ -74,7 +55,7 @@ final class TestAuthority {
 
             @Override
             public byte[] sign(byte[] transcript) {
-                return proof(idOf(name), transcript);
+                return proof(idOf(spoilsProofs ? "nobody" : name), transcript);
             }
 
             @Override

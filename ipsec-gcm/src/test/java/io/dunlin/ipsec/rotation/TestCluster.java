@@ -16,7 +16,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** An in-memory cluster for tests. Messages arrive immediately, and time advances in steps of one second. */
 @SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
@@ -35,8 +34,8 @@ final class TestCluster {
     private long nowNanos;
     private long packets;
 
-    /** Returns the authenticator of a node that starts, or null if it runs a version without key exchanges. */
-    Function<String, @Nullable PeerAuthenticator> versions = _ -> null;
+    /** Returns the authenticator of a node that starts. */
+    Function<String, PeerAuthenticator> authenticators = _ -> PeerAuthenticator.NONE;
 
     /** Sees every message, and decides whether it is delivered. */
     Predicate<Message> tap = _ -> true;
@@ -70,7 +69,7 @@ final class TestCluster {
             this.seed = seed;
             this.since = since;
             this.rotation = TestRotations.create(
-                    name, boot, read(disk), config, new SplittableRandom(seed), this, versions.apply(name));
+                    name, boot, read(disk), config, new SplittableRandom(seed), this, authenticators.apply(name));
         }
 
         /** Applies an event and records it, so that the node's history can be replayed. */
@@ -80,7 +79,7 @@ final class TestCluster {
         }
 
         Incarnation incarnation() {
-            return new Incarnation(name, boot);
+            return new Incarnation(name, boot.withKeyExchange());
         }
 
         /** Returns the number of events so far, which identifies a snapshot of the node. */

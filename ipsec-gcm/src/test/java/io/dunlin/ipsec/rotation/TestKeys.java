@@ -22,9 +22,9 @@ final class TestKeys {
     static final KeyId K1 = keyId(1);
     static final KeyId K2 = keyId(2);
     static final KeyId K3 = keyId(3);
-    static final BootId OWN_BOOT = new BootId(1, 1);
-    static final BootId PEER_BOOT = new BootId(2, 2);
-    static final BootId NEW_BOOT = new BootId(3, 3);
+    static final BootId OWN_BOOT = new BootId(1, 1).withKeyExchange();
+    static final BootId PEER_BOOT = new BootId(2, 2).withKeyExchange();
+    static final BootId NEW_BOOT = new BootId(3, 3).withKeyExchange();
     static final long GRACE = RotationConfig.DEFAULT.grace().toNanos();
     static final long RETRY = RotationConfig.DEFAULT.retry().toNanos();
     static final AeadEngine ENGINE = AeadEngines.load("jdk");
@@ -47,6 +47,27 @@ final class TestKeys {
             ring = ring.with(ringKey(id), TestCluster.START + TestCluster.HOUR);
         }
         return ring;
+    }
+
+    /** Returns pair keys of the first three cluster keys for the peers "b" to "e", before and after a restart. */
+    static PairKeys exchangedKeys() {
+        var keys = new PairKeys(PeerAuthenticator.NONE);
+        for (String peer : List.of("b", "c", "d", "e")) {
+            List.of(K1, K2, K3).forEach(key -> completeExchanges(keys, peer, key));
+        }
+        return keys;
+    }
+
+    /** Stands in for the exchanges with a scripted peer. Their pair key is {@link #ringKey}. */
+    static void completeExchanges(PairKeys keys, String peer, KeyId key) {
+        for (BootId boot : List.of(PEER_BOOT, NEW_BOOT)) {
+            var incarnation = new Incarnation(peer, boot);
+            if (keys.protection(key, incarnation) == null) {
+                byte[] none = {};
+                var reply = new ExchangeMessage(true, OWN_BOOT, boot, key, ExchangeMessage.MIXED, none, none);
+                keys.add(key, incarnation, Exchange.ofReply(reply, none, none, ringKey(key), PeerIdentity.ANONYMOUS));
+            }
+        }
     }
 
     /** Returns the SPI that a scripted peer offers for a key. */

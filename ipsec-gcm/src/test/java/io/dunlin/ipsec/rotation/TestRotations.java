@@ -2,18 +2,12 @@ package io.dunlin.ipsec.rotation;
 
 import java.security.SecureRandom;
 import java.util.SplittableRandom;
-import org.jspecify.annotations.Nullable;
 
 /** Creates state machines whose key exchanges are reproducible from a seed. */
 @SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class TestRotations {
     private TestRotations() {}
 
-    /**
-     * Creates a state machine.
-     *
-     * @param authenticator null for a node of an earlier version, which supports no key exchange
-     */
     static Rotation create(
             String name,
             BootId boot,
@@ -21,11 +15,8 @@ final class TestRotations {
             RotationConfig config,
             SplittableRandom random,
             Outlet outlet,
-            @Nullable PeerAuthenticator authenticator) {
-        LeaderRule rule = LeaderRule.LONGEST_LIVED;
-        return authenticator == null
-                ? new Rotation(name, boot, ring, config, rule, random, outlet)
-                : new Rotation(name, boot, ring, config, rule, seeded(random), outlet, authenticator);
+            PeerAuthenticator authenticator) {
+        return new Rotation(name, boot, ring, config, LeaderRule.LONGEST_LIVED, seeded(random), outlet, authenticator);
     }
 
     @SuppressWarnings("serial")

@@ -46,11 +46,11 @@ class AllocationFilterTest {
             new PeerVteps(SELF, SELF, 4789, 4789, refusals),
             refusals,
             new KnownServices("me", () -> 0, refusals, new ErrorLog("me"), () -> {}, () -> {}));
-    private final Set<String> signers = new HashSet<>();
+    private final Set<String> listed = new HashSet<>();
     private final AllocationFilter filter = new AllocationFilter(
             "me",
             new Allocated(Map.of(), Set.of()),
-            new NodeRecordSigner(new DigestAuthenticator("me", signers)),
+            new NodeRecordSigner(new DigestAuthenticator("me", listed::contains)),
             this::learn);
     private final List<String> reported = new ArrayList<>();
     private long now;
@@ -119,10 +119,10 @@ class AllocationFilterTest {
     }
 
     @Test
-    void aNodeRecordNeedsItsSignatureFromTheFirstChangeAfterAnUpgrade() {
-        signers.add("a");
+    void theRecordOfAListedNodeNeedsItsSignature() {
+        listed.add("a");
         allocateTo("a");
-        assertThat(peers.vtepOf("a")).as("the record from before the upgrade").isNotNull();
+        assertThat(peers.vtepOf("a")).as("the record from before it was listed").isNotNull();
 
         IpAddress moved = IpAddress.parse("192.0.2.9");
         var record = new NodeRecord(4789, List.of(moved));
@@ -132,14 +132,9 @@ class AllocationFilterTest {
         assertThat(peers.vtepOf("a")).isNull();
         assertThat(reported).singleElement().asString().startsWith("a: its node record lacks its signature");
 
-        var own = new NodeRecordSigner(new DigestAuthenticator("a", Set.of()));
+        var own = new NodeRecordSigner(new DigestAuthenticator("a"));
         hear(new RowChange.Added(new Row(NodeRecord.TABLE, "a", own.encode("a", 3, record), "a", 3, 1)));
         assertThat(peers.vtepOf("a")).isEqualTo(moved);
-
-        hear(unsigned);
-        signers.clear();
-        allocateTo("a");
-        assertThat(peers.vtepOf("a")).as("after a downgrade").isEqualTo(moved);
     }
 
     @Test

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param due the time of the next rotation (RFC 3339)
  * @param waitingFor the nodes that have not yet completed the current rotation
  * @param peers the number of nodes to which encrypted packets can be sent
- * @param protection the number of peers whose keys are {@code shared}, {@code pairwise} or {@code signed}
+ * @param protection the number of peers whose keys are {@code pairwise} or {@code signed}
  */
 public record KeysReply(long epoch, String due, List<String> waitingFor, int peers, Map<String, Integer> protection) {
     public KeysReply {

@@ -74,7 +74,7 @@ public record StatusReply(
      * @param lastContact the time at which the peer's data path last responded (RFC 3339), or null if it never has
      * @param endpoints the number of endpoints that the peer has in this node's networks
      * @param path the path to the peer, or null in the reply of release 0.2.0 or older
-     * @param keys how the keys for the peer are protected: {@code shared}, {@code pairwise} or {@code signed}; null if
+     * @param keys how the keys for the peer are protected: {@code pairwise} or {@code signed}; null if
      *     there are none
      */
     public record Peer(

@@ -42,10 +42,10 @@ public final class NodeRecordSigner {
                         .array());
     }
 
-    /** Returns whether a row of the node table has its owner's signature, or the managers demand none of that node. */
+    /** Returns whether a row of the node table has its owner's signature, or the managers do not list that node. */
     public boolean accepts(Row row) {
         String signer = authenticator.identity(row.owner()).signer();
-        if (signer == null || !authenticator.authenticatesMessages(row.owner())) {
+        if (signer == null) {
             return true;
         }
         var value = ByteBuffer.wrap(row.value().array());

@@ -21,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +41,7 @@ class FlowQueriesTest {
                         receiver.onMessage(message);
                     }
                 },
-                new DigestAuthenticator(name, Set.of()),
+                new DigestAuthenticator(name),
                 new Random(1),
                 Runnable::run,
                 new ErrorLog(name));
@@ -52,7 +51,7 @@ class FlowQueriesTest {
 
     private FlowQueries serve(Tables node) {
         TableSnapshot table = node.snapshot();
-        var disclosure = Disclosure.inSwarm(new DigestAuthenticator(table.node(), Set.of()), "boss"::equals);
+        var disclosure = Disclosure.inSwarm(new DigestAuthenticator(table.node()), "boss"::equals);
         return FlowQueries.serve(join(table.node()), () -> table, disclosure, () -> START, System::nanoTime);
     }
 

@@ -335,7 +335,7 @@ class ClusterKeysTest {
         return new PeerAuthenticator() {
             @Override
             public PeerIdentity identity(String peer) {
-                return new PeerIdentity(peer, true);
+                return PeerIdentity.of(peer);
             }
 
             @Override
@@ -371,7 +371,7 @@ class ClusterKeysTest {
         nodes.put("b", new TestNode("b", KeysConfig.DEFAULT));
         nodes.values().forEach(each -> each.knowsAllNodes = true);
         pass(Duration.ofSeconds(3));
-        assertThat(node("b").keys.missing()).as("a short refusal").contains("key agreement with a");
+        assertThat(node("b").keys.missing()).as("a short refusal").contains("the first keys of encrypted networks");
         pass(A_MINUTE);
         assertThat(node("b").sendsTo()).isEmpty();
         assertThat(node("b").keys.missing()).contains("key agreement with a (not authenticated)");

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -34,7 +33,7 @@ class PeerQueriesTest {
 
     private PeerQueries node(String name, String signer) {
         var node = new PeerQueries(
-                name, this::deliver, new DigestAuthenticator(signer, Set.of()), new Random(1), this::start, errors);
+                name, this::deliver, new DigestAuthenticator(signer), new Random(1), this::start, errors);
         node.handle(Topic.FLOWS, (from, query) -> Bytes.utf8(from + " asked " + query.text()));
         nodes.putIfAbsent(name, node);
         return node;

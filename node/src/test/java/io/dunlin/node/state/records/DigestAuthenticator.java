@@ -6,27 +6,22 @@ import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.ipsec.rotation.PeerIdentity;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Set;
+import java.util.function.Predicate;
 
-/**
- * An authenticator whose proof is the signer's name and the transcript.
- *
- * @param signers the nodes whose version signs its record
- */
-public record DigestAuthenticator(String self, Set<String> signers) implements PeerAuthenticator {
-    @Override
-    public PeerIdentity identity(String peer) {
-        return new PeerIdentity(peer, true);
+/** An authenticator whose proof is the signer's name and the transcript. */
+public record DigestAuthenticator(String self, Predicate<String> isListed) implements PeerAuthenticator {
+    public DigestAuthenticator(String self) {
+        this(self, _ -> true);
     }
 
     @Override
-    public boolean authenticatesMessages(String peer) {
-        return signers.contains(peer);
+    public PeerIdentity identity(String peer) {
+        return isListed.test(peer) ? PeerIdentity.of(peer) : PeerIdentity.UNKNOWN;
     }
 
     @Override
     public long revision() {
-        return signers.hashCode();
+        return 0;
     }
 
     @Override

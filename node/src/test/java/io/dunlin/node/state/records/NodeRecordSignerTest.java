@@ -7,13 +7,12 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Arrays;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class NodeRecordSignerTest {
     private static final NodeRecord RECORD = NodeRecord.of(4789, IpAddress.parse("192.0.2.2"), 4789, 1);
 
-    private final NodeRecordSigner signer = new NodeRecordSigner(new DigestAuthenticator("a", Set.of("a")));
+    private final NodeRecordSigner signer = new NodeRecordSigner(new DigestAuthenticator("a"));
     private final Bytes signed = signer.encode("a", 5, RECORD);
 
     private static Row row(String owner, long generation, byte[] value) {
@@ -30,7 +29,7 @@ class NodeRecordSignerTest {
     @Test
     void aSignatureHoldsForOneSignerNameAndGeneration() {
         assertThat(signer.accepts(row("a", 5, signed.array()))).isTrue();
-        var other = new NodeRecordSigner(new DigestAuthenticator("b", Set.of()));
+        var other = new NodeRecordSigner(new DigestAuthenticator("b"));
         assertThat(signer.accepts(row("a", 5, other.encode("a", 5, RECORD).array())))
                 .isFalse();
         assertThat(signer.accepts(row("a", 5, signer.encode("b", 5, RECORD).array())))

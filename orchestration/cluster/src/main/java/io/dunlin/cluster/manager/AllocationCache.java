@@ -6,7 +6,6 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.NodeView;
-import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.Scope;
 import io.dunlin.ipam.Address;
 import java.util.ArrayList;
@@ -27,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * owns the cluster state.
  */
 final class AllocationCache {
-    /** The minimum state format level at which managers publish address allocations to the nodes. */
-    static final int LEVEL = 6;
-
     private final TaskHostnames hostnames;
     private final Map<Key, Cached> byNetwork = new HashMap<>();
 
@@ -42,11 +38,7 @@ final class AllocationCache {
      */
     private long epoch;
 
-    private boolean isPublished;
     private Roster roster = Roster.EMPTY;
-
-    /** The names of the nodes that do not sign. Unlike the roster, this set rarely changes when a node joins. */
-    private Set<String> unsigned = Set.of();
 
     /** The tasks as of {@link #tasksEpoch}. They are updated when they are first needed after a state change. */
     private TaskGrants tasks = TaskGrants.NONE;
@@ -62,8 +54,7 @@ final class AllocationCache {
     private record Source(
             List<ClusterState.Attached> endpoints,
             Map<String, List<TaskGrants.Candidate>> tasksByNode,
-            List<TaskService> taskServices,
-            Set<String> unsigned) {}
+            List<TaskService> taskServices) {}
 
     private record Cached(long epoch, Source source, NetworkAllocations allocations) {}
 
@@ -72,19 +63,15 @@ final class AllocationCache {
     }
 
     /**
-     * Returns the address allocations for each network that is visible to a node. Returns empty if any manager runs a
-     * version that does not publish allocations. Otherwise, a node polling that manager would miss allocation updates
-     * and reject valid endpoints.
+     * Returns the address allocations for each network that is visible to a node.
      *
      * @param wantsGrants whether the node has asked for {@link Grants}, which version 0.3.0 cannot decode
      */
-    Optional<List<NetworkAllocations>> of(ClusterState state, NodeView view, boolean wantsGrants) {
+    List<NetworkAllocations> of(ClusterState state, NodeView view, boolean wantsGrants) {
         advanceTo(state);
-        return isPublished
-                ? Optional.of(view.networks().stream()
-                        .map(network -> of(state, network, wantsGrants))
-                        .toList())
-                : Optional.empty();
+        return view.networks().stream()
+                .map(network -> of(state, network, wantsGrants))
+                .toList();
     }
 
     /** Returns the roster, which nodes receive together with their allocations. */
@@ -102,16 +89,7 @@ final class AllocationCache {
         seen = state;
         seenChanges = state.changes();
         epoch++;
-        Roster updated = roster.update(state.nodes());
-        if (!updated.equals(roster)) {
-            unsigned = state.nodes().stream()
-                    .map(NodeEntry::name)
-                    .filter(name ->
-                            updated.find(name).filter(Roster.Entry::signs).isEmpty())
-                    .collect(Collectors.toSet());
-        }
-        roster = updated;
-        isPublished = state.nodes().stream().allMatch(node -> node.role() != Role.MANAGER || node.level() >= LEVEL);
+        roster = roster.update(state.nodes());
         Set<String> networks = state.networks().stream().map(NetworkEntry::id).collect(Collectors.toSet());
         byNetwork.keySet().removeIf(key -> !networks.contains(key.network()));
     }
@@ -129,8 +107,7 @@ final class AllocationCache {
         var source = new Source(
                 state.attached(network.id()),
                 hasGrants || !network.isAttachable() ? tasks.in(network.id()) : Map.of(),
-                hasGrants && network.isAttachable() ? tasks.servicesIn(state, network.id()) : List.of(),
-                hasGrants ? unsigned : Set.of());
+                hasGrants && network.isAttachable() ? tasks.servicesIn(state, network.id()) : List.of());
         NetworkAllocations allocations = cached != null && cached.source().equals(source)
                 ? cached.allocations()
                 : NetworkAllocations.of(network.id(), entries(state, source, hasGrants), source.taskServices());
@@ -152,9 +129,7 @@ final class AllocationCache {
                     .distinct()
                     .sorted()
                     .toList();
-            Optional<Grants> grants = hasGrants
-                    ? Optional.of(grants(state, node, endpoints, tasks, source.unsigned()))
-                    : Optional.empty();
+            Optional<Grants> grants = hasGrants ? Optional.of(grants(state, node, endpoints, tasks)) : Optional.empty();
             entries.add(new Entry(node.name(), addresses(endpoints.stream()), services, grants));
         }));
         return entries;
@@ -164,13 +139,12 @@ final class AllocationCache {
             ClusterState state,
             NodeEntry node,
             List<ClusterState.Attached> endpoints,
-            List<TaskGrants.Candidate> tasks,
-            Set<String> unsigned) {
+            List<TaskGrants.Candidate> tasks) {
         Optional<Scope> scope = state.scope(node.id());
         // An ingress endpoint matches the rule "outside", which no scope grants.
         List<Address> ingress = addresses(endpoints.stream()
                 .filter(each -> scope.isEmpty() && each.endpoint().equals(node.ingressEndpoint())));
-        return new Grants(TaskGrants.bind(tasks, endpoints), ingress, scope, !unsigned.contains(node.name()));
+        return new Grants(TaskGrants.bind(tasks, endpoints), ingress, scope, true);
     }
 
     private static List<Address> addresses(Stream<ClusterState.Attached> endpoints) {

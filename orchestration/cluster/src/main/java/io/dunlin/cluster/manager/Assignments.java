@@ -79,14 +79,14 @@ public final class Assignments {
     }
 
     /**
-     * Returns the address allocations for each network in the node's view, or empty if any manager still runs version
-     * 0.2.0.
+     * Returns the address allocations for each network in the node's view, or empty if version 0.2.0 has stored
+     * these assignments.
      */
     public Optional<List<NetworkAllocations>> allocations() {
         return allocations;
     }
 
-    /** Returns the names and IDs of all nodes, or empty if any manager still runs version 0.2.0. */
+    /** Returns the names and IDs of all nodes, or empty in an in-memory swarm, or if version 0.2.0 has stored these assignments. */
     public Optional<Roster> roster() {
         return roster;
     }

@@ -144,9 +144,8 @@ final class Authorizer {
             throw new IOException(
                     "this manager's replica is lagging and does not have the public key for node " + node + " yet");
         }
-        if (!store.read(state -> state.node(node)
-                .filter(entry -> state.nodeKeys().accepts(entry, caller.key()))
-                .isPresent())) {
+        if (!store.read(
+                state -> state.node(node).isPresent() && state.nodeKeys().owns(node, caller.key()))) {
             requireNotRemoved(node);
             throw new RejectedException("the certificate of node " + node
                     + " does not match the key that the swarm has recorded for that node:"

@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * @param ingress the addresses of the node's ingress endpoint
  * @param scope the scope of the node's token, if it has joined with a scoped one
- * @param signs whether the node {@linkplain Roster.Entry#signs must sign} its key exchanges
+ * @param signs always true, and ignored: every node must sign. Version 0.7.0 verifies no identity without it
  */
 public record Grants(List<Task> tasks, List<Address> ingress, Optional<Scope> scope, boolean signs) {
     public Grants {

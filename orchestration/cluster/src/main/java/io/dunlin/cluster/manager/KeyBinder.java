@@ -29,15 +29,8 @@ record KeyBinder(ClusterStore store) {
         Manager.require(store.change(new Command.BindKey(node, presented, key)));
     }
 
-    /**
-     * Returns whether the node's public key must be recorded. Nodes that run an earlier version are authenticated by
-     * trust on first use (TOFU), so even their original key is recorded.
-     */
     private static boolean isNeeded(ClusterState state, String node, String key) {
-        return !state.nodeKeys().isRecorded(node, key)
-                && state.node(node)
-                        .filter(entry -> !node.equals(key) || entry.level() < ClusterState.NODE_KEYS_LEVEL)
-                        .isPresent();
+        return !state.nodeKeys().owns(node, key) && state.node(node).isPresent();
     }
 
     /**

@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -130,14 +131,14 @@ public final class MemoryManagers {
     private boolean hasStaleAllocations(MemoryClusterMember member) {
         return member.assignments()
                 .filter(assignments ->
-                        !assignments.allocations().equals(allocations.of(state, assignments.view(), true)))
+                        !assignments.allocations().equals(Optional.of(allocations.of(state, assignments.view(), true))))
                 .isPresent();
     }
 
     /** Sends a node its current assignments, unless it is partitioned. */
     synchronized void publish(MemoryClusterMember member) {
         NodeView view = Views.of(state, member.node());
-        member.receive(new Assignments(index, view, gossipKeys).with(allocations.of(state, view, true)));
+        member.receive(new Assignments(index, view, gossipKeys).with(Optional.of(allocations.of(state, view, true))));
     }
 
     synchronized <T> T read(Function<ClusterState, T> query) {

@@ -16,6 +16,7 @@ import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.TokenEntry;
+import io.dunlin.cluster.state.WorkerRequests;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -69,6 +70,10 @@ record Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, Add
             // Check the token before the read barrier, so that callers without a valid token cannot append to the Raft
             // log.
             var _ = grant(token, isTemporary);
+            Optional<String> tooOld = WorkerRequests.refusalOfLevel(level);
+            if (tooOld.isPresent()) {
+                throw new RejectedException(tooOld.get());
+            }
             catchUp();
             Grant grant = grant(token, isTemporary);
             Role role = grant.role();

@@ -4,12 +4,10 @@ import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.manager.NetworkAllocations.Digest;
-import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,11 +20,11 @@ import java.util.stream.Stream;
  * <pre>
  * roster: false, if the node has it │ or: true, list of shards
  * shard:  false, digest (16)        │ or: true, list of entries
- * entry:  name, ID, signs (1)
+ * entry:  name, ID, true
  * </pre>
  *
- * <p>The entry of a node that authenticates all its key messages is preceded by one with the same name and an empty ID.
- * Version 0.3.0 keeps only the last entry of a name, so all versions can share one encoding and its digests.
+ * <p>Each node's entry is preceded by one with the same name and an empty ID. Version 0.7.0 requires signatures only of
+ * nodes that have both that entry and the flag. This version requires them of every node, and ignores both.
  *
  * <p>Like {@link NetworkAllocations}, it is split into about √n shards. A node reports the digest of its whole
  * roster. If that is a recent version, it receives only the shards that differ, and otherwise all of them.
@@ -40,9 +38,6 @@ public final class Roster {
     /** The number of earlier versions from which a manager can send a delta. */
     private static final int MAX_HISTORY = 16;
 
-    /** The lowest state format level of the versions that sign their key exchanges. Version 0.2.0 has level 5. */
-    private static final int SIGNING_LEVEL = ClusterState.EXTENDED_LEVEL;
-
     private final List<Shard> shards;
     private final Digest digest;
 
@@ -50,32 +45,33 @@ public final class Roster {
     private final List<Version> history;
 
     private final Map<String, Entry> byName = new HashMap<>();
-    private final Set<String> authenticating = new HashSet<>();
 
     /**
      * One node.
      *
      * @param name the node's unique name, as used in gossip
-     * @param signs whether the node has told the managers that it runs a version that signs its key exchanges
      */
-    public record Entry(String name, String id, boolean signs) {
+    public record Entry(String name, String id) {
         private static Entry of(NodeEntry node) {
-            return new Entry(node.name(), node.id(), node.level() >= SIGNING_LEVEL);
-        }
-
-        private static void write(ByteWriter out, Entry entry) {
-            out.string(entry.name).string(entry.id).bool(entry.signs);
-        }
-
-        private static Entry read(ByteReader in) {
-            return new Entry(in.string(), in.string(), in.bool());
+            return new Entry(node.name(), node.id());
         }
     }
 
-    private record Shard(Digest digest, List<Entry> entries) {
-        static Shard of(List<Entry> entries) {
-            Digest digest = Digest.of(new ByteWriter().string("nodes").list(entries, Entry::write));
-            return new Shard(digest, List.copyOf(entries));
+    /** An entry as it is encoded. The flag is kept because the shard's digest covers it. */
+    private record Row(Entry entry, boolean flag) {
+        private static void write(ByteWriter out, Row row) {
+            out.string(row.entry.name()).string(row.entry.id()).bool(row.flag);
+        }
+
+        private static Row read(ByteReader in) {
+            return new Row(new Entry(in.string(), in.string()), in.bool());
+        }
+    }
+
+    private record Shard(Digest digest, List<Row> rows) {
+        static Shard of(List<Row> rows) {
+            Digest digest = Digest.of(new ByteWriter().string("nodes").list(rows, Row::write));
+            return new Shard(digest, List.copyOf(rows));
         }
     }
 
@@ -88,11 +84,9 @@ public final class Roster {
         this.digest = Digest.of(
                 new ByteWriter().string("roster").list(shards, (out, shard) -> Digest.write(out, shard.digest())));
         for (Shard shard : shards) {
-            for (Entry entry : shard.entries()) {
-                if (entry.id().isEmpty()) {
-                    authenticating.add(entry.name());
-                } else {
-                    byName.put(entry.name(), entry);
+            for (Row row : shard.rows()) {
+                if (!row.entry().id().isEmpty()) {
+                    byName.put(row.entry().name(), row.entry());
                 }
             }
         }
@@ -103,18 +97,8 @@ public final class Roster {
         return Optional.ofNullable(byName.get(name));
     }
 
-    /** Returns whether the named node has told the managers that it authenticates all its key messages. */
-    public boolean authenticatesMessages(String name) {
-        return authenticating.contains(name);
-    }
-
-    private static boolean authenticates(NodeEntry node) {
-        return node.level() >= ClusterState.VERIFIED_LEVEL;
-    }
-
     private boolean lists(NodeEntry node) {
-        return Entry.of(node).equals(byName.get(node.name()))
-                && authenticates(node) == authenticatesMessages(node.name());
+        return Entry.of(node).equals(byName.get(node.name()));
     }
 
     boolean isLarge() {
@@ -127,14 +111,12 @@ public final class Roster {
             return this;
         }
         int count = Math.max(1, Integer.highestOneBit((int) Math.sqrt(nodes.size())));
-        List<List<Entry>> parts =
-                Stream.<List<Entry>>generate(ArrayList::new).limit(count).toList();
+        List<List<Row>> parts =
+                Stream.<List<Row>>generate(ArrayList::new).limit(count).toList();
         for (NodeEntry node : nodes) {
-            List<Entry> part = parts.get(Math.floorMod(node.id().hashCode(), count));
-            if (authenticates(node)) {
-                part.add(new Entry(node.name(), "", true));
-            }
-            part.add(Entry.of(node));
+            List<Row> part = parts.get(Math.floorMod(node.id().hashCode(), count));
+            part.add(new Row(new Entry(node.name(), ""), true));
+            part.add(new Row(Entry.of(node), true));
         }
         var current = new Version(digest, shards.stream().map(Shard::digest).toList());
         return new Roster(
@@ -163,7 +145,7 @@ public final class Roster {
             if (unchanged.contains(shard.digest())) {
                 Digest.write(each.bool(false), shard.digest());
             } else {
-                each.bool(true).list(shard.entries(), Entry::write);
+                each.bool(true).list(shard.rows(), Row::write);
             }
         });
     }
@@ -179,7 +161,7 @@ public final class Roster {
         }
         Roster before = previous.orElse(EMPTY);
         List<Shard> shards =
-                in.list(each -> each.bool() ? Shard.of(each.list(Entry::read)) : before.shard(Digest.read(each)));
+                in.list(each -> each.bool() ? Shard.of(each.list(Row::read)) : before.shard(Digest.read(each)));
         return new Roster(shards, List.of());
     }
 

@@ -134,7 +134,7 @@ final class Watches {
         NodeView view = view(state, node);
         return assignments
                 .apply(view)
-                .with(wantsAllocations ? cache.of(state, view, wantsGrants) : Optional.empty())
+                .with(wantsAllocations ? Optional.of(cache.of(state, view, wantsGrants)) : Optional.empty())
                 .with(cache.roster(state));
     }
 
@@ -142,7 +142,7 @@ final class Watches {
         Assignments known = watch.known();
         NodeView view = view(state, node);
         Optional<List<NetworkAllocations>> allocations =
-                watch.wantsAllocations() ? cache.of(state, view, watch.wantsGrants()) : Optional.empty();
+                watch.wantsAllocations() ? Optional.of(cache.of(state, view, watch.wantsGrants())) : Optional.empty();
         if (view.equals(known.view())
                 && allocations.equals(known.allocations())
                 && allocations.map(_ -> cache.roster(state)).equals(known.roster())) {

@@ -50,10 +50,10 @@ public final class NodeKeys {
     }
 
     /**
-     * Returns whether the node may authenticate with this key. For a node that runs an older version, the key is
-     * trusted on first use.
+     * Returns whether a log entry may bind keys to a node that has presented this one. Stored logs have entries that
+     * trusted an old node's first key, and must replay to the same state. Managers authenticate by {@link #owns} alone.
      */
-    public boolean accepts(NodeEntry node, String key) {
+    boolean accepts(NodeEntry node, String key) {
         return !isEnforced
                 || owns(node.id(), key)
                 || node.level() < ClusterState.NODE_KEYS_LEVEL && !byNode.containsKey(node.id());

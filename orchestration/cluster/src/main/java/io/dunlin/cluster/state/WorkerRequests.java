@@ -4,6 +4,7 @@ import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.Detach;
 import io.dunlin.cluster.state.Command.ReportCapacity;
 import io.dunlin.cluster.state.Command.ReportTasks;
+import io.dunlin.cluster.state.Command.SetLevel;
 import io.dunlin.cluster.state.Outcome.Reason;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +34,9 @@ public final class WorkerRequests {
      */
     private static final int MAX_ENDPOINTS_PER_NETWORK = 16_384;
 
+    /** The lowest state format level that a node may report, which is that of version 0.7.0. */
+    private static final int MIN_NODE_LEVEL = 9;
+
     private WorkerRequests() {}
 
     /**
@@ -55,8 +59,19 @@ public final class WorkerRequests {
             case ReportCapacity(String _, var capacity) ->
                 checkCount("kinds of tasks", capacity.kinds(), MAX_TASK_KINDS)
                         .or(() -> checkNames(capacity.kinds().stream()));
+            case SetLevel(String _, int level) ->
+                refusalOfLevel(level).map(reason -> Outcome.rejected(Reason.TOO_NEW, reason));
             default -> Optional.empty();
         };
+    }
+
+    /** Returns why a node may not report this level, at its join or later, or empty if it may. */
+    public static Optional<String> refusalOfLevel(int level) {
+        return level >= MIN_NODE_LEVEL
+                ? Optional.empty()
+                : Optional.of("this node supports swarm format " + level + ", but the managers require at least "
+                        + MIN_NODE_LEVEL
+                        + ": run version 0.7.0 or later on it (upgrade step \"Upgrade to 0.7.0 first\")");
     }
 
     private static Optional<Outcome> checkCount(String what, List<?> items, int max) {

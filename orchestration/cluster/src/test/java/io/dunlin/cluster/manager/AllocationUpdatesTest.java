@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
@@ -146,7 +147,7 @@ class AllocationUpdatesTest {
     }
 
     @Test
-    void theRosterFollowsJoinsUpgradesAndRemovalsInSmallUpdates() {
+    void theRosterFollowsJoinsAndRemovalsInSmallUpdates() {
         for (int i = 2; i < 300; i++) {
             addWorker("w" + i);
         }
@@ -156,17 +157,8 @@ class AllocationUpdatesTest {
 
         addWorker("late");
         follower.catchUp();
-        assertThat(rosterOf(follower).find("name-late")).contains(new Roster.Entry("name-late", "late", false));
+        assertThat(rosterOf(follower).find("name-late")).contains(new Roster.Entry("name-late", "late"));
         assertThat(follower.lastUpdateBytes).isLessThan(everything / 5);
-
-        apply(new Command.SetLevel("late", ClusterState.EXTENDED_LEVEL));
-        follower.catchUp();
-        assertThat(rosterOf(follower).authenticatesMessages("name-late")).isFalse();
-
-        apply(new Command.SetLevel("late", ClusterState.NEWEST_LEVEL));
-        follower.catchUp();
-        assertThat(rosterOf(follower).authenticatesMessages("name-late")).isTrue();
-        assertThat(rosterOf(follower).find("name-late")).contains(new Roster.Entry("name-late", "late", true));
 
         for (int i = 10; i < 100; i++) { // more versions than the manager remembers, and fewer shards
             apply(new Command.RemoveNode("w" + i, false));
@@ -220,21 +212,26 @@ class AllocationUpdatesTest {
     }
 
     @Test
-    void nodesHaveAllocationsOnlyWhileEveryManagerPublishesThem() {
+    void aManagerThatIsRecordedAsOldStopsNeitherTheAllocationsNorTheRoster() {
         var follower = new Follower("w0");
-        assertThat(follower.news.orElseThrow().digest())
-                .as("a manager of the last release must not find this node up to date")
-                .isNotEqualTo(Views.of(state, "w0").digest());
 
-        apply(new Command.AddNode(NodeEntry.of("old", "old", Role.MANAGER, AllocationCache.LEVEL - 1, 1), ""));
+        apply(new Command.AddNode(NodeEntry.of("old", "old", Role.MANAGER, 5, 1), ""));
         follower.catchUp();
-        assertThat(follower.news.orElseThrow().allocations()).isEmpty();
-        assertThat(follower.news.orElseThrow().digest())
-                .as("now it must, or the node would ask in a loop")
-                .isEqualTo(Views.of(state, "w0").digest());
 
-        apply(new Command.SetLevel("old", AllocationCache.LEVEL));
-        follower.catchUp();
         assertThat(follower.entries()).hasSize(2);
+        assertThat(rosterOf(follower).find("old")).isPresent();
+    }
+
+    /** Version 0.7.0 requires signatures only of a node that has the entry without an ID, and the flag. */
+    @Test
+    void theRosterTellsReleasedNodesThatAnOldNodeMustSignToo() {
+        var written = new ByteWriter();
+        Roster.EMPTY
+                .update(List.of(NodeEntry.of("id", "old", Role.WORKER, 5, 1)))
+                .write(written, Set.of());
+
+        var marker = new ByteWriter().string("old").string("").bool(true);
+        assertThat(written.toBytes())
+                .endsWith(marker.string("old").string("id").bool(true).toBytes());
     }
 }

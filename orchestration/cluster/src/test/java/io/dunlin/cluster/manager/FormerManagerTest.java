@@ -17,6 +17,7 @@ import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
 import java.io.IOException;
@@ -336,6 +337,17 @@ class FormerManagerTest {
                 call(legacy, new ByteWriter().constant(RpcMethod.RENEW).byteArray(Keys.signingRequest(keys))));
         var _ = call(Credentials.of(keys, admission.certificate(), admission.roots()), watch());
         awaitNewRoot(first);
+    }
+
+    @Test
+    void theOldRootCannotSupplyTheFirstKeyOfANodeThatIsRecordedAsOld() throws Exception {
+        var old = NodeEntry.of("old", "old", Role.WORKER, ClusterState.SECRETS_LEVEL, 0);
+        assertThat(first.change(new Command.AddNode(old, ""))).isEqualTo(Outcome.DONE);
+        first.requireManager().rotateRootCa();
+
+        Credentials forged = underOldRoot(old.id(), Role.WORKER);
+        assertThatThrownBy(() -> call(forged, watch())).hasMessageContaining("does not match the key");
+        assertLockedOut(forged);
     }
 
     @Test

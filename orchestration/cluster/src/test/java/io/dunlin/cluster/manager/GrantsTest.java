@@ -86,13 +86,13 @@ class GrantsTest {
     }
 
     @Test
-    void aNodeThatReportsAVersionWithoutSignaturesIsNotSaidToSign() {
+    void aNodeThatReportsAVersionWithoutSignaturesMustStillSign() {
         var _ = attach("one");
         assertThat(grants().signs()).isTrue();
 
         apply(new Command.SetLevel("w", ClusterState.SECRETS_LEVEL));
 
-        assertThat(grants().signs()).isFalse();
+        assertThat(grants().signs()).isTrue();
     }
 
     @Test

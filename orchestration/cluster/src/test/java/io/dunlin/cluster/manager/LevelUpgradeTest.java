@@ -93,7 +93,7 @@ class LevelUpgradeTest {
     @Test
     void theLeaderRaisesTheLevelAfterTheLastWorkerIsUpgradedAndAgainAfterARestore() throws IOException {
         var description = new NodeDescription("w", "linux", "x86_64", new TreeMap<>());
-        commit(worker, new Command.SetLevel(worker.node(), ClusterState.SECRETS_LEVEL));
+        commit(first, new Command.SetLevel(worker.node(), ClusterState.SECRETS_LEVEL));
         assertThat(first.requireManager().raiseLevel(ClusterState.TASKS_LEVEL)).isEqualTo(Outcome.DONE);
         assertThat(describeWorker(description)).isEqualTo(NodeDescription.NONE);
         Backup beforeUpgrade = first.requireManager().backup();

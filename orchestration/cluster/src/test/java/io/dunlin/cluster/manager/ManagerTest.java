@@ -192,7 +192,8 @@ class ManagerTest {
         swarm.clockOffset = Duration.ofDays(180);
         Worker worker = swarm.resumeWorker("w1");
         await(() -> worker.view().isPresent());
-        assertThat(worker.change(new Command.SetLevel(worker.node(), 1))).isEqualTo(Outcome.DONE);
+        assertThat(worker.change(new Command.SetLevel(worker.node(), ClusterState.NEWEST_LEVEL)))
+                .isEqualTo(Outcome.DONE);
     }
 
     /** Otherwise a worker whose clock is 5 hours ahead would delay key rotation and address quarantine by 5 hours. */
@@ -207,7 +208,8 @@ class ManagerTest {
                         Duration.ofMinutes(1),
                         _ -> {}),
                 swarm.join(manager.token(Role.WORKER), "w1"))) {
-            assertThat(worker.change(new Command.SetLevel(worker.node(), 1))).isEqualTo(Outcome.DONE);
+            assertThat(worker.change(new Command.SetLevel(worker.node(), ClusterState.NEWEST_LEVEL)))
+                    .isEqualTo(Outcome.DONE);
             assertThat(manager.change(new Command.RemoveNode(worker.node(), false)))
                     .isEqualTo(Outcome.DONE);
         }

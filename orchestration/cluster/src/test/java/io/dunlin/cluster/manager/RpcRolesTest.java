@@ -111,12 +111,17 @@ class RpcRolesTest {
     }
 
     private byte[] joinRequest(RpcMethod call, JoinToken token, KeyPair keys) throws GeneralSecurityException {
+        return joinRequest(call, token, keys, ClusterState.NEWEST_LEVEL);
+    }
+
+    private byte[] joinRequest(RpcMethod call, JoinToken token, KeyPair keys, int level)
+            throws GeneralSecurityException {
         return new ByteWriter()
                 .constant(call)
                 .string(token.format())
                 .byteArray(Keys.signingRequest(keys))
                 .string("new")
-                .int32(ClusterState.NEWEST_LEVEL)
+                .int32(level)
                 .toBytes();
     }
 
@@ -304,6 +309,27 @@ class RpcRolesTest {
         }
         await(() -> back.leader().isPresent());
         assertThat(back.find(state -> state.network("backend")).id()).isEqualTo("a");
+    }
+
+    @Test
+    void aNodeBelowTheFormatOfTheLastReleaseIsRefusedBeforeTheLog() throws Exception {
+        String step = "(upgrade step \"Upgrade to 0.7.0 first\")";
+        Worker worker = swarm.worker(join(Role.WORKER, "worker"), "worker");
+        long before = manager.backup().index();
+
+        assertThat(worker.change(new Command.SetLevel(worker.node(), 8)))
+                .asString()
+                .contains("swarm format 8", step);
+        for (RpcMethod call : List.of(RpcMethod.JOIN, RpcMethod.JOIN_TEMPORARY)) {
+            byte[] request = joinRequest(call, manager.token(Role.WORKER), Keys.generate(random), 8);
+            try (Link link = connect(Optional.empty())) {
+                assertThatThrownBy(() -> link.call(request, TIMEOUT))
+                        .isInstanceOf(RejectedException.class)
+                        .hasMessageEndingWith(step);
+            }
+        }
+
+        assertThat(manager.backup().index()).isEqualTo(before);
     }
 
     @Test

@@ -139,7 +139,7 @@ class VersionedUpdatesTest {
                 Assignments received = follower.catchUp();
                 assertThat(received.view()).as("seed %d, step %d", seed, step).isEqualTo(view);
                 assertThat(received.allocations())
-                        .isEqualTo(new AllocationCache(TaskHostnames.NONE).of(state, view, true));
+                        .contains(new AllocationCache(TaskHostnames.NONE).of(state, view, true));
             }
         }
     }

@@ -113,7 +113,7 @@ class RootRotationStateTest {
     }
 
     @Test
-    void aWorkerOfAnEarlierVersionIsTrustedOnFirstUse() {
+    void aStoredEntryThatTrustedAnOldWorkersFirstKeyStillReplays() {
         commit(new Command.AddNode(NodeEntry.of("w1", "old", Role.WORKER, ClusterState.SECRETS_LEVEL, 0), ""));
         commit(new ProposeRoot("next"));
         commit(new BindKey("w1", "first", "first"));

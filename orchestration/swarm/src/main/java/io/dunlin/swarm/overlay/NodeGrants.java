@@ -80,8 +80,8 @@ final class NodeGrants {
                 .orElse(true);
     }
 
-    /** @param hasRoster whether this node enforces {@link Grants#signs} */
-    Optional<Admission> admit(List<Address> claimed, Admission announced, ReservedNames reserved, boolean hasRoster) {
+    /** @param isSigned whether this node has a roster, and thus knows who has sent a packet */
+    Optional<Admission> admit(List<Address> claimed, Admission announced, ReservedNames reserved, boolean isSigned) {
         if (!addresses.containsAll(claimed)) {
             return Optional.empty();
         }
@@ -89,7 +89,6 @@ final class NodeGrants {
         if (grants == null) {
             return Optional.of(withoutGrants(announced, reserved));
         }
-        boolean isSigned = hasRoster && grants.signs();
         if (claimed.stream().anyMatch(grants.ingress()::contains)) {
             return announced.name().equals(ingressName) && grants.ingress().containsAll(claimed)
                     ? Optional.of(new Admission(ingressName, List.of(), Map.of(), Authority.MANAGERS, isSigned))

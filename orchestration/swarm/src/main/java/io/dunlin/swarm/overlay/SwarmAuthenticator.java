@@ -14,8 +14,8 @@ import java.util.Optional;
 
 /**
  * Authenticates key messages and exchanges with the nodes' certificates and the managers' {@link Roster}. It uses only what the node
- * has stored, so it works without a manager. There is no roster while a manager runs version 0.2.0; this node then signs
- * its own exchanges, but requires no signatures. Thread-safe.
+ * has stored, so it works without a manager. Every listed peer must sign, whatever version it has reported, and
+ * a node that has no roster yet trusts nobody. Only an in-memory swarm, which has no certificates, signs nothing. Thread-safe.
  */
 final class SwarmAuthenticator implements PeerAuthenticator {
     private final ClusterMember membership;
@@ -39,15 +39,9 @@ final class SwarmAuthenticator implements PeerAuthenticator {
 
     @Override
     public PeerIdentity identity(String peer) {
-        return roster().map(roster -> roster.find(peer)
-                        .map(node -> new PeerIdentity(node.id(), node.signs()))
-                        .orElse(PeerIdentity.UNKNOWN))
-                .orElse(PeerIdentity.ANONYMOUS);
-    }
-
-    @Override
-    public boolean authenticatesMessages(String peer) {
-        return roster().filter(roster -> roster.authenticatesMessages(peer)).isPresent();
+        return roster().flatMap(roster -> roster.find(peer))
+                .map(node -> PeerIdentity.of(node.id()))
+                .orElseGet(() -> membership.credentials().isPresent() ? PeerIdentity.UNKNOWN : PeerIdentity.ANONYMOUS);
     }
 
     @Override

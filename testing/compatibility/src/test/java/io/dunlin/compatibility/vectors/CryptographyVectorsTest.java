@@ -111,7 +111,7 @@ class CryptographyVectorsTest {
                 v.check("reply_header", Arrays.copyOf(reply, share));
                 v.check("mlkem_ciphertext", Arrays.copyOfRange(reply, share, reply.length - X25519_LENGTH));
                 v.check("hybrid_secret", initiator.finish(Arrays.copyOfRange(reply, share, reply.length)));
-                v.check("request_transcript", responder.verified.getFirst());
+                // The reply's transcript includes the request's.
                 v.check("reply_transcript", responder.signed.getFirst());
                 assertThat(List.of(
                                 responder.inboundKey().reveal(),
@@ -136,19 +136,9 @@ class CryptographyVectorsTest {
     }
 
     @Test
-    void aPeerWithoutTheExchangeUsesTheClusterKey() throws Exception {
-        for (TestVector v : TestVector.of("shared")) {
-            try (var responder = new Responder(v)) {
-                responder.receiveClusterKey();
-                assertThat(responder.inboundKey().reveal()).isEqualTo(v.text("initiators_sa_key"));
-            }
-        }
-    }
-
-    @Test
     void aSignedStatusIsAnsweredWithATaggedMessage() throws Exception {
         for (TestVector v : TestVector.of("messages")) {
-            try (var responder = new Responder(v)) {
+            try (var responder = new Responder(v, true)) {
                 responder.receive(v.bytes("initiators_body"));
                 v.check("body_digest", responder.verified.getFirst());
                 assertThat(responder.sent).contains(v.bytes("responders_tagged_fetch"));

@@ -24,8 +24,14 @@ final class Responder implements Outlet, PeerAuthenticator, AutoCloseable {
     final Rotation rotation;
 
     private final TestVector vector;
+    private final boolean isInSwarm;
 
     Responder(TestVector vector) {
+        this(vector, false);
+    }
+
+    Responder(TestVector vector, boolean isInSwarm) {
+        this.isInSwarm = isInSwarm;
         this.vector = vector;
         var boot = ByteBuffer.wrap(vector.bytes("responder_boot"));
         this.rotation = new Rotation(
@@ -88,7 +94,7 @@ final class Responder implements Outlet, PeerAuthenticator, AutoCloseable {
 
     @Override
     public PeerIdentity identity(String peer) {
-        return new PeerIdentity(peer, false);
+        return isInSwarm ? PeerIdentity.of(peer) : PeerIdentity.ANONYMOUS;
     }
 
     @Override
