@@ -43,7 +43,7 @@ jobs:
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # The slow tests build earlier releases from their commits.
+          fetch-depth: 0 # The slow tests build the newest release from its commit.
           persist-credentials: false
       - name: Prepare for nested containers
         run: |

@@ -7,29 +7,29 @@ import org.junit.jupiter.api.Test;
 
 class AcceptedTest {
     private static List<String> left(String line, String... changes) {
-        return Accepted.of(List.of("# a comment", "", line)).without("1234567 api", List.of(changes));
+        return Accepted.of(List.of("# a comment", "", line)).without("api", List.of(changes));
     }
 
     @Test
     void removesAnAcceptedChange() {
-        assertThat(left("1234567 api gone: a.A m(): void # it never worked", "gone: a.A m(): void", "gone: a.B"))
-                .containsExactly("1234567 api gone: a.B");
+        assertThat(left("api gone: a.A m(): void # it never worked", "gone: a.A m(): void", "gone: a.B"))
+                .containsExactly("api gone: a.B");
     }
 
     @Test
     void requiresAnExactMatch() {
-        assertThat(left("1234567 api gone: a.A # moved", "gone: a.A m(): void")).hasSize(2);
-        assertThat(left("1234567 api gone: a.A # moved")).hasSize(1);
+        assertThat(left("api gone: a.A # moved", "gone: a.A m(): void")).hasSize(2);
+        assertThat(left("api gone: a.A # moved")).hasSize(1);
     }
 
     @Test
     void requiresAReason() {
-        assertThat(left("1234567 api gone: a.A", "gone: a.A")).hasSize(2);
-        assertThat(left("1234567 api gone: a.A # ", "gone: a.A")).hasSize(2);
+        assertThat(left("api gone: a.A", "gone: a.A")).hasSize(2);
+        assertThat(left("api gone: a.A # ", "gone: a.A")).hasSize(2);
     }
 
     @Test
-    void ignoresLinesAboutOtherReleases() {
-        assertThat(left("7654321 api gone: a.A # moved")).isEmpty();
+    void ignoresLinesAboutOtherChecks() {
+        assertThat(left("typed gone: a.A # moved")).isEmpty();
     }
 }

@@ -22,14 +22,11 @@ public record BuiltRelease(Release archive, Path directory) {
     /** Stands for the version of the newest release. */
     public static final String NEWEST = "newest";
 
-    /** The tag of each test that needs an older release, or resumes its swarm. A plain CI run leaves these tests out. */
-    public static final String OLDER_TAG = "older-releases";
-
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(30);
 
     /** Builds a release unless it is cached, and fails the test if that is impossible. */
     public static BuiltRelease of(String version) {
-        Release release = version.equals(NEWEST) ? Release.all().getLast() : Release.named(version);
+        Release release = version.equals(NEWEST) ? Release.newest() : Release.named(version);
         String output = Program.run(BUILD_TIMEOUT, List.of("./build-release", release.name()))
                 .orFail()
                 .output();
@@ -38,20 +35,14 @@ public record BuiltRelease(Release archive, Path directory) {
         return new BuiltRelease(release, Path.of(directory));
     }
 
-    /** Returns the versions of all releases but the newest. */
-    public static List<String> olderVersions() {
-        List<String> all = Release.all().stream().map(Release::name).toList();
-        return all.subList(0, all.size() - 1);
-    }
-
     /** Returns the library's modules. */
     public List<Path> jars() {
         return Release.entries(directory.resolve("jars"));
     }
 
-    /** Returns the jars with the API that is outside modules. */
-    public List<Path> classPathJars() {
-        return Release.entries(directory.resolve("class-path"));
+    /** Returns the jar with the agent's API, which is outside the modules. */
+    public Path agentApi() {
+        return directory.resolve("class-path").resolve("agent.jar");
     }
 
     /** Returns the class path of {@code overlay-node}, without third-party libraries. */

@@ -12,24 +12,25 @@ import java.util.List;
  * A release, as archived in {@code released/VERSION}. The files of a release never change ({@link ReleaseTest}).
  * <pre>
  * commit              the commit from which {@link BuiltRelease} gets the release's code
- * api.txt             the API of the library's modules, as far as it differs from the previous release
- * class-path-api.txt  the same for the artifacts that are not modules, since 0.3.0
  * state/              the state files of nodes without a swarm; state.txt and policies.txt list their contents
  * state/swarm/        the state files and backup of a swarm; swarm.txt lists their contents
  * state/pod/view      the view of its cluster that a pod saves, in the release that introduced its format
- * typed.txt           the commands, options, keys and output fields that this release introduced
  * SHA256SUMS          the checksums of all other files
  * </pre>
  */
 public record Release(Path folder) {
     private static final Path ALL = Path.of("released");
 
-    /** Returns all archived releases, oldest first. The current build is compared with each of them. */
+    /** Returns all archived releases, oldest first. */
     public static List<Release> all() {
         return entries(ALL).stream()
                 .map(Release::new)
                 .sorted(Comparator.comparing(release -> Version.parse(release.name())))
                 .toList();
+    }
+
+    public static Release newest() {
+        return all().getLast();
     }
 
     public static Release named(String version) {
@@ -39,11 +40,6 @@ public record Release(Path folder) {
     /** Returns the version, such as 0.2.0. */
     public String name() {
         return folder.getFileName().toString();
-    }
-
-    /** Returns this release's bill of materials. */
-    public Path bom() {
-        return Path.of("boms", name() + ".xml");
     }
 
     public Path state() {

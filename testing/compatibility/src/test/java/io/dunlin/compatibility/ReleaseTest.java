@@ -21,22 +21,31 @@ class ReleaseTest {
     private static final String SUMS = "SHA256SUMS";
 
     static Stream<Path> archives() {
-        return Stream.concat(
-                        Release.all().stream().map(Release::folder),
-                        StoredSwarm.all().stream().map(StoredSwarm::folder))
-                .distinct();
+        return Stream.concat(Release.all().stream().map(Release::folder), Release.entries(Path.of("stored")).stream());
     }
 
     @Test
     void keepsEveryRelease() {
-        assertThat(Release.all()).map(Release::name).contains("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0");
+        assertThat(Release.all())
+                .map(Release::name)
+                .contains("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0");
     }
 
     @Test
     void keepsASwarmOfEveryFormatVersion() {
         assertThat(StoredSwarm.all())
                 .map(StoredSwarm::toString)
-                .contains("swarm-1", "swarm-2", "swarm-4", "swarm-5", "swarm-6", "swarm-7", "swarm-8", "0.5.0");
+                .contains(
+                        "swarm-1",
+                        "swarm-2",
+                        "swarm-4",
+                        "swarm-5",
+                        "swarm-6",
+                        "swarm-7",
+                        "swarm-8",
+                        "0.5.0",
+                        "fresh-0.7.0",
+                        "snapshot-0.7.0");
     }
 
     @ParameterizedTest
@@ -47,9 +56,7 @@ class ReleaseTest {
             String[] sumAndFile = line.split(" +", 2);
             listed.put(sumAndFile[1], sumAndFile[0]);
         }
-        assertThat(sums(folder))
-                .as("The files in %s must not change. Add new names to testing/compatibility/typed.txt", folder)
-                .isEqualTo(listed);
+        assertThat(sums(folder)).as("The files in %s must not change", folder).isEqualTo(listed);
     }
 
     private static Map<String, String> sums(Path folder) throws IOException, GeneralSecurityException {

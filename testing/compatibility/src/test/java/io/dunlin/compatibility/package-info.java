@@ -1,6 +1,6 @@
 /**
- * Compares the current build with each release: the Java API, the user interface, stored state, and mixed-version
- * clusters.
+ * Compares the current build with the newest release, in its documented API and user interface and in mixed clusters, and
+ * opens the stored state of every release.
  */
 @NullMarked
 package io.dunlin.compatibility;

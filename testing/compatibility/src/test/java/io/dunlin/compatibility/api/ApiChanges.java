@@ -28,19 +28,4 @@ final class ApiChanges {
                 .forEach(fact -> changes.add("new: " + fact));
         return changes;
     }
-
-    /**
-     * Returns one line for each new type that could not gain a field or a method without breaking programs: a record,
-     * whose patterns name every component, or a class that programs can extend.
-     */
-    static List<String> newTypesThatCannotGrow(ApiSurface before, ApiSurface after) {
-        return after.promises().stream()
-                .filter(fact -> !before.promises().contains(fact.general()))
-                .filter(fact -> fact.detail().equals(ApiSurface.RECORD)
-                        || (fact.detail().equals(ApiSurface.EXTENSIBLE)
-                                && after.promises().contains(Fact.ofType(fact.type(), ApiSurface.CLASS))))
-                .sorted()
-                .map(fact -> "new: " + fact)
-                .toList();
-    }
 }

@@ -234,18 +234,18 @@ class ApiChangesTest {
     void compile(@TempDir Path directory) throws IOException {
         original = surface(directory.resolve("before"), Change::before);
         changed = surface(directory.resolve("after"), Change::after);
-        changes = ApiChanges.between(throughText(ApiListing.EMPTY, original), changed);
+        changes = ApiChanges.between(throughText(original), changed);
     }
 
-    /** Writes an API as the successor of another, and reads it again, as happens to that of a release. */
-    private static ApiSurface throughText(ApiListing previous, ApiSurface surface) {
-        String text = String.join("\n", ApiListing.of(surface).linesSince(previous));
-        return previous.with(text.lines().toList()).surface();
+    /** Writes an API as text, and reads it again, as happens to the baseline. */
+    private static ApiSurface throughText(ApiSurface surface) {
+        String text = String.join("\n", ApiListing.of(surface).lines());
+        return ApiListing.parse(text.lines().toList()).surface();
     }
 
     @Test
-    void aListingOfDifferencesLosesNothing() {
-        ApiSurface read = throughText(ApiListing.of(original), changed);
+    void aListingLosesNothing() {
+        ApiSurface read = throughText(changed);
         assertThat(read.promises()).isEqualTo(changed.promises());
         assertThat(read.demands()).isEqualTo(changed.demands());
     }
@@ -254,8 +254,7 @@ class ApiChangesTest {
     void aListingKeepsEveryCharacterOfAConstant() {
         var field = new Fact("A", "field TEXT", "");
         Set<Fact> facts = Set.of(field, field.withDetail("is the constant a | removed\r\n%7C $1 \\ "));
-        assertThat(throughText(ApiListing.EMPTY, new ApiSurface(facts, facts, Set.of()))
-                        .promises())
+        assertThat(throughText(new ApiSurface(facts, facts, Set.of())).promises())
                 .isEqualTo(facts);
     }
 
@@ -312,25 +311,5 @@ class ApiChangesTest {
                         ApiSurface.of(List.of(before), List.of()), ApiSurface.of(List.of(after), List.of())))
                 .containsExactly(
                         "gone: a.A", "gone: module m exports a", "gone: module m requires transitive java.sql");
-    }
-
-    @Test
-    void reportsNewRecordsAndOpenClassesUnlessTheirExportIsQualified(@TempDir Path directory) throws IOException {
-        var before = directory.resolve("before");
-        var after = directory.resolve("after");
-        var sources = new HashMap<>(Map.of(
-                "module-info.java", "module m { exports a; exports b to java.sql; }",
-                "a/Released.java", "package a; public record Released() {}",
-                "b/Plumbing.java", "package b; public class Plumbing {}"));
-        Javac.compile(sources, List.of(), before);
-        sources.put("a/Pair.java", "package a; public record Pair(int x, int y) {}");
-        sources.put("a/Open.java", "package a; public class Open {}");
-        sources.put("a/Closed.java", "package a; public final class Closed {}");
-        sources.put("a/Listener.java", "package a; public interface Listener {}");
-        sources.put("b/Internal.java", "package b; public record Internal() {}");
-        Javac.compile(sources, List.of(), after);
-        assertThat(ApiChanges.newTypesThatCannotGrow(
-                        ApiSurface.of(List.of(before), List.of()), ApiSurface.of(List.of(after), List.of())))
-                .containsExactly("new: a.Open can be extended", "new: a.Pair is a record");
     }
 }

@@ -2,9 +2,6 @@ package io.dunlin.compatibility.api;
 
 import static java.util.stream.Collectors.joining;
 
-import io.dunlin.compatibility.Release;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,30 +14,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The promises and demands of an {@link ApiSurface} as text. A release's file has only the lines that differ from the
- * previous release, and each line omits the {@link UsualDetails}.
+ * The promises and demands of an {@link ApiSurface} as text. Each line omits the {@link UsualDetails}.
  * <pre>
  * sample.Pool
  *   this | can be made with new | is a class
  *   new(int)
- *   clear(): void | removed
  *   open(): sample.Pool | is static | throws java.io.IOException
  * </pre>
  *
  * @param entries the details of each type and member, by the fact that it exists
  */
 record ApiListing(Map<Fact, Set<String>> entries) {
-    static final ApiListing EMPTY = new ApiListing(Map.of());
-    static final String MODULES = "api.txt";
-    static final String CLASS_PATH = "class-path-api.txt";
-
     private static final String INDENT = "  ";
     private static final String SEPARATOR = " | ";
     private static final String THE_TYPE = "this";
-    private static final String REMOVED = "removed";
     private static final String ENUM_CONSTANT = "is an enum constant";
 
-    /** Marks an abstract method that the type demands, but that a supertype promises. */
+    /** Marks an abstract method that the type demands, but that a supertype promises, or nobody. */
     private static final String INHERITED = "is inherited";
 
     /** The value of a string constant can contain separators and line ends. */
@@ -62,18 +52,6 @@ record ApiListing(Map<Fact, Set<String>> entries) {
                     .add(fact.detail().isEmpty() ? ENUM_CONSTANT : fact.detail());
         }
         return new ApiListing(entries);
-    }
-
-    /** Reads the API of a release from its {@link #MODULES} or {@link #CLASS_PATH} file, and those of earlier ones. */
-    static ApiListing read(Release release, String file) throws IOException {
-        return before(release, file).with(Files.readAllLines(release.folder().resolve(file)));
-    }
-
-    /** Reads the API of the previous release, which is empty if there is none. */
-    static ApiListing before(Release release, String file) throws IOException {
-        List<Release> all = Release.all();
-        int index = all.indexOf(release);
-        return index == 0 ? EMPTY : read(all.get(index - 1), file);
     }
 
     /** Returns the API as the earlier side of a comparison, for which inherited members do not matter. */
@@ -100,35 +78,26 @@ record ApiListing(Map<Fact, Set<String>> entries) {
         return new ApiSurface(promises, promises, demands);
     }
 
-    /** Returns the lines that turn the earlier listing into this one. */
-    List<String> linesSince(ApiListing earlier) {
-        var all = new TreeSet<>(entries.keySet());
-        all.addAll(earlier.entries.keySet());
+    List<String> lines() {
         var lines = new ArrayList<String>();
         String type = "";
-        for (Fact entry : all) {
-            Set<String> details = entries.get(entry);
-            if (details != null && details.equals(earlier.entries.get(entry))) {
-                continue;
-            }
+        for (var each : new TreeMap<>(entries).entrySet()) {
+            Fact entry = each.getKey();
+            Set<String> details = each.getValue();
             if (!entry.type().equals(type)) {
                 type = entry.type();
                 lines.add(type);
             }
             var fields = new ArrayList<>(List.of(entry.member().isEmpty() ? THE_TYPE : entry.member()));
-            if (details == null) {
-                fields.add(REMOVED);
-            } else {
-                fields.addAll(details.contains(INHERITED) ? details : UsualDetails.omit(entry, details));
-            }
+            fields.addAll(details.contains(INHERITED) ? details : UsualDetails.omit(entry, details));
             lines.add(INDENT + fields.stream().map(ApiListing::escape).collect(joining(SEPARATOR)));
         }
         return lines;
     }
 
-    /** Applies the lines of {@link #linesSince}. */
-    ApiListing with(List<String> lines) {
-        var changed = new TreeMap<>(entries);
+    /** Reverses {@link #lines}. */
+    static ApiListing parse(List<String> lines) {
+        var entries = new TreeMap<Fact, Set<String>>();
         String type = "";
         for (String line : lines) {
             if (!line.startsWith(INDENT)) {
@@ -140,13 +109,9 @@ record ApiListing(Map<Fact, Set<String>> entries) {
                     .toList();
             var entry = new Fact(type, fields.getFirst().equals(THE_TYPE) ? "" : fields.getFirst(), "");
             var listed = new TreeSet<>(fields.subList(1, fields.size()));
-            if (listed.contains(REMOVED)) {
-                changed.remove(entry);
-            } else {
-                changed.put(entry, listed.contains(INHERITED) ? listed : UsualDetails.restore(entry, listed));
-            }
+            entries.put(entry, listed.contains(INHERITED) ? listed : UsualDetails.restore(entry, listed));
         }
-        return new ApiListing(changed);
+        return new ApiListing(entries);
     }
 
     private static String escape(String text) {

@@ -2,6 +2,7 @@ package io.dunlin.compatibility.api;
 
 import static java.util.stream.Collectors.joining;
 
+import io.dunlin.compatibility.ClassPath;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  *
  * <p>Facts are text, so that two versions of a class can be compared without sharing a class loader. There are two
  * rules: a promise must hold in every later version, and a new {@link Demand} breaks the programs that it applies to.
- * Classes are loaded but never initialized. The {@link ApiListing}s of the releases hold this text, so the wording of a
+ * Classes are loaded but never initialized. The baseline holds this text, so the wording of a
  * fact must not change.
  *
  * @param promises the facts that the modules' own types declare
@@ -33,7 +34,7 @@ record ApiSurface(Set<Fact> promises, Set<Fact> offers, Set<Demand> demands) {
     static final String EXTENSIBLE = "can be extended";
     static final String SEALED = "is sealed, with every case known";
     static final String RECORD = "is a record";
-    static final String CLASS = "is a class";
+    private static final String CLASS = "is a class";
     static final String ENUM = "is an enum";
     static final String ABSTRACT = "has to be implemented";
     static final String PERMITS = "permits ";
@@ -63,20 +64,14 @@ record ApiSurface(Set<Fact> promises, Set<Fact> offers, Set<Demand> demands) {
     }
 
     /**
-     * Reads the API of classes that are not in a module. A class that does not exist contributes nothing.
+     * Reads the API of Dunlin's modules, and that of the agent, whose one public class is not in a module.
      *
-     * @param files the names of the class files, as in a jar
-     * @param ours the jars or directories that hold them, and Dunlin's modules
+     * @param classPath holds the agent's class and what it depends on
      */
-    static ApiSurface ofClasses(Collection<String> files, Collection<Path> ours, Collection<Path> libraries)
-            throws IOException {
-        var surface = new ApiSurface(new HashSet<>(), new HashSet<>(), new HashSet<>());
-        try (var loader = loader(ours, libraries)) {
-            for (String file : files) {
-                if (loader.findResource(file) != null) {
-                    surface.read(load(file, loader), new VisibleTypes(Set.of()));
-                }
-            }
+    static ApiSurface ofLibraryAndAgent(Collection<Path> modules, Collection<Path> classPath) throws IOException {
+        ApiSurface surface = of(modules, ClassPath.libraries());
+        try (var loader = loader(classPath, List.of())) {
+            surface.read(load("io/dunlin/agent/AgentCaller.class", loader), new VisibleTypes(Set.of()));
         }
         return surface;
     }

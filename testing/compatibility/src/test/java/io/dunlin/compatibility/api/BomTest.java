@@ -2,28 +2,32 @@ package io.dunlin.compatibility.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.compatibility.Release;
+import io.dunlin.compatibility.Baseline;
+import java.io.StringReader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathFactory;
 import javax.xml.xpath.XPathNodes;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
+import org.xml.sax.InputSource;
 
-/** Checks that a project that imported a release's BOM still gets a version for each of its dependencies. */
+/** Checks that a project that imports the BOM still gets a version for each documented artifact. */
 class BomTest {
-    private static final Path CURRENT = Path.of("../../packaging/bom/pom.xml");
+    static final String BOM = "packaging/bom/pom.xml";
 
-    @ParameterizedTest
-    @MethodSource("io.dunlin.compatibility.Release#all")
-    void keepsTheArtifactsOfEveryRelease(Release release) throws Exception {
-        assertThat(artifacts(release.bom())).contains("io.dunlin:node").isSubsetOf(artifacts(CURRENT));
+    @Test
+    void keepsTheDocumentedArtifacts() throws Exception {
+        assertThat(Baseline.ARTIFACTS.lines())
+                .contains("io.dunlin:node")
+                .isSubsetOf(artifacts(Files.readString(Path.of("../..", BOM))));
     }
 
-    private static List<String> artifacts(Path bom) throws Exception {
-        var document = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(bom.toFile());
+    static List<String> artifacts(String bom) throws Exception {
+        var document =
+                DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new InputSource(new StringReader(bom)));
         var xpath = XPathFactory.newInstance().newXPath();
         var artifacts = new ArrayList<String>();
         for (var each :

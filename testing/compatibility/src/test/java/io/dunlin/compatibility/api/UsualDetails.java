@@ -6,7 +6,7 @@ import java.util.TreeSet;
 /**
  * The details that an {@link ApiListing} implies unless it lists others: a member is public, a method is not static and
  * throws no checked exception, and nothing is generic. A usual detail that is absent without a replacement is listed
- * after "not: ". The files of all releases depend on these rules, so they must not change.
+ * after "not: ". The baseline depends on these rules.
  */
 final class UsualDetails {
     private static final String NOT = "not: ";

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 
 /**
  * A program that embeds a node, as a user of a release would write it. {@code MixedClusterTest} compiles it against
- * that release, and runs it with both the release's jars and the current ones, so it may use only the API of the first
+ * that release, and runs it with both the release's jars and the current ones, so it may use only the API of the newest
  * release. {@code add-release} uses it to create the state files of a new release.
  *
  * <p>The program reads one command per line, responds with one line each, and exits at the end of its input.

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -43,13 +42,6 @@ class MixedClusterTest {
     }
 
     @ParameterizedTest
-    @MethodSource("io.dunlin.compatibility.BuiltRelease#olderVersions")
-    @Tag(BuiltRelease.OLDER_TAG)
-    void olderReleasesShareANetworkToo(BuiltRelease release) throws IOException, InterruptedException {
-        shareANetworkAndRotateTheirKeys(release);
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = BuiltRelease.NEWEST)
     void shareANetworkAndRotateTheirKeys(BuiltRelease release) throws IOException, InterruptedException {
         Path program = Files.createDirectory(directory.resolve("program"));
@@ -67,11 +59,7 @@ class MixedClusterTest {
             rotateKeys(old, old, second);
             rotateKeys(second, old, second);
 
-            if (List.of("0.1.0", "0.2.0").contains(release.archive().name())) {
-                addANodeOnFreePortsThatTheReleaseCannotReach(current, old, second);
-            } else {
-                addANodeOnFreePorts(current, old);
-            }
+            addANodeOnFreePorts(current, old);
 
             // Upgrade: the current library starts from the state that the released one stored before it was killed.
             String address = old.ask("address");
@@ -96,35 +84,6 @@ class MixedClusterTest {
             exchange(old, third);
             third.leave();
             await(() -> old.hasRotatedTo(1, 1));
-        }
-    }
-
-    /** Does the same beside a release that does not know free ports, and must keep working with the other node. */
-    private void addANodeOnFreePortsThatTheReleaseCannotReach(List<Path> current, RunningNode old, RunningNode second)
-            throws IOException, InterruptedException {
-        try (var third = RunningNode.start(current, "beside", 1, 1, directory)) {
-            List<RunningNode> all = List.of(old, second, third);
-            await(() -> second.ask("backends").equals("beside.web HEALTHY, host1.web HEALTHY, host2.web HEALTHY"));
-            await(() -> third.ask("backends").equals("beside.web HEALTHY, host2.web HEALTHY"));
-            await(() -> all.stream().allMatch(node -> node.hasRotatedTo(1, 2)));
-            for (RunningNode initiator : List.of(old, third)) {
-                long next = initiator.epoch() + 1;
-                initiator.ask("rotate");
-                do {
-                    exchange(old, second);
-                    exchange(second, third);
-                } while (!all.stream().allMatch(node -> node.hasRotatedTo(next, 2)));
-            }
-
-            // Neither node has a route to the other, so no packet can reach the wrong node.
-            assertThat(old.ask("backends")).isEqualTo("host1.web HEALTHY, host2.web HEALTHY");
-            old.write(third, number);
-            third.write(old, number);
-            await(() -> old.ask("drops").contains("UNKNOWN_DESTINATION=1"));
-            await(() -> third.ask("drops").contains("UNKNOWN_DESTINATION=1"));
-            third.leave();
-            await(() -> second.ask("backends").equals("host1.web HEALTHY, host2.web HEALTHY"));
-            await(() -> old.hasRotatedTo(1, 1) && second.hasRotatedTo(1, 1));
         }
     }
 

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node's real gossip, routes, services, names, identities and rules, connected as in a node, but without its threads,
- * sockets and keys. This class uses only what 0.4.0 has too; the subclasses add each version's handling of addresses.
+ * sockets and keys. {@link CurrentJvm} adds the handling of addresses.
  */
 abstract class SimulatedJvm implements GossipedPeers.Addresses {
     static final Vni VNI = new Vni(4096);

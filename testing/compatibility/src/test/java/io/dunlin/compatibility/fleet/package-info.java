@@ -1,4 +1,4 @@
-/** The life of a cluster of short-lived JVMs, with the current code and with that of a release. */
+/** The life of a cluster of short-lived JVMs. */
 @NullMarked
 package io.dunlin.compatibility.fleet;
 

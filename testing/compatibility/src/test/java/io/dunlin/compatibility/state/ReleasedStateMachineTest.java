@@ -1,7 +1,6 @@
 package io.dunlin.compatibility.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -22,7 +21,6 @@ import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
-import io.dunlin.cluster.state.Views;
 import io.dunlin.compatibility.BuiltRelease;
 import io.dunlin.compatibility.ClassPath;
 import io.dunlin.ipam.IpamConfig;
@@ -73,14 +71,6 @@ class ReleasedStateMachineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.2.0, 1", "0.2.0, 2", "0.2.0, 3"})
-    @Tag(BuiltRelease.OLDER_TAG)
-    void release020ReachesTheSameState(BuiltRelease release, long seed)
-            throws IOException, ReflectiveOperationException {
-        bothVersionsReachTheSameState(release, seed);
-    }
-
-    @ParameterizedTest
     @CsvSource({"newest, 1", "newest, 2", "newest, 3"})
     void bothVersionsReachTheSameState(BuiltRelease release, long seed)
             throws IOException, ReflectiveOperationException {
@@ -90,7 +80,7 @@ class ReleasedStateMachineTest {
         var apply = type("ClusterState").getMethod("apply", type("Request"));
         List<Command> setup = setup(RELEASED_LEVEL);
         for (int i = 0; i < COMMANDS; i++) {
-            Command command = i < setup.size() ? setup.get(i) : command(random, false);
+            Command command = i < setup.size() ? setup.get(i) : command(random);
             Request request = request(command.atLevel(state.level()));
             Outcome outcome = state.apply(request);
             Object expected = apply.invoke(old, read("Request", request.toBytes()));
@@ -105,24 +95,6 @@ class ReleasedStateMachineTest {
         assertThat(state.taskPlans()).isGreaterThan(COMMANDS / 10);
     }
 
-    @ParameterizedTest
-    @CsvSource({"0.2.0, 1", "0.2.0, 2"})
-    @Tag(BuiltRelease.OLDER_TAG)
-    void releasedWorkersReadTheirViewsAtTheExtendedLevel(BuiltRelease release, long seed)
-            throws IOException, ReflectiveOperationException {
-        load(release);
-        var random = new Random(seed);
-        setup(ClusterState.EXTENDED_LEVEL).forEach(command -> state.apply(request(command)));
-        for (int i = 0; i < COMMANDS; i++) {
-            var _ = state.apply(request(command(random, true)));
-            byte[] view = Views.of(state, "w0").toBytes();
-            assertThat(bytes(read("NodeView", view))).isEqualTo(view);
-        }
-        assertThatThrownBy(() -> read("NodeView", Views.of(state, "m").toBytes()))
-                .as("an extended view")
-                .hasCauseInstanceOf(RuntimeException.class);
-    }
-
     private static List<Command> setup(int level) {
         var commands = new ArrayList<Command>();
         commands.add(new Command.InitSwarm(
@@ -135,15 +107,14 @@ class ReleasedStateMachineTest {
         return commands;
     }
 
-    private Command command(Random random, boolean mayBeExtended) {
+    private Command command(Random random) {
         String node = NODES.get(random.nextInt(NODES.size()));
         String network = "n" + random.nextInt(3);
         String service = "s" + random.nextInt(4);
         String task = "t" + random.nextInt(12);
         String secret = "secret" + random.nextInt(3);
-        String run = run(random, mayBeExtended);
-        var settings =
-                new TreeMap<>(Map.of(ServiceKeys.RUN, run, ServiceKeys.PREVIOUS_RUN, run(random, mayBeExtended)));
+        String run = run(random);
+        var settings = new TreeMap<>(Map.of(ServiceKeys.RUN, run, ServiceKeys.PREVIOUS_RUN, run(random)));
         List<PublishedPort> ports = List.of(
                         new PublishedPort(PublishedPort.Protocol.TCP, random.nextInt(3) * 8000, 80, false))
                 .subList(0, random.nextInt(2));
@@ -186,14 +157,9 @@ class ReleasedStateMachineTest {
         };
     }
 
-    private static String run(Random random, boolean mayBeExtended) {
-        List<EncodedTaskSpec.Network> networks = random.ints(0, 3)
-                .distinct()
-                .limit(mayBeExtended ? random.nextInt(3) : 0)
-                .mapToObj(each -> new EncodedTaskSpec.Network("n" + each, List.of("alias")))
-                .toList();
+    private static String run(Random random) {
         List<String> secrets = List.of("secret" + random.nextInt(3)).subList(0, random.nextInt(2));
-        return new EncodedTaskSpec(secrets, networks, 0, "{}").text();
+        return new EncodedTaskSpec(secrets, List.of(), 0, "{}").text();
     }
 
     private Request request(Command command) {

@@ -11,7 +11,6 @@ import io.dunlin.cluster.manager.Backup;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.compatibility.BuiltRelease;
 import io.dunlin.compatibility.ChildJvm;
 import io.dunlin.compatibility.ClassPath;
 import io.dunlin.compatibility.Loopback;
@@ -49,34 +48,8 @@ class StoredSwarmTest {
     @TempDir
     Path directory;
 
-    /** Returns the swarm with the longest migration, and that of the newest release. */
-    static List<StoredSwarm> oldestAndNewest() {
-        return List.of(StoredSwarm.all().getFirst(), StoredSwarm.all().getLast());
-    }
-
-    static List<StoredSwarm> between() {
-        List<StoredSwarm> all = StoredSwarm.all();
-        return all.subList(1, all.size() - 1);
-    }
-
     @ParameterizedTest
-    @MethodSource("between")
-    @Tag(BuiltRelease.OLDER_TAG)
-    void resumesTheSwarmsBetweenToo(StoredSwarm stored) throws IOException, InterruptedException {
-        resumesAStoredSwarm(stored);
-    }
-
-    @ParameterizedTest
-    @MethodSource("between")
-    void readsTheBackupsBetween(StoredSwarm stored) throws IOException {
-        copy(stored);
-        ClusterState backup = Backup.read(directory.resolve(BACKUP)).state();
-        assertThat(backup.nodes()).map(node -> node.name()).contains(MANAGER, WORKER);
-        assertThat(extensions(backup)).isSubsetOf(Files.readAllLines(stored.contents()));
-    }
-
-    @ParameterizedTest
-    @MethodSource("oldestAndNewest")
+    @MethodSource("io.dunlin.compatibility.StoredSwarm#all")
     void resumesAStoredSwarm(StoredSwarm stored) throws IOException, InterruptedException {
         copy(stored);
         var found = new ArrayList<String>();
@@ -101,6 +74,14 @@ class StoredSwarmTest {
             Files.write(expected, found);
         }
         assertThat(found).as("swarm of %s", stored).isEqualTo(Files.readAllLines(expected));
+    }
+
+    @Test
+    void theArchiveHasACurrentSwarmInFormatOneAndOneWithASnapshot() throws IOException {
+        copy(new StoredSwarm(Path.of("stored", "fresh-0.7.0")));
+        assertThat(Backup.read(directory.resolve(BACKUP)).state().level()).isEqualTo(1);
+        assertThat(new StoredSwarm(Path.of("stored", "snapshot-0.7.0")).files().resolve("host1/manager/snapshot"))
+                .isNotEmptyFile();
     }
 
     @Test

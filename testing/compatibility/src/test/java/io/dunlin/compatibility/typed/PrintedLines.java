@@ -87,7 +87,7 @@ final class PrintedLines {
 
     /**
      * Orders the lines so that {@code swarm init} runs first, and the secret, config and token commands run before the host leaves the
-     * swarm. This is needed because releases are read in order of name, not of age.
+     * swarm.
      */
     private static List<String> inOrder(Collection<String> listed) {
         return listed.stream()

@@ -1,71 +1,68 @@
 package io.dunlin.compatibility.typed;
 
-import io.dunlin.compatibility.Release;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.dunlin.compatibility.UserDocs;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * The {@code typed.txt} lists. Each release's list has the lines that it introduced, and the module's own list has the
- * unreleased ones.
+ * The lists with which {@link TypedTest} compares the program.
  *
- * @param released the lines of all releases, none of which may ever be removed
- * @param unreleased the lines added since the last release
+ * @param promised the lines of {@code baseline/typed.txt}, which the program must still produce
+ * @param script the command lines and requests of {@code typed.txt}, which the test runs
  */
-record TypedLists(List<String> released, List<String> unreleased) {
-    static final String FILE = "typed.txt";
+record TypedLists(List<String> promised, List<String> script) {
+    /** A line that the test cannot derive from the program, because it has arguments. */
+    private static final Pattern SCRIPTED = Pattern.compile("exit \\d+ overlay-node .*|request \\{.*");
 
-    static TypedLists read() throws IOException {
-        var released = new ArrayList<String>();
-        for (Release release : Release.all()) {
-            released.addAll(lines(release.folder().resolve(FILE)));
+    /** A line whose subject is the flag, key or field at its end, before any value. */
+    private static final Pattern ENDS_IN_NAME = Pattern.compile(
+            "(?:command|agent|node\\.yaml|request field|answer|prints|event|pod) .*?([\\w-]+)(?:[ =]VALUE|\\.\\.\\.|\\[]|: .*| \\d+)*");
+
+    /** A line about a manifest, whose subject is its first word with punctuation. */
+    private static final Pattern MANIFEST = Pattern.compile("(?:helm|kustomize) .*?(\\w+(?:[-_./]\\w+)+).*");
+
+    /** Returns whether the docs show the name that a line is about. A line without such a name is always promised. */
+    static boolean isDocumented(String line, UserDocs docs) {
+        // The docs derive the agent's variables from its options by a rule.
+        if (line.contains(CommandLines.NEEDS) || line.contains(" argument ") || line.startsWith("agent variable ")) {
+            return true;
         }
-        return new TypedLists(released, lines(Path.of(FILE)));
-    }
-
-    private static List<String> lines(Path file) throws IOException {
-        return Files.readAllLines(file).stream()
-                .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .toList();
-    }
-
-    List<String> all() {
-        var all = new ArrayList<>(released);
-        all.addAll(unreleased);
-        return all;
+        Matcher name = ENDS_IN_NAME.matcher(line);
+        if (name.matches()) {
+            return docs.hasName(name.group(1));
+        }
+        name = MANIFEST.matcher(line);
+        return !name.matches() || line.startsWith("helm value ") || docs.hasName(name.group(1));
     }
 
     /**
-     * Returns one line for each difference between the program and the lists.
+     * Returns one line for each broken promise, and for each difference between the program and the script.
      *
      * @param current the lines that the current program produces
      */
     List<String> changes(Set<String> current) {
         var changes = new ArrayList<String>();
-        for (String line : released) {
+        for (String line : promised) {
             // Making an argument optional, or a flag repeatable, is compatible.
             if (!current.contains(line) && !current.contains(line + "...") && !line.contains(CommandLines.NEEDS)) {
                 changes.add("gone: " + line);
             }
         }
-        for (String line : unreleased) {
+        for (String line : script) {
             if (!current.contains(line)) {
-                changes.add("neither released nor in the current program, remove it from typed.txt: " + line);
+                changes.add("has another result now, correct it in typed.txt: " + line);
             }
         }
-        var known = new HashSet<>(all());
         for (String line : new TreeSet<>(current)) {
             int needs = line.indexOf(CommandLines.NEEDS);
-            if (!known.contains(line)) {
-                changes.add(
-                        needs > 0 && released.contains(line.substring(0, needs))
-                                ? "was optional and is now required: " + line
-                                : "new, add it to typed.txt: " + line);
+            if (needs > 0 && !promised.contains(line) && promised.contains(line.substring(0, needs))) {
+                changes.add("was optional and is now required: " + line);
+            } else if (SCRIPTED.matcher(line).matches() && !script.contains(line)) {
+                changes.add("new, add it to typed.txt: " + line);
             }
         }
         return changes;

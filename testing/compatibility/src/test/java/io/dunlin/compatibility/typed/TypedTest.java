@@ -3,6 +3,9 @@ package io.dunlin.compatibility.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.compatibility.Accepted;
+import io.dunlin.compatibility.Baseline;
+import io.dunlin.compatibility.Release;
+import io.dunlin.compatibility.UserDocs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +22,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that commands, scripts, manifests and configuration files written for a release still work. The program must
- * support every line of {@code typed.txt}, and everything that it supports must be listed there.
+ * Checks that the commands, scripts, manifests and configuration files that follow the user docs of the newest release
+ * still work.
  */
 @Timeout(180)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
@@ -29,7 +32,7 @@ class TypedTest {
     private static final String KEYS = "/etc/dunlin/";
 
     private static final String SA_KEY = "00112233445566778899aabbccddeeff01020304";
-    private static final String GOSSIP_KEY = "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=";
+    private static final String GOSSIP_KEY = "AQIDBAUGBwgJCgsMDQ4PEBESExQVFhcYGRobHB0eHyA=";
 
     @TempDir
     Path directory;
@@ -50,7 +53,9 @@ class TypedTest {
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
     void theUserInterfaceMatchesTheLists() throws IOException, InterruptedException, ReflectiveOperationException {
-        TypedLists lists = TypedLists.read();
+        List<String> script = Files.readAllLines(Path.of("typed.txt")).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .toList();
         Set<String> today = new TreeSet<>(CommandLines.current());
         today.addAll(NodeFileLines.current(nodeFile));
         today.addAll(AgentLines.current());
@@ -58,12 +63,19 @@ class TypedTest {
         today.addAll(ChartLines.current());
         today.addAll(PodLines.current());
         try (var node = ExampleNode.start(directory)) {
-            today.addAll(ControlLines.current(node, lists.all()));
-            today.addAll(PrintedLines.current(node, lists.all(), directory));
+            today.addAll(ControlLines.current(node, script));
+            today.addAll(PrintedLines.current(node, script, directory));
         }
         today.addAll(GossipLines.current(directory));
+        if (Baseline.TYPED.isMissing()) {
+            UserDocs docs = UserDocs.of(Release.newest());
+            Baseline.TYPED.write(today.stream()
+                    .filter(line -> TypedLists.isDocumented(line, docs))
+                    .toList());
+        }
+        var lists = new TypedLists(Baseline.TYPED.lines(), script);
         assertThat(Accepted.read().without("typed", lists.changes(today)))
-                .as("The program's commands, options, keys and output fields differ from those in typed.txt")
+                .as("Scripts that follow the docs would break. See \"Backward compatibility\" in CONTRIBUTING.md")
                 .isEmpty();
     }
 

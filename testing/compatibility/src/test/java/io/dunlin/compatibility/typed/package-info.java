@@ -1,5 +1,5 @@
 /**
- * Checks the interface that users and scripts depend on. {@code typed.txt} lists it line by line, and
+ * Checks the interface that users and scripts depend on. {@code baseline/typed.txt} lists it line by line, and
  * {@link io.dunlin.compatibility.typed.TypedTest} verifies each line against the real program.
  */
 @NullMarked

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -85,35 +84,6 @@ class RollingUpgradeNamespaceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "0.2.0")
-    @Tag(BuiltRelease.OLDER_TAG)
-    void threeManagersAreUpgradedOneAtATime(BuiltRelease release) throws IOException {
-        startNodes(release);
-        List<ServiceEntry> stored = createSwarm("manager", "--replicas 3", 3);
-
-        upgrade(h3, "TERM");
-        upgrade(h1, "TERM");
-        assertThat(h1.state().level()).as("level while h2 runs 0.2.0").isEqualTo(ClusterState.SECRETS_LEVEL);
-        upgrade(h2, "TERM");
-
-        awaitState(ClusterState::isExtended);
-        finish(stored);
-    }
-
-    static List<String> olderVersionsWithFormatSeven() {
-        return BuiltRelease.olderVersions().stream()
-                .dropWhile(version -> !version.equals("0.3.0"))
-                .toList();
-    }
-
-    @ParameterizedTest
-    @MethodSource("olderVersionsWithFormatSeven")
-    @Tag(BuiltRelease.OLDER_TAG)
-    void aSwarmOfAnOlderReleaseKeepsItsTasksToo(BuiltRelease release) throws IOException {
-        aSwarmInFormatSevenIsUpgradedAndKeepsItsTasks(release);
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = BuiltRelease.NEWEST)
     void aSwarmInFormatSevenIsUpgradedAndKeepsItsTasks(BuiltRelease release) throws IOException {
         startNodes(release);
@@ -125,34 +95,6 @@ class RollingUpgradeNamespaceTest {
         upgrade(h1, "TERM");
         upgrade(h2, "TERM");
 
-        finish(stored);
-        assertThat(keeperProcess()).isEqualTo(keeper);
-    }
-
-    /** h3 is killed instead of shut down, so it runs no web server. The current version must adopt its other task. */
-    @ParameterizedTest
-    @ValueSource(strings = "0.2.0")
-    @Tag(BuiltRelease.OLDER_TAG)
-    void releasedWorkersKeepWorkingAfterTheManagerHasRaisedTheLevel(BuiltRelease release) throws IOException {
-        startNodes(release);
-        List<ServiceEntry> stored = createSwarm("worker", "--mode global --constraint node.hostname!=h3", 2);
-        String keeper = keeperProcess();
-
-        upgrade(h1, "TERM");
-        assertThat(h1.state().level()).as("level while workers run 0.2.0").isEqualTo(ClusterState.SECRETS_LEVEL);
-        h1.overlayNode("network create back");
-        h1.overlayNode(
-                "service create --name both --network back --network shop --publish 8081:80 --replicas 2 --workdir "
-                        + directory + SERVER);
-        awaitState(state -> running(state, "both").size() == 2);
-        assertThat(h1.state().isExtended()).isTrue();
-        assertThat(running(h1.state(), "both")).containsOnly("h1");
-        await(() -> client.answers(h2, 8081));
-        h1.overlayNode("service create --name plain --network shop --mode global -- sleep 2000");
-        awaitState(state -> running(state, "plain").size() == 3);
-
-        upgrade(h3, "KILL");
-        upgrade(h2, "TERM");
         finish(stored);
         assertThat(keeperProcess()).isEqualTo(keeper);
     }
