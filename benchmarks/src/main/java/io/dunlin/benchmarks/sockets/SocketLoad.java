@@ -50,8 +50,11 @@ public final class SocketLoad {
             run(SocketFactory.getDefault(), ServerSocketFactory.getDefault());
             return;
         }
-        var config =
-                NodeConfig.named(args[1]).dataPath(args[2]).underlayMtu(1500).join(args[4]);
+        var config = NodeConfig.named(args[1])
+                .dataPath(args[2])
+                .underlayMtu(1500)
+                .join(args[4])
+                .plaintext();
         try (var node = OverlayNode.start(config)) {
             node.warmUp();
             Endpoint own = node.network(NetworkSpec.named("lab").vni(4096).subnet("10.79.0.0/24"))

@@ -60,7 +60,7 @@ final class NarrowPath implements AutoCloseable {
                 .host("relay", "192.168.39.11/24", "192.168.39.12/24");
         a = start("h1", "192.168.39.1");
         b = start("h2", "192.168.39.2");
-        var spec = NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24");
+        var spec = NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").plaintext();
         OverlayNetwork onA = a.network(spec);
         OverlayNetwork onB = b.network(spec);
         onA.remote(RemoteSpec.named("w2").address(LINUX_RECEIVER).vtep("192.168.39.11"));
