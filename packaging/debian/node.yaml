@@ -8,7 +8,9 @@
 
 #node: host1                          # must be unique in the cluster
 #dataPath: {address: eth0}            # the interface or address at which other nodes reach this host
-#gossip: {join: [192.168.39.2]}       # any other node; use {} on the first node
+#gossip:
+#  join: [192.168.39.2]               # any other node; omit this on the first node
+#  keyFile: /etc/dunlin/cluster.key   # from "overlay-node keys create"; the same file on all nodes
 #networks:
 #  - name: backend
 #    endpoints:

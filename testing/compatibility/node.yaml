@@ -21,6 +21,7 @@ gossip:
   cluster: production
   label: production
   compression: true
+plaintext: false
 relay: {enabled: true, maxPairs: 1024, maxRate: 10Gbit}
 links: {tlsListen: 443, proxy: none}
 keys: {every: 12h, ringFile: /var/lib/dunlin/ring}
@@ -56,6 +57,7 @@ networks:
     vni: 4096
     subnets: [10.0.0.0/24, "fd00:a::/64"]
     encrypted: true
+    plaintext: false
     internal: true
     multicast: true
     gateway: false
@@ -86,4 +88,4 @@ networks:
         allowFrom: [api:8080, label=team=ops, outside]
         allowMode: audit
     remotes:
-      - {name: web.3, addresses: [10.0.0.3], vtep: 192.168.39.3, mac: "02:42:0a:00:00:03"}
+      - {name: web.3, addresses: [10.0.0.3], vtep: 192.168.39.2, mac: "02:42:0a:00:00:03"}

@@ -48,6 +48,9 @@ module io.dunlin.node {
             io.dunlin.swarm;
     exports io.dunlin.node.syntax.files to
             io.dunlin.overlay;
+    exports io.dunlin.node.state.security to
+            io.dunlin.daemon,
+            io.dunlin.overlay;
     exports io.dunlin.node.state.join to
             io.dunlin.overlay;
     exports io.dunlin.node.state.records to

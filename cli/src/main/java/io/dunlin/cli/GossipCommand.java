@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
                     + " Leaves the cluster on SIGTERM or SIGINT (Ctrl-C)."
         },
         footer = {
-            "  overlay-node gossip --name n1 --bind 192.168.39.1",
+            "  overlay-node gossip --name n1 --bind 192.168.39.1 --key-file cluster.keys",
             "  overlay-node gossip --name n2 --bind 192.168.39.2 --join 192.168.39.1 --key-file cluster.keys",
             "  overlay-node gossip --name n3 --bind 127.0.0.1:0 --join 127.0.0.1:7946 --profile local --meta web | jq .",
             "",

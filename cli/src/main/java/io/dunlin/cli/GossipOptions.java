@@ -21,6 +21,11 @@ final class GossipOptions {
     private @Nullable Path keyFile;
 
     @Option(
+            names = "--plaintext",
+            description = "Allow clear text: gossip without a key, which anyone can join, and plaintext networks.")
+    private boolean isPlaintext;
+
+    @Option(
             names = "--profile",
             paramLabel = "lan|wan|local",
             description =
@@ -41,6 +46,10 @@ final class GossipOptions {
         LOCAL
     }
 
+    boolean isPlaintext() {
+        return isPlaintext;
+    }
+
     boolean isPresent() {
         return keyFile != null || profile != null || label != null;
     }
@@ -52,7 +61,8 @@ final class GossipOptions {
      * @throws io.dunlin.overlay.input.BadInput if the key file is unreadable or invalid
      */
     GossipConfig applyTo(GossipConfig config, Consumer<String> warnings) {
-        GossipConfig configured = config.label(label == null ? "" : label)
+        GossipConfig configured = (isPlaintext ? config.plaintext() : config)
+                .label(label == null ? "" : label)
                 .profile(
                         switch (profile) {
                             case WAN -> Profile.wan();

@@ -7,6 +7,7 @@ import io.dunlin.daemon.config.ListenerCheck;
 import io.dunlin.daemon.config.NamesReader;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.config.PlanCheck;
 import io.dunlin.daemon.config.StatePaths;
 import io.dunlin.daemon.config.UnsatisfiableSettings;
 import io.dunlin.daemon.engine.EngineApiSocket;
@@ -272,7 +273,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
      * namespaces need not exist yet.
      */
     private String check() {
-        Optional<NodePlan> plan = file(_ -> {}).map(_ -> plan(_ -> PLACEHOLDER_ADDRESS));
+        Optional<NodePlan> plan = file(_ -> {}).map(_ -> plan(RunCommand::placeholder));
         checkOptions(plan);
         Path control = control(plan);
         plan.ifPresent(each -> {
@@ -280,10 +281,16 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
             UnsatisfiableSettings.ofFile(each).stream().findFirst().ifPresent(line -> {
                 throw new BadInput(line);
             });
+            PlanCheck.checkKeys(each);
             each.warnings().forEach(this::printNotice);
         });
         return plan.map(each -> "the configuration of node " + each.node().name() + " is valid")
                 .orElse("the file has only comments, so the node waits for a swarm");
+    }
+
+    /** Stands in for an interface's address. Only loopback matters to the checks, because it needs no key. */
+    private static IpAddress placeholder(String device) {
+        return device.equals("lo") ? IpAddress.parse("127.0.0.1") : PLACEHOLDER_ADDRESS;
     }
 
     /**

@@ -73,6 +73,8 @@ class RunCheckTest {
             networks: [{name: b, subnets: [169.254.0.0/24], endpoints: [{name: e}]}]          | overlaps link-local
             networks: [{name: b, subnets: [10.0.0.0/30], services: [{name: s}, {name: t}]}]   | needs 2 addresses
             dataPath: {ADDRESS, port: 5000}; networks: [{NET, services: [{name: s, publish: ["5000:53/udp"]}]}] | data-path port
+            gossip: {}                                                                        | overlay-node keys create cluster.key
+            networks: [{NET, encrypted: false}]                                               | plaintext: true
             gossip: {advertise: 0.0.0.0}                                                      | advertise a unicast address
             gossip: {join: ["192.0.2.2:0"]}                                                   | cannot join
             gossip: {join: ["fd00::2:7946"]}                                                  | write [fd00::2]:7946
@@ -108,7 +110,7 @@ class RunCheckTest {
     void acceptsWhatOnlyResemblesAMistake() throws IOException {
         assertThat(
                         check(
-                                "metrics: \"127.0.0.1:9000\"; ui: \"127.0.0.2:9000\"; gossip: {join: [\"[fd00::2:7946]\"]}; "
+                                "metrics: \"127.0.0.1:9000\"; ui: \"127.0.0.2:9000\"; gossip: {join: [\"[fd00::2:7946]\"]}; plaintext: true; "
                                         + "networks: [{name: b, subnets: [169.254.0.0/24], endpoints: [{name: e, addresses: [169.254.0.2]}]}]"))
                 .as(err::toString)
                 .isZero();

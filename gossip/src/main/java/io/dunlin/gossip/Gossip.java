@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An embeddable member of a gossip cluster:
  * <pre>{@code
- * try (var gossip = Gossip.start(GossipConfig.named("node-01").listen("192.168.39.1").join("192.168.39.2"))) {
+ * var config = GossipConfig.named("node-01").listen("192.168.39.1").encrypted(KeyRing.of(key));
+ * try (var gossip = Gossip.start(config.join("192.168.39.2"))) {
  *     gossip.liveMembers().forEach(member -> System.out.println(member.name() + " at " + member.address()));
  *     gossip.broadcast(Bytes.utf8("hello"));
  *     gossip.leave(Duration.ofSeconds(5)).join();
@@ -85,7 +86,8 @@ public final class Gossip implements AutoCloseable {
      * Starts a member on its own thread. The member is listening when this method returns, and joins its seeds in the
      * background.
      *
-     * @throws IllegalArgumentException if the configuration has no address at which other members can reach this one
+     * @throws IllegalArgumentException if the configuration has no address at which other members can reach this one,
+     *     or has no key and is neither on loopback nor {@linkplain GossipConfig#plaintext plaintext}
      * @throws java.net.BindException if the port is in use, for UDP or for TCP
      * @throws IOException if the listen address does not belong to this host, or cannot be bound for another reason
      */

@@ -1,7 +1,6 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.links.Links;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.routing.NonBlocking;
 import io.dunlin.gossip.routing.ProtocolHooks;
 import io.dunlin.gossip.routing.Router;
@@ -13,15 +12,12 @@ import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.transport.MemoryNetwork;
 import io.dunlin.gossip.transport.Transport;
-import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.PacketCodec;
 import io.dunlin.gossip.wire.StreamCodec;
 import io.dunlin.gossip.wire.TurningKeys;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -57,11 +53,11 @@ record GossipAssembly(
                             + "): set a specific listen address, or an advertise address that other members can reach");
         }
         InetSocketAddress advertise = advertised == null ? null : resolve("advertised", advertised);
-        if (config.keyRing() != null && config.keyRing().keys().stream().anyMatch(GossipAssembly::isZero)) {
-            PrintableLog.of(GossipAssembly.class)
-                    .warn(
-                            "gossip {}: the key is all zeros, so anyone can read the traffic and join: use a random key",
-                            config.name());
+        if (config.keyRing() == null && !config.isPlaintext() && network == null && !config.isOnLoopback()) {
+            throw new IllegalArgumentException("member \"" + config.name()
+                    + "\" has no key, so anyone who reaches it could join: run \"overlay-node keys create cluster.key\","
+                    + " and give every member that key (--key-file, or GossipConfig.encrypted), or set plaintext"
+                    + " (upgrade step \"Add a key\")");
         }
         Clock clock = thread.clock();
         var counters = new TransportCounters();
@@ -102,16 +98,6 @@ record GossipAssembly(
                 dispatcher,
                 router == null ? ProtocolHooks.NONE : router);
         return new GossipAssembly(protocol, counters, messages, tables, keys, router);
-    }
-
-    private static boolean isZero(KeyRing.Key key) {
-        byte[] bytes = key.getEncoded();
-        if (bytes == null) {
-            return false;
-        }
-        boolean isZero = MessageDigest.isEqual(bytes, new byte[bytes.length]);
-        Arrays.fill(bytes, (byte) 0);
-        return isZero;
     }
 
     private static InetSocketAddress resolve(String what, HostPort where) throws IOException {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of a gossip member, including its identity and seeds. Immutable; each setter returns a modified
  * copy:
- * <pre>{@code GossipConfig.named("node-01").listen("192.168.39.1").join("192.168.39.2", "seed.example:7946")}</pre>
+ * <pre>{@code GossipConfig.named("node-01").listen("192.168.39.1").encrypted(keys).join("seed.example:7946")}</pre>
  *
  * <p>An address is {@code HOST:PORT}, or {@code HOST} for port {@value #DEFAULT_PORT}. IPv6 addresses are written as
  * {@code [fd00::1]:7946}.
@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param label the cluster's name, up to {@value #MAX_LABEL} bytes, or empty for none. Packets with a different label
  *     are rejected. The label is not secret. memberlist supports labels since version 0.3
  * @param keyRing the encryption keys to use whenever no rotating key applies ({@link Gossip#rotateKeys}). The
- *     caller still owns the ring and may modify it while in use. If null, traffic is sent in plaintext and encrypted
- *     traffic is rejected
+ *     caller still owns the ring and may modify it while in use. If null, the member starts only on loopback or
+ *     with {@link #plaintext()}, and rejects encrypted traffic
  * @param compression whether to compress messages when that makes them shorter. This halves the traffic in large
  *     clusters and costs a few microseconds per message. Compressed messages from other members are always accepted
  * @param meta the metadata announced to all other members, up to {@value Message#MAX_META} bytes. With a key ring the
@@ -134,11 +134,23 @@ public record GossipConfig(
         }
     }
 
+    /**
+     * Returns whether the member listens and advertises on loopback, and has no other address among its seeds. Such a
+     * member needs no key. Blocks while the names of its own addresses are resolved; those of seeds are not.
+     *
+     * @since 0.8.0
+     */
+    public boolean isOnLoopback() {
+        return listen.isLoopback()
+                && (advertise == null || advertise.isLoopback())
+                && seeds.stream().allMatch(seed -> seed.address().isUnresolved() || seed.isLoopback());
+    }
+
     private static boolean isPrintable(int c) {
         return !Character.isISOControl(c) && !Character.isWhitespace(c) && !Character.isSpaceChar(c);
     }
 
-    /** Returns the default configuration for a member with the given name: LAN profile, no seeds and no encryption. */
+    /** Returns the default configuration for a member with the given name: LAN profile, no seeds and no key yet. */
     public static GossipConfig named(String name) {
         return new GossipConfig(
                 name,

@@ -312,8 +312,25 @@ class GossipTest {
     }
 
     @Test
+    void aMemberWithoutAKeyStartsOnlyOnLoopback() throws IOException {
+        var local = GossipConfig.named("a").listen("localhost:0");
+        Gossip.start(local).close();
+
+        for (var exposed : List.of(
+                local.listen("0.0.0.0:0").advertise("127.0.0.1"),
+                local.advertise("192.0.2.1"),
+                local.join("192.0.2.1"))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> Gossip.start(exposed))
+                    .withMessageContaining("overlay-node keys create cluster.key")
+                    .withMessageEndingWith("plaintext (upgrade step \"Add a key\")");
+        }
+    }
+
+    @Test
     void advertisedAddressMayDifferFromListenAddress() throws Exception {
-        var a = JavaMember.start("a", config -> config.listen("0.0.0.0:0").advertise("127.0.0.1"));
+        var a = JavaMember.start(
+                "a", config -> config.listen("0.0.0.0:0").advertise("127.0.0.1").plaintext());
         open.push(a);
         var b = member("b", a.address());
 

@@ -49,7 +49,9 @@ public record NetworkSpec(
         /** Encrypted on every node. */
         REQUIRED,
         /** Plain VXLAN. */
-        PLAINTEXT
+        PLAINTEXT,
+        /** What a node on loopback that has no keys makes of {@link #DEFAULT}: plain VXLAN that never leaves the host. */
+        LOOPBACK
     }
 
     /**
@@ -91,9 +93,9 @@ public record NetworkSpec(
         this(name, vni, subnets, isEncrypted ? Encryption.REQUIRED : Encryption.PLAINTEXT, isInternal, mtu);
     }
 
-    /** Returns a specification for an unencrypted network whose VNI, subnets and MTU are chosen automatically. */
+    /** Returns a specification for an encrypted network whose VNI, subnets and MTU are chosen automatically. */
     public static NetworkSpec named(String name) {
-        return new NetworkSpec(name, null, List.of(), false, false, 0);
+        return new NetworkSpec(name, null, List.of(), Encryption.DEFAULT, false, 0);
     }
 
     /** Sets the VXLAN network identifier. */
@@ -109,9 +111,9 @@ public record NetworkSpec(
     }
 
     /**
-     * Encrypts all traffic of the network on the underlay. Every node needs the cluster's
-     * {@linkplain NodeConfig#keyFile key}, unless it belongs to a swarm or has {@linkplain OverlayNode#associate static
-     * security associations}. A node without any drops the traffic, and {@linkplain OverlayNode#health reports} that.
+     * Encrypts the network even on a {@linkplain NodeConfig#plaintext plaintext} node, or on loopback. Elsewhere, that is
+     * the default. To reach others, a node needs the cluster's {@linkplain NodeConfig#keyFile key}, unless it belongs to a
+     * swarm or has {@linkplain OverlayNode#associate static security associations}.
      */
     public NetworkSpec encrypted() {
         return new NetworkSpec(name, vni, subnets, Encryption.REQUIRED, isInternal, mtu);
@@ -138,7 +140,7 @@ public record NetworkSpec(
      * @since 0.8.0
      */
     public boolean isPlaintext() {
-        return encryption == Encryption.PLAINTEXT;
+        return encryption == Encryption.PLAINTEXT || encryption == Encryption.LOOPBACK;
     }
 
     /** Makes the network internal: DNS queries for external names are not forwarded upstream. */

@@ -155,6 +155,9 @@ public record NodeConfig(
             throw new IllegalArgumentException(
                     "node \"" + name + "\" has the gossip name \"" + gossip.name() + "\": the two names must be equal");
         }
+        if (gossip != null && isPlaintext) {
+            gossip = gossip.plaintext();
+        }
     }
 
     /** Returns the default configuration, which has no data-path address and no gossip. */
@@ -214,7 +217,7 @@ public record NodeConfig(
     /**
      * Enables gossip and joins the cluster through any of the given members, each written as {@code HOST} or
      * {@code HOST:PORT}. Other nodes reach this node at its data-path address. With no members, the node waits for
-     * others to join it. Use {@link #gossip(GossipConfig)} for more settings.
+     * others to join it. Except on loopback, the node also needs a {@linkplain #keyFile key}. Use {@link #gossip(GossipConfig)} for more settings.
      */
     public NodeConfig join(String... members) {
         return with(builder -> builder.gossip = gossipOrDefault().join(members));
@@ -222,14 +225,15 @@ public record NodeConfig(
 
     /**
      * Enables gossip, and encrypts it with the cluster's key. Only nodes with that key can join, and the keys of
-     * {@linkplain NetworkSpec#encrypted encrypted networks} are derived from it. This replaces any key set before.
+     * its networks are derived from it. This replaces any key set before.
      *
      * <p>The file is read once, by this call. It has the format that {@code overlay-node keys create} writes: one
      * base64-encoded key of 16, 24 or 32 bytes per line, with the primary key first. It must be private, unless another
      * user owns it or it is mounted read-only, as a platform's secrets are. To change the keys of a running node, use
      * the {@linkplain GossipConfig#keyRing() key ring} of {@link #gossip()}.
      *
-     * @throws IllegalArgumentException if the file cannot be read, is malformed or is accessible to other users
+     * @throws IllegalArgumentException if the file cannot be read, is malformed, has a key of zeros or is accessible
+     *     to other users
      * @since 0.7.0
      */
     public NodeConfig keyFile(Path file) {

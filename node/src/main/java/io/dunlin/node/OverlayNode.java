@@ -1,6 +1,5 @@
 package io.dunlin.node;
 
-import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.rotation.KeyProtection;
@@ -8,7 +7,6 @@ import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.assembly.NodeAssembly;
 import io.dunlin.node.background.Limits;
 import io.dunlin.node.background.NodeClosing;
-import io.dunlin.node.diagnosis.KeyProblems;
 import io.dunlin.node.diagnosis.explain.Explainer;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.network.AttachedNetwork;
@@ -32,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * An embeddable overlay network node.
  * <pre>{@code
  * try (var node = OverlayNode.start(NodeConfig.named("node-01").dataPath("192.168.39.1"))) {
- *     var net = node.network(NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24"));
+ *     var net = node.network(NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").plaintext());
  *     net.remote(RemoteSpec.named("web.2").address("10.0.0.3").vtep("192.168.39.2"));
  *     net.attach(EndpointSpec.named("web.1").address("10.0.0.2").namespace("/run/netns/web1"));
  * }
@@ -49,13 +47,11 @@ public final class OverlayNode implements AutoCloseable {
     private final NodeHealth report = new NodeHealth();
     private volatile boolean isClosed;
 
-    /** Whether the program manages associations itself, even if it has no peer at the moment. */
-    private volatile boolean hasStaticAssociations;
-
     /**
      * Starts a node.
      *
-     * @throws IllegalArgumentException if the configuration has no data-path address
+     * @throws IllegalArgumentException if the configuration has no data-path address, or has gossip without a key and
+     *     is neither on loopback nor {@linkplain NodeConfig#plaintext plaintext}
      * @throws IOException if the address does not belong to this host, the port is in use, another system call fails, or
      *     the thread is interrupted. A failed start leaves nothing running
      */
@@ -123,9 +119,6 @@ public final class OverlayNode implements AutoCloseable {
                 report::problems);
         this.flows = new NodeFlows(node.flows, node.dataPaths);
         node.problemSources.forEach(report::include);
-        GossipConfig gossip = config.gossip();
-        report.include(
-                new KeyProblems(gossip == null ? null : gossip.keyRing(), node.networks, () -> hasStaticAssociations));
         ServiceWatches watches;
         synchronized (node.lock) {
             watches = node.services.watches();
@@ -226,7 +219,7 @@ public final class OverlayNode implements AutoCloseable {
      * VNI or subnet that is not specified is allocated from the pools, which may block for a few seconds.
      *
      * @throws IllegalArgumentException if the MTU is too large for the underlay, or the network is encrypted and the
-     *     configured engine is not available on this machine
+     *     node gossips without a key or lacks the configured engine
      * @throws RefusedException if the name or VNI is in use, the existing network differs from the specification, the
      *     pools are exhausted, no manager answers, the thread is interrupted, or the node is closed
      * @throws IllegalStateException if the node belongs to a swarm that has no such network
@@ -273,8 +266,9 @@ public final class OverlayNode implements AutoCloseable {
      * Sets the static security associations (SAs) for encrypted networks. They supplement the SAs that are derived from
      * the cluster's keys, and take precedence for the same VTEP. When this method returns, all workers use the new SAs
      * and no longer hold the previous keys, so the caller may wipe those keys. If there is no SA, all traffic on an
-     * encrypted network is dropped. On a node without a cluster key, {@link #health} reports that until the first
-     * call of this method.
+     * encrypted network is dropped. A remote needs its SA first, unless the network is explicitly
+     * {@linkplain NetworkSpec#encrypted encrypted}. A node that gossips without a key needs this call before it attaches to
+     * such a network.
      *
      * @throws IllegalArgumentException if the configured engine is not available on this machine
      * @throws RefusedException if the node is closed
@@ -282,7 +276,6 @@ public final class OverlayNode implements AutoCloseable {
     public void associate(SecurityAssociations associations) throws IOException {
         Objects.requireNonNull(associations, "associations");
         node.encryption.setStatic(associations);
-        hasStaticAssociations = true;
     }
 
     /**

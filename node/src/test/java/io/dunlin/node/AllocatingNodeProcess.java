@@ -32,6 +32,7 @@ final class AllocatingNodeProcess {
      */
     public static void main(String[] arguments) throws IOException {
         var node = OverlayNode.start(NodeConfig.named(arguments[0])
+                .plaintext()
                 .dataPath(arguments[1])
                 .pools(PoolsConfig.DEFAULT
                         .ranges(IpamConfig.defaults().pool("fd00::/48", 64))

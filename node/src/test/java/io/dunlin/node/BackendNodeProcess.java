@@ -20,6 +20,7 @@ final class BackendNodeProcess {
      */
     public static void main(String[] arguments) throws IOException {
         var node = OverlayNode.start(NodeConfig.named(arguments[0])
+                .plaintext()
                 .dataPath(arguments[1])
                 .gossip(GossipConfig.named(arguments[0])
                         .listen(arguments[1])

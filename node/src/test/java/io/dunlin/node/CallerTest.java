@@ -206,7 +206,7 @@ class CallerTest {
 
     @Test
     void aStaticEndpointIsIdentifiedOnlyInItsNetworkAndAClosedNetworkKnowsNobody() throws IOException {
-        var plain = NetworkSpec.named("plain").vni(4097).subnet("10.0.1.0/24");
+        var plain = NetworkSpec.named("plain").vni(4097).subnet("10.0.1.0/24").plaintext();
         var printer = RemoteSpec.named("printer").address("10.0.1.9").vtep(PREFIX + 9);
         InetAddress address = IpAddress.parse("10.0.1.9").toInetAddress();
         OverlayNetwork first = one.network(plain);

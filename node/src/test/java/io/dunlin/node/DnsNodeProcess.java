@@ -30,6 +30,7 @@ final class DnsNodeProcess {
         String name = "n" + arguments[0];
         String host = String.valueOf(Integer.parseInt(arguments[0]) + 1);
         NodeConfig config = NodeConfig.named(name)
+                .plaintext()
                 .dataPath(arguments[1])
                 .gossip(GossipConfig.named(name)
                         .listen(arguments[1])

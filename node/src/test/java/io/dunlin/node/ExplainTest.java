@@ -511,7 +511,10 @@ class ExplainTest {
             OverlayNode node = nodes.own(
                     loopback.start(config, started.isEmpty() ? options : options.advertise(nodes.address(19))));
             started.add(node);
-            endpoints.add(node.network(NetworkSpec.named("plain").vni(46).subnet("10.46.0.0/24"))
+            endpoints.add(node.network(NetworkSpec.named("plain")
+                            .vni(46)
+                            .subnet("10.46.0.0/24")
+                            .plaintext())
                     .attach(EndpointSpec.named(name).sockets()));
             nodes.listen(endpoints.getLast(), 80);
         }

@@ -54,7 +54,7 @@ class ExternalDatagramsTest {
     private static NetworkSpec network(boolean isEncrypted) {
         NetworkSpec network =
                 NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").subnet("fd00::/64");
-        return isEncrypted ? network.encrypted() : network;
+        return isEncrypted ? network : network.plaintext();
     }
 
     private static UdpFlow open(Endpoint ingress, String client, String vip) {

@@ -31,7 +31,7 @@ class FirstConnectionTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theSynIsDeliveredWhenItsSourceIsAnnounced(boolean isEncrypted) throws Exception {
-        NetworkSpec spec = isEncrypted ? PLAIN.encrypted() : PLAIN;
+        NetworkSpec spec = isEncrypted ? PLAIN.encrypted() : PLAIN.plaintext();
         try (var a = start("a", "127.0.61.1");
                 var b = start("b", "127.0.61.2")) {
             Endpoint server = attach(a.network(spec), "server", "10.0.0.2");

@@ -61,8 +61,11 @@ final class Hosts implements AutoCloseable {
         return start(host, config, NodeOptions.DEFAULT);
     }
 
+    /** Starts a node. One without a key is plaintext, so only the networks that ask for it are encrypted. */
     OverlayNode start(String host, NodeConfig config, NodeOptions options) throws IOException {
-        OverlayNode node = NetworkNamespace.of(lab.path(host)).call(() -> OverlayNode.start(config, options));
+        NodeConfig complete =
+                config.gossip() == null || config.gossip().keyRing() == null ? config.plaintext() : config;
+        OverlayNode node = NetworkNamespace.of(lab.path(host)).call(() -> OverlayNode.start(complete, options));
         nodes.add(node);
         return node;
     }

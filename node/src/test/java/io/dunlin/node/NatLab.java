@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
 final class NatLab implements AutoCloseable {
     static final String SEED = "192.168.39.1";
     static final NodeOptions OPTIONS = NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy());
-    static final NetworkSpec PLAIN = NetworkSpec.named("plain").vni(1).subnet("10.0.1.0/24");
+    static final NetworkSpec PLAIN =
+            NetworkSpec.named("plain").vni(1).subnet("10.0.1.0/24").plaintext();
     static final NetworkSpec ENCRYPTED =
             NetworkSpec.named("encrypted").vni(2).subnet("10.0.2.0/24").encrypted();
 

@@ -97,7 +97,7 @@ class NetworkPoliciesTest {
     /** The backend is attached before its node has heard from any other, while a client keeps sending to its address. */
     @Test
     void aBackendOnANewNodeIsGuardedFromItsFirstPacket() throws Exception {
-        OverlayNetwork one = nodes.start(1).network(NETWORK);
+        OverlayNetwork one = nodes.start(1).network(NETWORK.plaintext());
         Endpoint stranger = one.attach(endpoint("stranger", 3).inMemory());
         one.remote(RemoteSpec.named("db.static").address(IPV4 + 2).vtep(nodes.address(2)));
         one.policies().set("db", API);
@@ -105,7 +105,7 @@ class NetworkPoliciesTest {
                 .carrying(Transport.udp(4000, 5432, payload(1)))
                 .bytes();
 
-        OverlayNetwork two = nodes.start(2).network(NETWORK);
+        OverlayNetwork two = nodes.start(2).network(NETWORK.plaintext());
         Endpoint db = two.attach(endpoint("db.1", 2).service("db").inMemory());
         while (two.policies().denied("db") == 0) {
             var _ = stranger.packets().write(ByteBuffer.wrap(packet));

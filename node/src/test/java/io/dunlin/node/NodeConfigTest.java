@@ -37,7 +37,8 @@ class NodeConfigTest {
             Map.entry("keys", config -> config.keys(KeysConfig.DEFAULT.every(Duration.ofHours(1)))),
             Map.entry("pools", config -> config.pools(PoolsConfig.DEFAULT.patience(Duration.ofSeconds(7)))),
             Map.entry("names", config -> config.names(NamesConfig.DEFAULT.ttlSeconds(7))),
-            Map.entry("maxFlows", config -> config.maxFlows(2_000_000)));
+            Map.entry("maxFlows", config -> config.maxFlows(2_000_000)),
+            Map.entry("isPlaintext", NodeConfig::plaintext));
 
     /** The setters copy each component explicitly, so swapping two of the same type would still compile. */
     @Test

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.NodeConfig.SocketKind;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -101,40 +100,6 @@ class NodeMisuseTest {
             node.health().include(() -> null);
 
             assertThat(node.health().problems()).extracting(Problem::subject).containsExactly("health report");
-        }
-    }
-
-    @Test
-    void anEncryptedNetworkWithoutAKeyIsAProblemUntilTheProgramSetsAssociations() throws IOException {
-        try (var node = OverlayNode.start(alone("keyless").gossip(loopback.gossip("keyless")))) {
-            var _ = node.network(NetworkSpec.named("plain"));
-            assertThat(node.health().problems()).isEmpty();
-
-            var _ = node.network(NetworkSpec.named("shop").encrypted());
-            assertThat(node.health().problems()).singleElement().satisfies(problem -> {
-                assertThat(problem.kind()).isEqualTo(Problem.SECURITY);
-                assertThat(problem.subject()).isEqualTo("network shop");
-                assertThat(problem.detail()).contains("has no key", "NodeConfig.keyFile");
-            });
-
-            node.associate(SecurityAssociations.NONE);
-            assertThat(node.health().problems()).isEmpty();
-        }
-    }
-
-    @Test
-    void aKeyOfZerosIsAProblemUntilItHasLeftTheRing() throws IOException {
-        try (var ring = KeyRing.of(KEY, new byte[32]);
-                var node = OverlayNode.start(keyed("zeros", ring))) {
-            assertThat(node.health().problems())
-                    .extracting(Problem::kind, Problem::subject)
-                    .containsExactly(tuple(Problem.SECURITY, "cluster key"));
-
-            var _ = ring.remove(new byte[32]);
-            var _ = node.network(SHOP.encrypted());
-            await(
-                    () -> node.health().problems().toString(),
-                    () -> node.health().problems().isEmpty());
         }
     }
 

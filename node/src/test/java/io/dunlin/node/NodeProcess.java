@@ -15,7 +15,7 @@ final class NodeProcess {
      * @param arguments data-path address, endpoint's namespace, its address, remote's address, remote's VTEP
      */
     public static void main(String[] arguments) throws IOException {
-        var node = OverlayNode.start(NodeConfig.named("killed").dataPath(arguments[0]));
+        var node = OverlayNode.start(NodeConfig.named("killed").plaintext().dataPath(arguments[0]));
         var network = node.network(
                 NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").subnet("fd00::/64"));
         network.remote(RemoteSpec.named("remote").address(arguments[3]).vtep(arguments[4]));

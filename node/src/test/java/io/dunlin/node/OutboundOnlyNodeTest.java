@@ -154,7 +154,10 @@ class OutboundOnlyNodeTest {
 
     /** Attaches an endpoint whose address the network's owner allocates. */
     private static Endpoint attach(OverlayNode node) throws IOException {
-        return node.network(NetworkSpec.named("plain").vni(46).subnet("10.46.0.0/24"))
+        return node.network(NetworkSpec.named("plain")
+                        .vni(46)
+                        .subnet("10.46.0.0/24")
+                        .plaintext())
                 .attach(EndpointSpec.named(node.name()).inMemory());
     }
 

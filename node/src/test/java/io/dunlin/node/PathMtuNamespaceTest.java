@@ -117,7 +117,7 @@ class PathMtuNamespaceTest {
         OverlayNode a = start("h1", "a", addressOfA, isEncrypted);
         OverlayNode b = start("far", "b", addressOfB, isEncrypted);
         var network = NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24");
-        network = isEncrypted ? network.encrypted() : network;
+        network = isEncrypted ? network : network.plaintext();
         hosts.attach(a.network(network), "w1", "10.0.0.2");
         hosts.attach(b.network(network), "w2", "10.0.0.3");
         Await.await(() -> hosts.reaches("w1", "10.0.0.3"));

@@ -28,7 +28,7 @@ class ReusedAddressTest {
     @ValueSource(booleans = {false, true})
     void theNextHolderOfAnAddressIsNotAdmittedAsThePreviousOne(boolean isEncrypted) throws Exception {
         NetworkSpec plain = NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24");
-        NetworkSpec spec = isEncrypted ? plain.encrypted() : plain;
+        NetworkSpec spec = isEncrypted ? plain : plain.plaintext();
         try (OverlayNode one = start("one", 1);
                 OverlayNode two = start("two", 2)) {
             OverlayNetwork here = one.network(spec);

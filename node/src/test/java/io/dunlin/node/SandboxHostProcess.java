@@ -39,6 +39,7 @@ final class SandboxHostProcess {
      */
     public static void main(String[] arguments) throws IOException {
         NodeConfig config = NodeConfig.named(arguments[0])
+                .plaintext()
                 .dataPath(arguments[1])
                 .pools(PoolsConfig.DEFAULT
                         .ranges(IpamConfig.defaults().quarantine(QUARANTINE))

@@ -105,7 +105,7 @@ class ServicesNamespaceTest {
                     : seed;
             var spec =
                     NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").subnet("fd00::/64");
-            networks[i] = node.network(isEncrypted ? spec.encrypted() : spec);
+            networks[i] = node.network(isEncrypted ? spec : spec.plaintext());
             lab.namespace("b" + number);
             networks[i].attach(EndpointSpec.named("b" + number)
                     .service("web")

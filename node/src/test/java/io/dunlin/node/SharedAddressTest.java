@@ -88,7 +88,7 @@ class SharedAddressTest {
     /** Attaches the node to the network, with an in-memory endpoint that has the given host number. */
     private Endpoint attach(OverlayNode node, int host) throws IOException {
         NetworkSpec spec = NetworkSpec.named("net").vni(4545).subnet("10.45.0.0/24");
-        return node.network(isEncrypted ? spec.encrypted() : spec)
+        return node.network(isEncrypted ? spec : spec.plaintext())
                 .attach(EndpointSpec.named(node.name())
                         .address("10.45.0." + host)
                         .inMemory());
@@ -330,7 +330,8 @@ class SharedAddressTest {
 
     @Test
     void aGossipAddressThatIsNotLocalIsNotSearchedForFreePorts() {
-        NodeConfig config = config("a", SHARED).gossip(GossipConfig.named("a").listen("203.0.113.7"));
+        NodeConfig config = config("a", SHARED)
+                .gossip(GossipConfig.named("a").listen("203.0.113.7").plaintext());
 
         assertThatThrownBy(() -> start(config))
                 .hasMessageContaining("203.0.113.7:7946")

@@ -30,10 +30,10 @@ final class SocketsLab implements AutoCloseable {
                     NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").subnet("fd00::/64");
             OverlayNode one = start("h1", 1);
             OverlayNode two = start("h2", 2);
-            OverlayNetwork there = two.network(isEncrypted ? spec.encrypted() : spec);
+            OverlayNetwork there = two.network(isEncrypted ? spec : spec.plaintext());
             workloadNetwork = there;
             workload = hosts.attach(there, "w2", "10.0.0.3", "fd00::3");
-            app = one.network(isEncrypted ? spec.encrypted() : spec)
+            app = one.network(isEncrypted ? spec : spec.plaintext())
                     .attach(EndpointSpec.named("app")
                             .address("10.0.0.2")
                             .address("fd00::2")

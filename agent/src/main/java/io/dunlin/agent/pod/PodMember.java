@@ -134,7 +134,6 @@ public final class PodMember implements Closeable {
         var followed = new FollowedKeys(candidate.keyFile(), keys, System::nanoTime, Console::notice);
         resources.add(followed);
         followed.start(node.node());
-        node.checkKeys(keys);
         include(supervisor);
 
         // The rules run on the data path, which must not wait for standard error.

@@ -24,6 +24,7 @@ final class NodeFileText {
                   - name: %s
                     vni: %d
                     subnets: [%s, "%s"]
+                    plaintext: true
                     endpoints:
                       - {name: %s, addresses: [%s, "%s"], namespace: %s, device: open0}
                     remotes:

@@ -212,7 +212,7 @@ class GossipAgentTest {
     void anAddressThatCannotBeListenedOnIsBadInput() {
         var nowhere = new PrintWriter(Writer.nullWriter());
 
-        assertThatThrownBy(() -> GossipAgent.start(CONFIG.listen("203.0.113.1"), nowhere))
+        assertThatThrownBy(() -> GossipAgent.start(CONFIG.listen("203.0.113.1").plaintext(), nowhere))
                 .isInstanceOf(BadInput.class)
                 .hasMessageContaining("203.0.113.1:7946");
     }

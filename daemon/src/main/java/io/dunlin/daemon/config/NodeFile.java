@@ -154,6 +154,7 @@ public final class NodeFile {
                 "node",
                 "dataPath",
                 "gossip",
+                "plaintext",
                 "relay",
                 "links",
                 "keys",
@@ -208,11 +209,24 @@ public final class NodeFile {
         var keys = keys(top, gossip, files);
         var pools = PoolsReader.read(top, files);
         var names = NamesReader.read(top);
+        boolean isPlaintext = top.flag("plaintext", false);
         var node = BadInput.validated(
                 path.location(),
                 () -> new NodeConfig(
-                        name, address, port, mtu, socket, workers, offloads, aead, gossip, keys, pools, names, maxFlows,
-                        false));
+                        name,
+                        address,
+                        port,
+                        mtu,
+                        socket,
+                        workers,
+                        offloads,
+                        aead,
+                        gossip,
+                        keys,
+                        pools,
+                        names,
+                        maxFlows,
+                        isPlaintext));
         var _ = BadInput.validated(path.location(), () -> Optional.ofNullable(options.reachedAt(node)));
         var networks = top
                 .mappings(
@@ -222,6 +236,7 @@ public final class NodeFile {
                         "vni",
                         "subnets",
                         "encrypted",
+                        "plaintext",
                         "internal",
                         "multicast",
                         "gateway",
@@ -332,10 +347,10 @@ public final class NodeFile {
         @Nullable Vni vni = from.has("vni") ? new Vni(from.integer("vni", NetworkSpec.FIRST_VNI, 0, Vni::new)) : null;
         int mtu = from.integer("mtu", 1450, 0, NetworkSpec.named(name)::mtu);
         List<Cidr> subnets = from.list("subnets", "10.0.0.0/24", Cidr::parse);
-        boolean isEncrypted = from.flag("encrypted", false);
+        var encryption = encryption(from);
         boolean isInternal = from.flag("internal", false);
         var spec = BadInput.validated(
-                from.location(), () -> new NetworkSpec(name, vni, subnets, isEncrypted, isInternal, mtu));
+                from.location(), () -> new NetworkSpec(name, vni, subnets, encryption, isInternal, mtu));
         boolean hasMulticast = from.flag("multicast", false);
         boolean hasGateway = from.flag("gateway", false);
         var endpoints = from
@@ -375,6 +390,23 @@ public final class NodeFile {
                 remotes,
                 ServicesReader.read(from),
                 ServicesReader.published(from));
+    }
+
+    private static NetworkSpec.Encryption encryption(MappingReader from) {
+        if (!from.flag("encrypted", true)) {
+            throw new BadInput(
+                    from.location() + "\"encrypted: false\" is not accepted: remove it, or write \"plaintext: true\""
+                            + " if the network must send clear text (upgrade step \"Mark plaintext networks\")");
+        }
+        if (!from.flag("plaintext", false)) {
+            boolean isExplicit = from.has("encrypted") || from.has("plaintext");
+            return isExplicit ? NetworkSpec.Encryption.REQUIRED : NetworkSpec.Encryption.DEFAULT;
+        }
+        if (from.has("encrypted")) {
+            throw new BadInput(
+                    from.location() + "\"encrypted\" and \"plaintext\" are mutually exclusive: remove one of them");
+        }
+        return NetworkSpec.Encryption.PLAINTEXT;
     }
 
     private DesiredNetwork.Endpoint endpoint(MappingReader from) {

@@ -1,10 +1,13 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
+import io.dunlin.node.state.security.KeyPolicy;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.InnerMtu;
 import io.dunlin.vxlan.wire.Cidr;
@@ -15,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +77,25 @@ public final class PlanCheck {
         }
     }
 
+    /**
+     * Rejects a configuration that lacks a key to run without managers. A swarm's node gets its keys from the managers.
+     *
+     * @throws BadInput for the first error
+     */
+    public static void checkKeys(NodePlan plan) {
+        var check = new PlanCheck(plan);
+        var policy = new KeyPolicy(plan.node(), plan.options());
+        policy.refusalToStart().ifPresent(refusal -> {
+            throw new BadInput(plan.location() + refusal);
+        });
+        for (var network : plan.networks()) {
+            policy.refusalToAttach(check.decided(network), check.hasStaticKeys())
+                    .ifPresent(refusal -> {
+                        throw new BadInput(network.errorPrefix() + refusal);
+                    });
+        }
+    }
+
     private void check() {
         node();
         associations();
@@ -97,6 +120,7 @@ public final class PlanCheck {
             gateway(network);
             attachments(network);
             ports(network, ports);
+            remoteKeys(network);
         }
     }
 
@@ -169,17 +193,43 @@ public final class PlanCheck {
         // If no MTU is configured, the node reads it from the interface at startup and repeats this check.
         int underlay =
                 plan.node().underlayMtu() == 0 ? MAXIMUM_MTU : plan.node().underlayMtu();
-        var spec = network.spec();
+        var spec = decided(network);
         int overhead = InnerMtu.overhead(underlay, dataPath().isIpv4(), spec.isEncrypted());
         if (spec.mtu() > underlay - overhead) {
             throw new BadInput(network.errorPrefix() + "inner MTU " + spec.mtu() + " does not fit: underlay " + underlay
-                    + " − " + overhead + " leaves " + (underlay - overhead));
+                    + " − " + overhead + " leaves " + (underlay - overhead)
+                    + KeyPolicy.mtuRemedy(spec, spec.mtu(), underlay, dataPath().isIpv4()));
         }
         for (Cidr subnet : spec.subnets()) {
             if (!subnet.base().isIpv4() && underlay - overhead < IPV6_MINIMUM_MTU) {
                 throw new BadInput(network.errorPrefix() + "underlay MTU " + underlay + " − " + overhead + " leaves "
                         + (underlay - overhead) + ", less than the " + IPV6_MINIMUM_MTU + " that IPv6 (" + subnet
-                        + ") needs");
+                        + ") needs"
+                        + KeyPolicy.mtuRemedy(
+                                spec, IPV6_MINIMUM_MTU, underlay, dataPath().isIpv4()));
+            }
+        }
+    }
+
+    private NetworkSpec decided(DesiredNetwork network) {
+        return new KeyPolicy(plan.node(), plan.options()).decide(network.spec(), hasStaticKeys());
+    }
+
+    private boolean hasStaticKeys() {
+        return !plan.associations().equals(SecurityAssociations.NONE);
+    }
+
+    private void remoteKeys(DesiredNetwork network) {
+        if (decided(network).isPlaintext()) {
+            return;
+        }
+        for (var remote : network.remotes()) {
+            IpAddress vtep = Objects.requireNonNull(remote.spec().vtep());
+            if (plan.associations().outbound().stream()
+                    .noneMatch(each -> each.vtep().equals(vtep))) {
+                throw new BadInput(remote.errorPrefix()
+                        + KeyPolicy.remoteWithoutKeys(
+                                network.name(), remote.spec().name(), vtep));
             }
         }
     }

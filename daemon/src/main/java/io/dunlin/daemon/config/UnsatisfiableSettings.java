@@ -4,7 +4,6 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Subnet;
-import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.lb.Service;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.reconcile.DesiredNetwork;
@@ -39,7 +38,6 @@ public final class UnsatisfiableSettings {
         check.gossip();
         plan.networks().forEach(check::network);
         plan.networks().forEach(check::capacity);
-        plan.networks().forEach(check::key);
         return check.found;
     }
 
@@ -72,22 +70,6 @@ public final class UnsatisfiableSettings {
                 .filter(seed -> seed.port() == 0)
                 .forEach(seed -> found.add(
                         plan.location() + "gossip cannot join " + seed + ": expected a port from 1 to 65535"));
-    }
-
-    /** A file with neither gossip nor remotes may belong to a swarm's node, which gets its keys when it joins. */
-    private void key(DesiredNetwork network) {
-        GossipConfig gossip = plan.node().gossip();
-        boolean lacksClusterKey = gossip == null ? !network.remotes().isEmpty() : gossip.keyRing() == null;
-        if (network.spec().isEncrypted()
-                && lacksClusterKey
-                && plan.associations().equals(SecurityAssociations.NONE)) {
-            found.add(network.errorPrefix() + "network \"" + network.name()
-                    + "\" is encrypted, but the node has no key, so all traffic to and from other nodes is dropped: "
-                    + (gossip == null
-                            ? "add \"associations\" for its remotes"
-                            : "add \"keyFile\" to \"gossip\" on all nodes (\"overlay-node keys create FILE\""
-                                    + " writes one), or remove \"gossip\" if the node belongs to a swarm"));
-        }
     }
 
     private void network(DesiredNetwork network) {

@@ -2,6 +2,7 @@ package io.dunlin.daemon.swarm;
 
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.config.NodePlan;
+import io.dunlin.daemon.config.PlanCheck;
 import io.dunlin.docker.DockerPlugin;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.OverlayNode;
@@ -18,6 +19,7 @@ public interface ClusterMode {
     ClusterMode STANDALONE = new ClusterMode() {
         @Override
         public OverlayNode start(NodePlan plan) throws IOException {
+            PlanCheck.checkKeys(plan);
             return OverlayNode.start(plan.node(), plan.options());
         }
 

@@ -14,12 +14,13 @@ gossip:                      # discovers nodes and endpoints; if omitted, only r
   join: [192.168.39.2]       # seed members, HOST[:PORT]; if omitted, waits for others to join
   listen: 192.168.39.1:7946  # default: the data-path address
   advertise: 203.0.113.1     # address announced to other nodes; default: the listen address
-  keyFile: /etc/dunlin/keys  # gossip encryption keys in base64, one per line, primary key first
+  keyFile: /etc/dunlin/keys  # required, except on loopback; from "overlay-node keys create FILE"
   profile: lan               # probe timing: lan, wan or local; the same on all hosts
   gracePeriod: 15s           # how long connections to a failed node are kept
   cluster: production        # nodes with another cluster name are excluded; default: none
   label: production          # tag on every gossip packet, the same on all hosts; default: none
   compression: true
+plaintext: false             # true: gossip needs no key, and networks default to plaintext
 relay:                       # forwarding for members that cannot reach each other; docs/networks/nat.md
   enabled: true
   maxPairs: 1024             # pairs of members at a time, 1 to 65536
@@ -70,7 +71,8 @@ networks:
   - name: backend
     vni: 4096                # 1 to 16777215, the same on all hosts; default: from the pool
     subnets: [10.0.0.0/24, "fd00:a::/64"]   # default: from the pools
-    encrypted: true          # default: false; the same on all hosts
+    plaintext: false         # true: plain VXLAN, as for a Linux VXLAN device; the same on all hosts
+    encrypted: true          # the default; if written, also on loopback or on a plaintext node
     internal: true           # default: false; true: DNS queries are not forwarded upstream
     multicast: true          # default: false; true: the network carries multicast and broadcast
     gateway: false           # true: endpoints reach the outside through this node, unless they have a default route

@@ -41,7 +41,10 @@ class AssociationReaderTest {
         Path in = keyFile(directory, "in", "01".repeat(36), "r--------");
         var plan = NodeFile.parse(
                 "node.yaml",
-                association(out, in).replace("socket: auto", "aead: jdk").replace("mtu: 1450", "encrypted: true"));
+                association(out, in)
+                        .replace("socket: auto", "aead: jdk")
+                        .replace("mtu: 1450", "")
+                        .replace("plaintext", "encrypted"));
 
         assertThat(plan.node().aead()).isEqualTo(NodeConfig.Engine.JDK);
         assertThat(plan.networks().getFirst().spec().isEncrypted()).isTrue();

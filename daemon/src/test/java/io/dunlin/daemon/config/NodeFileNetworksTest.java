@@ -32,7 +32,7 @@ class NodeFileNetworksTest {
     @Test
     void theMtuOfAnEncryptedNetworkLeavesRoomForIt() {
         assertRejected(
-                GOOD.replace("mtu: 1450", "mtu: 1409\n    encrypted: true"),
+                GOOD.replace("mtu: 1450", "mtu: 1409").replace("plaintext", "encrypted"),
                 "node.yaml:5: networks[0]: inner MTU 1409 does not fit: underlay 1500 − 92 leaves 1408");
     }
 

@@ -66,7 +66,7 @@ class NodeFileTest {
                         + " addresses, namespace, pid, device, routes, gateway, service, weight, labels");
         assertRejected(
                 GOOD + "swarm: true\n",
-                "node.yaml:13: unknown key \"swarm\": allowed here: node, dataPath, gossip, relay, links, keys, pools, names,"
+                "node.yaml:13: unknown key \"swarm\": allowed here: node, dataPath, gossip, plaintext, relay, links, keys, pools, names,"
                         + " gateway, control, engineApi, metrics, ui, docker, liveRestore, associations, networks");
     }
 

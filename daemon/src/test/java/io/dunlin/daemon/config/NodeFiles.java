@@ -17,8 +17,8 @@ final class NodeFiles {
                 mtu: 1450
                 endpoints:
                   - {name: web.1, addresses: [10.0.0.2, "fd00:a::2"], namespace: /run/netns/web1, device: eth0, routes: [0.0.0.0/0]}
-                remotes:
-                  - {name: web.2, addresses: [10.0.0.3], vtep: 192.168.39.2, mac: "02:42:0a:00:00:03"}
+                plaintext: true
+                remotes: [{name: web.2, addresses: [10.0.0.3], vtep: 192.168.39.2, mac: "02:42:0a:00:00:03"}]
             """;
 
     static final String SHORT = """

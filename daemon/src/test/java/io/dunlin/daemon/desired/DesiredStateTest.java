@@ -29,6 +29,7 @@ class DesiredStateTest {
                 endpoints:
                   - {name: web.1, addresses: [10.1.0.2], device: a}
                   - {name: web.2, device: b}
+                plaintext: true
                 remotes: [{name: kernel, addresses: [10.1.0.9], vtep: 192.168.39.4}]
                 services: [{name: web}]
               - {name: front, vni: 7}

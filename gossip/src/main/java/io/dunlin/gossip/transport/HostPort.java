@@ -74,6 +74,16 @@ public record HostPort(String host, int port) {
                 .orElseGet(() -> InetSocketAddress.createUnresolved(host, port));
     }
 
+    /**
+     * Returns whether the host is a loopback address, or a name that resolves to one. Blocks while a name is resolved.
+     *
+     * @since 0.8.0
+     */
+    public boolean isLoopback() {
+        InetAddress address = new InetSocketAddress(host, port).getAddress();
+        return address != null && address.isLoopbackAddress();
+    }
+
     /** Formats a socket address, for example as {@code 10.0.0.1:7946} or {@code [fd00:0:0:0:0:0:0:1]:7946}. */
     public static String text(InetSocketAddress address) {
         InetAddress ip = address.getAddress();

@@ -10,7 +10,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
@@ -39,20 +38,20 @@ public final class KeyRing implements Keys, AutoCloseable {
     private int users;
     private boolean isClosed;
 
-    private KeyRing(List<Key> keys) {
+    KeyRing(List<Key> keys) {
         this.keys = keys;
     }
 
     /**
-     * Creates a ring with copies of the given keys. Duplicates are ignored. A key of zeros protects nothing, and a member
-     * that starts with one logs a warning.
+     * Creates a ring with copies of the given keys. Duplicates are ignored.
      *
-     * @throws IllegalArgumentException if a key is not 16, 24 or 32 bytes long, or there are too many keys
+     * @throws IllegalArgumentException if a key is not 16, 24 or 32 bytes long or is all zeros, or there are too many
+     *     keys
      */
     public static KeyRing of(byte[] primary, byte[]... others) {
-        var ring = new KeyRing(List.of(Key.copyOf(primary)));
+        var ring = new KeyRing(List.of(Key.nonZero(primary)));
         for (byte[] other : others) {
-            if (ring.add(other, Key::copyOf) == Outcome.FULL) {
+            if (ring.install(other) == Outcome.FULL) {
                 ring.close();
                 throw new IllegalArgumentException(
                         "too many keys (" + (1 + others.length) + "): the maximum is " + MAX_KEYS);
@@ -66,11 +65,7 @@ public final class KeyRing implements Keys, AutoCloseable {
      *
      * @throws IllegalArgumentException if the key is new and all zeros
      */
-    public Outcome install(byte[] key) {
-        return add(key, Key::nonZero);
-    }
-
-    private synchronized Outcome add(byte[] key, Function<byte[], Key> copy) {
+    public synchronized Outcome install(byte[] key) {
         if (find(key) != null) {
             return Outcome.UNCHANGED;
         }
@@ -78,7 +73,7 @@ public final class KeyRing implements Keys, AutoCloseable {
             return Outcome.FULL;
         }
         var more = new ArrayList<>(keys);
-        more.add(copy.apply(key));
+        more.add(Key.nonZero(key));
         keys = List.copyOf(more);
         return Outcome.DONE;
     }
@@ -245,7 +240,8 @@ public final class KeyRing implements Keys, AutoCloseable {
             Key key = copyOf(bytes);
             if (key.matches(new byte[bytes.length])) {
                 throw new IllegalArgumentException(
-                        "the key is all zeros, as if it had been wiped or never filled: expected random bytes");
+                        "the key is all zeros, as if it had been wiped or never filled: expected random bytes, as"
+                                + " \"overlay-node keys create cluster.key\" writes them (upgrade step \"Add a key\")");
             }
             return key;
         }

@@ -12,6 +12,7 @@ import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.Message;
 import io.dunlin.gossip.wire.ProtocolException;
 import io.dunlin.gossip.wire.TurningKeys;
+import io.dunlin.gossip.wire.ZeroKeys;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -24,7 +25,7 @@ class RoutingFormatsTest {
             .parseHex("e700000035000000000000000901b30000000000000001fffffffffffffffe000000036869"
                     + "400812dcd7cf726cc1bdf692f8f7e0a5");
 
-    private final KeyRing ring = KeyRing.of(new byte[16]);
+    private final KeyRing ring = ZeroKeys.ring(16);
     private final PortFrameCodec codec = new PortFrameCodec("blue", ring);
 
     @Test

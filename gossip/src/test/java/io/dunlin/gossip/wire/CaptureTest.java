@@ -38,7 +38,7 @@ class CaptureTest {
     void everyPacketAndStreamRoundTripsToTheSameBytes(String name, int keyLength, int protocol)
             throws ProtocolException {
         Capture capture = Capture.named(name);
-        KeyRing ring = keyLength == 0 ? null : KeyRing.of(new byte[keyLength]);
+        KeyRing ring = keyLength == 0 ? null : ZeroKeys.ring(keyLength);
         assertThat(capture.packets()).hasSizeGreaterThan(10);
         for (byte[] packet : capture.packets()) {
             List<Message> messages = understood(packet, ring);
@@ -150,7 +150,7 @@ class CaptureTest {
     @Test
     void joinCarriesTheAgentsConfiguredState() throws ProtocolException {
         Capture capture = Capture.named("memberlist-key24.pcap");
-        KeyRing ring = KeyRing.of(new byte[24]);
+        KeyRing ring = ZeroKeys.ring(24);
         var joiner = (PushPull) understoodStream(capture.streams().get(0), ring);
         var joined = (PushPull) understoodStream(capture.streams().get(1), ring);
         assertThat(joiner.join()).isTrue();
@@ -172,7 +172,7 @@ class CaptureTest {
         for (byte[] stream : Capture.named("memberlist-refusals.pcap").streams()) {
             boolean isEncrypted = stream[0] == MessageType.ENCRYPTED;
             for (int keyLength : isEncrypted ? new int[] {16, 32} : new int[] {0}) {
-                KeyRing ring = keyLength == 0 ? null : KeyRing.of(new byte[keyLength]);
+                KeyRing ring = keyLength == 0 ? null : ZeroKeys.ring(keyLength);
                 var codec = new StreamCodec("", ring, true, RandomGenerator.getDefault());
                 try {
                     if (codec.decode(stream).message() instanceof Refusal refusal) {

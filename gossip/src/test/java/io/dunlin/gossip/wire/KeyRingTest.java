@@ -143,9 +143,12 @@ class KeyRingTest {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> ring.install(wiped))
                     .withMessageContaining("all zeros");
-            assertThat(KeyRing.of(FIRST, wiped).keys())
-                    .as("while a cluster rotates away from it")
-                    .hasSize(2);
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> KeyRing.of(wiped))
+                    .withMessageContaining("overlay-node keys create");
+            assertThatIllegalArgumentException()
+                    .as("any key in a ring admits a member")
+                    .isThrownBy(() -> KeyRing.of(FIRST, wiped));
             wiped[31] = 1;
             assertThat(ring.install(wiped)).isEqualTo(Outcome.DONE);
         }

@@ -13,7 +13,7 @@ import java.util.Random;
  * of either version, since a fuzzer cannot guess the tag. Whatever decodes must survive a round trip.
  */
 class PacketCodecFuzzTest {
-    private static final KeyRing RING = KeyRing.of(new byte[16]);
+    private static final KeyRing RING = ZeroKeys.ring(16);
 
     private final PacketCodec plain = new PacketCodec("", null, true, new Random(1));
     private final PacketCodec labelled = new PacketCodec("l", null, false, new Random(1));

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * must survive a round trip.
  */
 class StreamCodecFuzzTest {
-    private static final KeyRing RING = KeyRing.of(new byte[16]);
+    private static final KeyRing RING = ZeroKeys.ring(16);
 
     private final StreamCodec plain = new StreamCodec("", null, true, new Random(1));
     private final StreamCodec keyed = new StreamCodec("", RING, false, new Random(1));

@@ -85,6 +85,7 @@ import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.peers.PeerVteps;
 import io.dunlin.node.state.queries.PeerQueries;
+import io.dunlin.node.state.security.KeyPolicy;
 import io.dunlin.node.state.services.AddressConflicts;
 import io.dunlin.node.state.services.HealthChecks;
 import io.dunlin.node.state.services.KnownServices;
@@ -189,6 +190,10 @@ public final class NodeAssembly {
             throws IOException {
         String name = config.name();
         this.env = environment(config, options, platform, nanoClock);
+        var keyPolicy = new KeyPolicy(config, options);
+        keyPolicy.refusalToStart().ifPresent(refusal -> {
+            throw new IllegalArgumentException(refusal);
+        });
         this.bufferBudget = bufferBudget;
         this.lock = new NodeLock(name, nanoClock, this::publish);
         this.shutdown = new ShutdownSequence(name);
@@ -284,7 +289,7 @@ public final class NodeAssembly {
                     recent,
                     callers);
             this.networks = new NodeNetworks(
-                    name, lock, shutdown, membership, encryption, sockets, registry, health, this::assemble);
+                    name, lock, shutdown, membership, keyPolicy, encryption, sockets, registry, health, this::assemble);
 
             // NAT traversal and diagnosis.
             var traversal = new NodeTraversal(
@@ -404,7 +409,8 @@ public final class NodeAssembly {
                     services.holders(), services.definitions(), state.vni(), spec.subnets(), state.addresses());
             var assignment = new SelfAssignment(env.name(), lock, membership, state, conflicts);
             var reservations = new Reservations(lock, membership, state, assignment);
-            var remotes = new StaticRemotes(env, lock, membership, state, services, multicast.directory());
+            var remotes = new StaticRemotes(
+                    env, lock, membership, encryption::hasStaticKeysFor, state, services, multicast.directory());
             var policies = new ServicePolicies(env, lock, membership, state, guards, policyStore);
             var catalog = new ServiceCatalog(
                     lock, state, services, identityUpdates, services.table(), services.directory(), env.nanoClock());

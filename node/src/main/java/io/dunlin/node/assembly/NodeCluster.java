@@ -31,13 +31,12 @@ import io.dunlin.node.state.keys.KeyWarmUp;
 import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.peers.LostPeers;
 import io.dunlin.node.state.peers.NameProbe;
-import io.dunlin.node.state.peers.OpenGossip;
 import io.dunlin.node.state.queries.PeerQueries;
 import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.node.state.records.NodeRecordSigner;
+import io.dunlin.node.state.security.KeyPolicy;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -120,7 +119,7 @@ final class NodeCluster {
         NodeRecord self = traversal.record();
         ClusterMember member = ClusterMember.start(
                 (complete, listener) -> startGossip(complete, listener, routing),
-                withListenAddress(gossip),
+                KeyPolicy.withListenAddress(gossip, env.dataPath()),
                 self,
                 new NodeRecordSigner(membership.newAuthenticator()),
                 withAllocationCheck(batch -> learn(batch, lostPeers)).andThen(lostPeers::learn),
@@ -133,7 +132,6 @@ final class NodeCluster {
             managers.onMembers(member::dialableAddresses);
         }
         traversal.onMemberStarted(member, self);
-        OpenGossip.risk(member.config()).ifPresent(risk -> LOG.warn("node {}: {}", config.name(), risk));
         startAddresses(config, new MemberAddresses(member));
         if (member.isEncrypted()) {
             startKeys(config, forKeys);
@@ -197,19 +195,6 @@ final class NodeCluster {
                 env.errors());
         shutdown.add(Component.ALLOCATION_CHECK, checked::stop);
         return checked::learn;
-    }
-
-    /**
-     * Returns the effective gossip configuration. If gossip would listen on a wildcard address and has no advertised
-     * address, it listens on the data-path address instead.
-     */
-    private GossipConfig withListenAddress(GossipConfig gossip) {
-        HostPort listen = gossip.listen();
-        InetAddress address = listen.address().getAddress(); // null for a host name
-        boolean isWildcard = address != null && address.isAnyLocalAddress();
-        return isWildcard && gossip.advertise() == null
-                ? gossip.listen(new HostPort(env.dataPath().toString(), listen.port()).toString())
-                : gossip;
     }
 
     private void startAddresses(NodeConfig config, AddressCluster others) throws IOException {

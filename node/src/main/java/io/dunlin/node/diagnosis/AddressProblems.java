@@ -74,6 +74,10 @@ public record AddressProblems(NodeLock lock, NodeMembership membership, NodeNetw
                 .addresses()
                 .missingOwner(name)
                 .ifPresent(detail -> problems.add(new Problem(Problem.NODE, "network " + name, detail)));
+        membership
+                .addresses()
+                .plaintextMember(name)
+                .ifPresent(detail -> problems.add(new Problem(Problem.SECURITY, "network " + name, detail)));
         problems.addAll(network.dialed().problems());
     }
 }

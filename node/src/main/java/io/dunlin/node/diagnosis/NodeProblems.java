@@ -16,11 +16,14 @@ import io.dunlin.node.packet.NodeEncryption;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.keys.ClusterKeys;
+import io.dunlin.node.state.security.KeyPolicy;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -56,6 +59,7 @@ public record NodeProblems(
         }
         for (AttachedNetwork network : networks.snapshot()) {
             problems.addAll(network.policies().problems());
+            remoteWithoutKeys(network).ifPresent(problems::add);
             network.catalog()
                     .all()
                     .forEach(service -> ofService(network, service, replaceable).ifPresent(problems::add));
@@ -135,6 +139,21 @@ public record NodeProblems(
         List<Problem> remotes =
                 ofStaticRemotes(cause + "static remotes do not learn ports, so give this node its own address");
         return Stream.concat(members, remotes.stream()).toList();
+    }
+
+    private Optional<Problem> remoteWithoutKeys(AttachedNetwork network) {
+        String name = network.state().name();
+        if (network.state().spec().isPlaintext()) {
+            return Optional.empty();
+        }
+        for (var remote : network.remotes().all()) {
+            IpAddress vtep = Objects.requireNonNull(remote.spec().vtep());
+            if (encryption.lacksKeysFor(vtep)) {
+                String detail = KeyPolicy.remoteWithoutKeys(name, remote.spec().name(), vtep);
+                return Optional.of(new Problem(Problem.NODE, "VTEP " + vtep, detail));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns one problem with the given detail for each VTEP of a static remote. */

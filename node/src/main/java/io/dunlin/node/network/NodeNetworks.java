@@ -15,6 +15,7 @@ import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.runtime.ShutdownSequence;
 import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.addresses.AddressAuthority;
+import io.dunlin.node.state.security.KeyPolicy;
 import io.dunlin.node.state.services.EndpointHealth;
 import io.dunlin.node.state.services.HealthChecks;
 import java.io.IOException;
@@ -33,6 +34,7 @@ public final class NodeNetworks {
     private final NodeLock lock;
     private final ShutdownSequence shutdown;
     private final NodeMembership membership;
+    private final KeyPolicy keyPolicy;
     private final NodeEncryption encryption;
     private final NodeSockets sockets;
     private final Function<NetworkSpec, AttachedNetwork> assemble;
@@ -53,6 +55,7 @@ public final class NodeNetworks {
             NodeLock lock,
             ShutdownSequence shutdown,
             NodeMembership membership,
+            KeyPolicy keyPolicy,
             NodeEncryption encryption,
             NodeSockets sockets,
             NetworkRegistry registry,
@@ -62,6 +65,7 @@ public final class NodeNetworks {
         this.lock = lock;
         this.shutdown = shutdown;
         this.membership = membership;
+        this.keyPolicy = keyPolicy;
         this.encryption = encryption;
         this.sockets = sockets;
         this.registry = registry;
@@ -102,7 +106,13 @@ public final class NodeNetworks {
             specs.forEach(this::requireNew);
         }
         AddressAuthority authority = membership.addresses();
-        List<NetworkSpec> resolved = authority.open(specs, options); // outside the lock, because it may block
+        List<NetworkSpec> decided = membership.managers().isPresent()
+                ? specs
+                : specs.stream()
+                        .map(spec -> keyPolicy.decide(spec, encryption.hasStaticKeys()))
+                        .toList();
+        decided.forEach(this::requireKeys);
+        List<NetworkSpec> resolved = authority.open(decided, options); // outside the lock, because it may block
         var created = new ArrayList<AttachedNetwork>();
         try {
             synchronized (lock) {
@@ -110,6 +120,7 @@ public final class NodeNetworks {
                     shutdown.requireOpen();
                     for (NetworkSpec spec : resolved) {
                         requireNew(spec);
+                        requireKeys(spec); // The network may have inherited encryption.
                         created.add(add(spec, options.getOrDefault(spec.name(), NetworkOptions.DEFAULT)));
                     }
                     return List.copyOf(created);
@@ -127,6 +138,12 @@ public final class NodeNetworks {
             }
             throw e;
         }
+    }
+
+    private void requireKeys(NetworkSpec spec) {
+        keyPolicy.refusalToAttach(spec, encryption.hasStaticKeys()).ifPresent(refusal -> {
+            throw new IllegalArgumentException(refusal);
+        });
     }
 
     @GuardedBy("lock")

@@ -41,6 +41,9 @@ public final class NodeEncryption implements NodeKeyAdapter.DataPathKeys {
     @GuardedBy("lock")
     private boolean hasEncryptedPaths;
 
+    /** Whether the program manages associations itself, even if it has no peer at the moment. */
+    private volatile boolean hasStaticKeys;
+
     private volatile @Nullable AeadEngine engine;
 
     public NodeEncryption(
@@ -65,6 +68,25 @@ public final class NodeEncryption implements NodeKeyAdapter.DataPathKeys {
             shutdown.requireOpen();
             configured = associations;
             install();
+            hasStaticKeys = true;
+        }
+    }
+
+    public boolean hasStaticKeys() {
+        return hasStaticKeys;
+    }
+
+    public boolean hasStaticKeysFor(IpAddress vtep) {
+        synchronized (lock) {
+            return configured.outbound().stream().anyMatch(each -> each.vtep().equals(vtep));
+        }
+    }
+
+    /** Returns whether a VTEP has no keys, and the program has never set any. */
+    public boolean lacksKeysFor(IpAddress vtep) {
+        synchronized (lock) {
+            return !hasStaticKeys
+                    && derived.outbound().stream().noneMatch(each -> each.vtep().equals(vtep));
         }
     }
 

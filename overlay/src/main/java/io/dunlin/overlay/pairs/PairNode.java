@@ -1,7 +1,6 @@
 package io.dunlin.overlay.pairs;
 
 import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
@@ -12,7 +11,6 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.RemoteEndpoint;
 import io.dunlin.node.RemoteSpec;
-import io.dunlin.node.diagnosis.KeyProblems;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
@@ -62,7 +60,7 @@ public final class PairNode implements DataPath, Closeable {
     private PairNode(OverlayNode node) throws IOException {
         IpAddress own = node.dataPath();
         this.node = node;
-        node.associate(SecurityAssociations.NONE); // Having no key before the first pairing is not a problem.
+        node.associate(SecurityAssociations.NONE); // Peers are added before their associations.
         this.network = node.network(NetworkSpec.named("pairs")
                 .vni(NetworkSpec.FIRST_VNI)
                 .subnet(subnetOf(own).toString())
@@ -112,11 +110,6 @@ public final class PairNode implements DataPath, Closeable {
 
     public OverlayNode node() {
         return node;
-    }
-
-    /** Makes the node's health report a key of zeros among the keys that the pairings use. */
-    public void checkKeys(KeyRing keys) {
-        node.health().include(() -> KeyProblems.ofRing(keys));
     }
 
     public OverlayNetwork network() {

@@ -1,6 +1,7 @@
 package io.dunlin.node.network.endpoints;
 
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.state.security.KeyPolicy;
 import io.dunlin.vxlan.InnerMtu;
 
 /** Computes an overlay network's MTU, which is the maximum size of an inner IP packet. */
@@ -19,14 +20,14 @@ final class NetworkMtu {
         int overhead = underlayMtu - max;
         int min = network.subnets().stream().allMatch(subnet -> subnet.base().isIpv4()) ? InnerMtu.LEAST : MIN_IPV6_MTU;
         if (max < min) {
-            throw new IllegalArgumentException(
-                    "network \"" + network.name() + "\" needs an MTU of at least " + min + ", but the maximum is " + max
-                            + " (underlay MTU " + underlayMtu + " − " + overhead + " bytes of overhead)");
+            throw new IllegalArgumentException("network \"" + network.name() + "\" needs an MTU of at least " + min
+                    + ", but the maximum is " + max + " (underlay MTU " + underlayMtu + " − " + overhead
+                    + " bytes of overhead)" + KeyPolicy.mtuRemedy(network, min, underlayMtu, isUnderlayIpv4));
         }
         if (network.mtu() > max) {
-            throw new IllegalArgumentException(
-                    "network \"" + network.name() + "\": MTU " + network.mtu() + " does not fit: the maximum is " + max
-                            + " (underlay MTU " + underlayMtu + " − " + overhead + " bytes of overhead)");
+            throw new IllegalArgumentException("network \"" + network.name() + "\": MTU " + network.mtu()
+                    + " does not fit: the maximum is " + max + " (underlay MTU " + underlayMtu + " − " + overhead
+                    + " bytes of overhead)" + KeyPolicy.mtuRemedy(network, network.mtu(), underlayMtu, isUnderlayIpv4));
         }
         return network.mtu() != 0 ? network.mtu() : max;
     }

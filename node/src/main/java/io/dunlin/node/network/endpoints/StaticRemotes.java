@@ -3,6 +3,7 @@ package io.dunlin.node.network.endpoints;
 import static java.util.stream.Collectors.toMap;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.RemoteSpec;
 import io.dunlin.node.runtime.FacadeSlot;
 import io.dunlin.node.runtime.NodeEnvironment;
@@ -10,6 +11,7 @@ import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.multicast.GroupDirectory;
 import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.security.KeyPolicy;
 import io.dunlin.node.state.services.KnownServices;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -19,12 +21,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /** The statically configured endpoints of one network that are behind other VTEPs. Thread-safe. */
 public final class StaticRemotes {
     private final NodeEnvironment env;
     private final NodeLock lock;
     private final NodeMembership membership;
+    private final Predicate<IpAddress> hasStaticKeys;
     private final NetworkState network;
     private final GroupDirectory groups;
 
@@ -38,12 +42,14 @@ public final class StaticRemotes {
             NodeEnvironment env,
             NodeLock lock,
             NodeMembership membership,
+            Predicate<IpAddress> hasStaticKeys,
             NetworkState network,
             KnownServices services,
             GroupDirectory groups) {
         this.env = env;
         this.lock = lock;
         this.membership = membership;
+        this.hasStaticKeys = hasStaticKeys;
         this.network = network;
         this.services = services;
         this.groups = groups;
@@ -125,6 +131,11 @@ public final class StaticRemotes {
                     + network.spec().subnets());
         }
         network.requireFree(remote.name(), remote.addresses());
+        // A program that asks for encryption explicitly may set the keys later, and health reports them missing until
+        // then.
+        if (network.spec().encryption() == NetworkSpec.Encryption.DEFAULT && !hasStaticKeys.test(vtep)) {
+            throw new IllegalArgumentException(KeyPolicy.remoteWithoutKeys(network.name(), remote.name(), vtep));
+        }
         var known = new Remote(remote);
         remotes.put(remote.name(), known);
         MacAddress mac = remote.mac();

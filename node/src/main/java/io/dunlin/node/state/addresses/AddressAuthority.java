@@ -122,6 +122,11 @@ public interface AddressAuthority {
         return Optional.empty();
     }
 
+    /** Returns the problem if another node runs an encrypted network in plaintext. Does not block. */
+    default Optional<String> plaintextMember(String network) {
+        return Optional.empty();
+    }
+
     /** Releases the addresses of an endpoint that has been removed. */
     void detach(String network, String endpoint);
 

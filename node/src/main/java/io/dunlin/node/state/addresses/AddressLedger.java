@@ -59,6 +59,7 @@ final class AddressLedger {
     private final LongSupplier wallClock;
     private final Map<String, NetworkRecord> networks = new TreeMap<>();
     private final Map<String, Map<Holder, Allocation>> allocations = new TreeMap<>();
+    private final Map<String, NetworkRecord> restored = new TreeMap<>();
     private final LongSupplier nanoClock;
     private final long startedNanos;
 
@@ -145,6 +146,12 @@ final class AddressLedger {
         return networks;
     }
 
+    /** Returns whether the state file had this network when the node started, with or without encryption. */
+    boolean wasRestored(String network, NetworkRecord record) {
+        NetworkRecord stored = restored.get(network);
+        return stored != null && stored.hasSameAddresses(record);
+    }
+
     @Nullable
     NetworkRecord own(String network) {
         NetworkRecord known = networks.get(network);
@@ -220,7 +227,7 @@ final class AddressLedger {
 
     /**
      * Records an existing network, and marks its VNI and subnets as allocated unless another network already uses them.
-     * If the record replaces a compatible definition and this node owns both, the allocations are kept. That happens
+     * If the record replaces one with the same VNI and subnets, and this node owns both, the allocations are kept. That happens
      * when an owner has restarted without its state, and has created its network again before meeting its peers.
      */
     void learn(String network, NetworkRecord record) {
@@ -231,9 +238,9 @@ final class AddressLedger {
         boolean staysOwn = before != null
                 && before.owner().equals(self)
                 && record.owner().equals(self)
-                && record.isCompatibleWith(before);
+                && record.hasSameAddresses(before);
         Map<Holder, Allocation> kept = staysOwn ? allocations(network) : Map.of();
-        if (before != null && record.isCompatibleWith(before)) {
+        if (before != null && record.hasSameAddresses(before)) {
             releaseNetwork(network);
         } else {
             removeNetwork(network);
@@ -557,6 +564,7 @@ final class AddressLedger {
     /** Restores stored state, which may have been written with a different pool configuration. */
     void restore(LedgerFormat.Content content, boolean isSamePools) {
         networks.putAll(content.networks());
+        restored.putAll(content.networks());
         allocations.putAll(content.allocations());
         local = content.local();
         if (!isSamePools) {

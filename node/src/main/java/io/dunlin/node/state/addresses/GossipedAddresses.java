@@ -443,6 +443,11 @@ public final class GossipedAddresses implements AddressAuthority {
     }
 
     @Override
+    public Optional<String> plaintextMember(String network) {
+        return protocol.definitions().plaintextMember(network);
+    }
+
+    @Override
     public void detach(String network, String endpoint) {
         Optional.ofNullable(claims.get(network)).ifPresent(holders -> holders.remove(endpoint));
         agent.execute(() -> protocol.detach(network, endpoint));

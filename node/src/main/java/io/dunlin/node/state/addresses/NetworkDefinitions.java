@@ -38,9 +38,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A complete specification takes effect immediately. If several nodes announce the same network, the oldest
  * definition determines the owner. {@link Succession} relies on that to replace an owner.
+ *
+ * <p>A network in the state file takes its encryption from the specification, and keeps its addresses. Any other
+ * plaintext network refuses a node that wants encryption.
  */
 final class NetworkDefinitions {
     private static final PrintableLog LOG = PrintableLog.of(NetworkDefinitions.class);
+
+    private static final String PLAINTEXT_REMEDY =
+            "mark the network as plaintext here, or restart its other nodes with this"
+                    + " version and without that mark (upgrade step \"Mark plaintext networks\")";
 
     private final String self;
     private final AddressLedger ledger;
@@ -53,6 +60,9 @@ final class NetworkDefinitions {
     private final Map<String, Open> open = new ConcurrentSkipListMap<>();
     private final Map<String, String> supersessions = new ConcurrentHashMap<>();
     private final Map<String, NetworkRecord> remoteRecords = new HashMap<>();
+    /** For each network's name, one other node that announces it in plaintext. Replaced as a whole. */
+    private volatile Map<String, String> plaintextMembers = Map.of();
+
     private final Map<String, NetworkRecord> announced = new HashMap<>();
     private final Map<String, Long> unusedSince = new HashMap<>();
     private final LogOnce warned = new LogOnce();
@@ -102,11 +112,14 @@ final class NetworkDefinitions {
         this.rivals = new RivalNetworks(times);
     }
 
-    /** Announces the networks that this node owned before it restarted. */
+    /**
+     * Announces the networks that this node owned before it restarted. A plaintext one waits until it is opened, because
+     * it may become encrypted then, and the nodes that join in the meantime would be refused.
+     */
     void start() {
         for (String network : List.copyOf(ledger.networks().keySet())) {
             NetworkRecord own = ledger.own(network);
-            if (own != null) {
+            if (own != null && own.isEncrypted()) {
                 announce(network, own);
             }
         }
@@ -153,6 +166,15 @@ final class NetworkDefinitions {
     /** Implements {@link AddressAuthority#supersession}. Thread-safe. */
     Optional<String> supersession(String network) {
         return Optional.ofNullable(supersessions.get(network));
+    }
+
+    /** Implements {@link AddressAuthority#plaintextMember}. Thread-safe. */
+    Optional<String> plaintextMember(String network) {
+        return find(network)
+                .filter(NetworkRecord::isEncrypted)
+                .map(_ -> plaintextMembers.get(network))
+                .map(node -> "it is encrypted here, but node " + node + " runs it in plaintext, so no traffic passes: "
+                        + PLAINTEXT_REMEDY);
     }
 
     /** Returns the definition of a network that this node is attached to or owns, or else null. */
@@ -292,14 +314,19 @@ final class NetworkDefinitions {
         lastSnapshot = rows;
         remoteRecords.clear();
         rivals.resetCounts();
+        var plaintext = new HashMap<String, String>();
         for (Row row : rows) {
             if (!row.owner().equals(self) && LegalName.isLegal(row.key())) {
                 NetworkRecord.decode(row.value()).ifPresent(record -> {
                     remoteRecords.merge(row.key(), record, (one, two) -> one.isOlderThan(two) ? one : two);
                     rivals.count(row.key(), record);
+                    if (!record.isEncrypted()) {
+                        plaintext.putIfAbsent(row.key(), row.owner());
+                    }
                 });
             }
         }
+        plaintextMembers = plaintext;
         remoteRecords.forEach((network, record) -> {
             if (open.containsKey(network)) {
                 return;
@@ -316,7 +343,7 @@ final class NetworkDefinitions {
 
     private boolean isSuccessor(NetworkRecord other, NetworkRecord own) {
         return other.isOlderThan(own)
-                && other.isCompatibleWith(own)
+                && other.hasSameAddresses(own)
                 && !other.owner().equals(self);
     }
 
@@ -350,8 +377,22 @@ final class NetworkDefinitions {
         return one.isOlderThan(other) ? one : other;
     }
 
-    private void begin(PendingJoin opening, @Nullable NetworkRecord existing, long now) {
+    private void begin(PendingJoin opening, @Nullable NetworkRecord known, long now) {
         NetworkSpec requested = opening.requested;
+        NetworkRecord existing = known;
+        if (known != null
+                && known.isEncrypted() != requested.isEncrypted()
+                && ledger.wasRestored(requested.name(), known)) {
+            NetworkRecord remote = remoteRecords.get(requested.name());
+            if (requested.isEncrypted()) {
+                existing = known.encrypted();
+            } else if (remote == null || !remote.isEncrypted()) {
+                if (!requested.isWhole() && !knowsCluster(now)) {
+                    return; // The other members may still encrypt the network.
+                }
+                existing = known.plaintext();
+            }
+        }
         if (existing != null) {
             String mismatch = mismatch(requested, opening.options, existing);
             if (mismatch == null) {
@@ -407,7 +448,8 @@ final class NetworkDefinitions {
                 + (requested.subnets().isEmpty() ? "" : " " + requested.subnets() + ",")
                 + (requested.isEncrypted() ? " encrypted" : " not encrypted")
                 + (requested.isInternal() ? ", internal" : "")
-                + (options.hasMulticast() ? ", multicast" : "");
+                + (options.hasMulticast() ? ", multicast" : "")
+                + (requested.isEncrypted() && !existing.isEncrypted() ? ". To join it, " + PLAINTEXT_REMEDY : "");
     }
 
     private void finish(PendingJoin opening, NetworkRecord record, long now) {

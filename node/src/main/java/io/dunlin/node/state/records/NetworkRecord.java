@@ -44,7 +44,8 @@ public record NetworkRecord(
     static final Comparator<NetworkRecord> OLDEST_FIRST = Comparator.comparingLong(NetworkRecord::createdAtMillis)
             .thenComparing(NetworkRecord::owner)
             .thenComparing(record -> !record.hasMulticast())
-            .thenComparing(record -> !record.isOwnerless());
+            .thenComparing(record -> !record.isOwnerless())
+            .thenComparing(record -> !record.isEncrypted());
 
     private static final int VERSION = 1;
     private static final int ENCRYPTED = 1;
@@ -89,9 +90,23 @@ public record NetworkRecord(
 
     /** Returns whether the two definitions are interoperable: they have the same VNI, subnets and encryption. */
     public boolean isCompatibleWith(NetworkRecord other) {
-        return vni.equals(other.vni)
-                && isEncrypted == other.isEncrypted
-                && new HashSet<>(subnets).equals(new HashSet<>(other.subnets));
+        return hasSameAddresses(other) && isEncrypted == other.isEncrypted;
+    }
+
+    /** Returns whether the two definitions have the same VNI and subnets. */
+    public boolean hasSameAddresses(NetworkRecord other) {
+        return vni.equals(other.vni) && new HashSet<>(subnets).equals(new HashSet<>(other.subnets));
+    }
+
+    /** Returns the encrypted form of a plaintext definition. It is older, so that nodes of every version yield to it. */
+    public NetworkRecord encrypted() {
+        long before = Math.max(0, createdAtMillis - 1);
+        return new NetworkRecord(vni, subnets, true, isInternal, hasMulticast, owner, before, isOwnerless);
+    }
+
+    /** Returns the plaintext form of an encrypted definition, to which no node yields. */
+    public NetworkRecord plaintext() {
+        return new NetworkRecord(vni, subnets, false, isInternal, hasMulticast, owner, createdAtMillis, isOwnerless);
     }
 
     public boolean overlaps(NetworkRecord other) {
@@ -104,7 +119,10 @@ public record NetworkRecord(
      */
     public NetworkSpec complete(NetworkSpec requested) {
         boolean isInternalNetwork = requested.isInternal() || isInternal;
-        return new NetworkSpec(requested.name(), vni, subnets, isEncrypted, isInternalNetwork, requested.mtu());
+        return isEncrypted == requested.isEncrypted()
+                ? new NetworkSpec(
+                        requested.name(), vni, subnets, requested.encryption(), isInternalNetwork, requested.mtu())
+                : new NetworkSpec(requested.name(), vni, subnets, isEncrypted, isInternalNetwork, requested.mtu());
     }
 
     /** Returns the requested options together with those of this record. */

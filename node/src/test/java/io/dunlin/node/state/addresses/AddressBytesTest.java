@@ -166,7 +166,7 @@ class AddressBytesTest {
 
     private static AddressLedger sample() {
         AddressLedger ledger = ledger();
-        var _ = ledger.create(NetworkSpec.named("backend"), NetworkOptions.DEFAULT)
+        var _ = ledger.create(NetworkSpec.named("backend").plaintext(), NetworkOptions.DEFAULT)
                 .orElseThrow();
         ledger.learn(
                 "other",

@@ -104,7 +104,7 @@ class RivalNetworksTest {
                 sides.put(node.name, side);
                 cluster.partition(sides);
                 cluster.run(STEP);
-                node.open(side == 0 && isFirstEncrypted ? spec(side).encrypted() : spec(side));
+                node.open(side != 0 && isFirstEncrypted ? spec(side).plaintext() : spec(side));
                 node.attach("on-" + node.name);
             }
         }

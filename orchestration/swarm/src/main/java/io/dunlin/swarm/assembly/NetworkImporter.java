@@ -62,7 +62,7 @@ record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log
                 spec.name(),
                 spec.vni() == null ? 0 : spec.vni().value(),
                 subnets,
-                spec.isEncrypted(),
+                spec.encryption() != NetworkSpec.Encryption.PLAINTEXT,
                 spec.isInternal(),
                 true,
                 false,

@@ -1,0 +1,5 @@
+/** Decides which nodes may run without a key, and which networks may send clear text. */
+@NullMarked
+package io.dunlin.node.state.security;
+
+import org.jspecify.annotations.NullMarked;
