@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * Completes a rolling upgrade. While this manager is the leader, it raises the state format level of a swarm that runs
- * tasks as soon as {@linkplain ClusterState#levelToRaise all nodes support the new level}. Thread-safe.
+ * Completes a rolling upgrade. While this manager is the leader, it raises the state format level of the swarm
+ * as soon as {@linkplain ClusterState#levelToRaise all nodes support the new level}. Thread-safe.
  */
 final class LevelUpgrade implements Closeable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -39,10 +39,10 @@ final class LevelUpgrade implements Closeable {
         hasConverged = false;
         try {
             if (store.leader().filter(self::equals).isPresent()) {
-                // A rejection means that a manager of an earlier version has just joined, so the upgrade is not due.
+                // A rejection means that a node of an earlier version has just joined, so the upgrade is not due.
                 var _ = store.raiseLevel(1);
             }
-            boolean isDone = store.read(ClusterState::isExtended);
+            boolean isDone = store.read(state -> state.level() >= ClusterState.ENCRYPTED_LEVEL);
             hasConverged = store.read(state -> state.levelToRaise(1).isEmpty());
             problem = "";
             return isDone;

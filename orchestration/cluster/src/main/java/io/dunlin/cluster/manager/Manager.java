@@ -225,6 +225,9 @@ public final class Manager implements ClusterStore, Closeable {
             var entry = NodeEntry.of(node, setup.name(), Role.MANAGER, ClusterState.NEWEST_LEVEL, now.toEpochMilli());
             Outcome outcome =
                     manager.change(new Command.InitSwarm(swarm, entry, root.certificatePem(), pools, dataPathPort));
+            if (outcome instanceof Outcome.Done) {
+                outcome = manager.raiseLevel(ClusterState.ENCRYPTED_LEVEL);
+            }
             if (outcome instanceof Outcome.Rejected refused) {
                 manager.close();
                 throw new RejectedException(refused.message());

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 public final class ClusterState {
     /** The highest {@linkplain #level() state format level} that this version supports. */
-    public static final int NEWEST_LEVEL = 9;
+    public static final int NEWEST_LEVEL = 10;
 
     /** The lowest state format level that supports tasks. */
     public static final int TASKS_LEVEL = 4;
@@ -65,6 +65,12 @@ public final class ClusterState {
 
     /** The lowest state format level in which the {@link #heartbeat} can be set. */
     public static final int HEARTBEAT_LEVEL = 9;
+
+    /**
+     * The lowest state format level at which every network is encrypted unless it is marked as plaintext. Raising a swarm
+     * to it encrypts the existing networks, and needs all nodes, because a node below it cannot switch while it runs.
+     */
+    public static final int ENCRYPTED_LEVEL = 10;
 
     /** The prefix of a node's ingress endpoint name, which is followed by the node's name. */
     static final String INGRESS_PREFIX = "ingress-";
@@ -133,7 +139,8 @@ public final class ClusterState {
 
     /**
      * Returns the level to which the swarm should be raised before it applies a command, or empty if its level
-     * suffices. A swarm that runs tasks goes straight to {@link #EXTENDED_LEVEL} if all its nodes support that.
+     * suffices. A swarm goes straight to {@link #ENCRYPTED_LEVEL} if all its nodes support that. Failing that, one that
+     * runs tasks goes to {@link #EXTENDED_LEVEL} on the same condition.
      *
      * <p>Workers count too, although only managers apply the Raft log: a node below the swarm's level cannot be
      * promoted, and an operator may need to promote any node during a rolling upgrade.
@@ -141,6 +148,11 @@ public final class ClusterState {
      * @param minLevel the {@linkplain Command#minLevel() level that the command requires}; 1 for no command
      */
     public OptionalInt levelToRaise(int minLevel) {
+        if (data.level < ENCRYPTED_LEVEL
+                && !data.swarm.isEmpty()
+                && nodes().stream().allMatch(node -> node.level() >= ENCRYPTED_LEVEL)) {
+            return OptionalInt.of(Math.max(minLevel, ENCRYPTED_LEVEL));
+        }
         boolean canExtend = !isExtended()
                 && Math.max(minLevel, data.level) >= TASKS_LEVEL
                 && nodes().stream().allMatch(node -> node.level() >= EXTENDED_LEVEL);

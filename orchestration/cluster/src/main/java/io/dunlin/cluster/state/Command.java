@@ -293,6 +293,7 @@ public sealed interface Command {
                 Math.max(
                         ServiceEntry.minLevel(service.settings()),
                         service.ports().isEmpty() ? 1 : 3);
+            case CreateNetwork(var network) when network.isPlaintext() -> 10;
             case SetHeartbeat _ -> 9;
             case CreateToken _, AddScopedNode _, RevokeToken _, RequireVerified _ -> 8;
             case UpdateNode _, UpdateSecret _, AddTemporaryNode _, RemoveTemporaryNode _, RetireKeys _ -> 7;

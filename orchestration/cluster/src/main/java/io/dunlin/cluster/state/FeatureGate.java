@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
  * Keeps a feature out of a swarm that has a node without it, and such nodes out of a swarm that uses it. A node below
  * {@link ClusterState#EXTENDED_LEVEL} would leave its backends open, and its endpoints without multicast. A node below
  * {@link ClusterState#VERIFIED_LEVEL} cannot be verified, and would accept services and labels outside a token's scope.
+ * A node below {@link ClusterState#ENCRYPTED_LEVEL} cannot read the mark of a plaintext network.
  * All nodes count, because any of them may be given a task or attach an endpoint.
  */
 public final class FeatureGate {
@@ -27,6 +28,9 @@ public final class FeatureGate {
             case UpdateService update
             when update.settings().containsKey(ServiceKeys.ALLOW_FROM) ->
                 requireAll(nodes, "the updated service has access rules");
+            case CreateNetwork(var network)
+            when network.isPlaintext() ->
+                requireAll(nodes, ClusterState.ENCRYPTED_LEVEL, "network " + network.name() + " has the option plaintext");
             case CreateNetwork(var network)
             when network.hasMulticast() -> requireAll(nodes, "network " + network.name() + " has the option multicast");
             case CreateToken _ ->
@@ -58,10 +62,18 @@ public final class FeatureGate {
         return extendedFeature(data, node.level())
                 .or(() -> verifiedFeature(data, node.level()))
                 .or(() -> sharedHostPort(data, node.level()))
+                .or(() -> plaintextNetwork(data, node.level()))
                 .map(feature -> Outcome.rejected(
                         Reason.TOO_NEW,
                         "node " + node.describe() + " runs a version that does not support " + feature
                                 + ": upgrade it first"));
+    }
+
+    private static Optional<String> plaintextNetwork(StateData data, int level) {
+        return data.networks.all().stream()
+                .filter(network -> network.isPlaintext() && level < ClusterState.ENCRYPTED_LEVEL)
+                .map(network -> "the option plaintext of network " + network.name())
+                .findFirst();
     }
 
     /** An older node would open the port for one of the services, wherever their tasks are. */

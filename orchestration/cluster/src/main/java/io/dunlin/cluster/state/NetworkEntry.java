@@ -18,10 +18,13 @@ import java.util.TreeMap;
  * @param name the network's name, which must be unique (case-insensitive)
  * @param vni the VXLAN network identifier; 0 to allocate one
  * @param subnets the subnets; if empty, one is allocated for each address family in the address pools
+ * @param isEncrypted whether all traffic between nodes is encrypted
  * @param isAttachable whether users may attach endpoints; otherwise only the swarm's tasks can use the network
  * @param isIngress whether this is the ingress network, which carries traffic for published ports
  * @param mtu the underlay MTU; 0 to use each node's own MTU
  * @param hasMulticast whether the network carries multicast and broadcast; see {@link FeatureGate}
+ * @param isPlaintext whether the network's creator has opted out of encryption. A network that is neither encrypted nor
+ *     plaintext {@linkplain #awaitsEncryption awaits encryption}
  */
 public record NetworkEntry(
         String id,
@@ -34,20 +37,25 @@ public record NetworkEntry(
         boolean isIngress,
         int mtu,
         SortedMap<String, String> labels,
-        boolean hasMulticast) {
+        boolean hasMulticast,
+        boolean isPlaintext) {
     /** In a request, this stands for an IPv4 subnet from the address pools. Requires {@link ClusterState#EXTENDED_LEVEL}. */
     public static final AddressPlan ANY_IPV4 = AddressPlan.of(Subnet.parse("0.0.0.0/0"));
 
     // Version 0.2.0 reads the byte with these flags as the boolean isInternal, and rejects any other bit.
     private static final int INTERNAL = 1;
     private static final int MULTICAST = 2;
+    private static final int PLAINTEXT = 4;
 
     public NetworkEntry {
+        if (isEncrypted && isPlaintext) {
+            throw new IllegalArgumentException("network " + name + " cannot be both encrypted and plaintext");
+        }
         subnets = List.copyOf(subnets);
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
-    /** Creates a network without multicast. */
+    /** Creates a network without multicast that is not marked as plaintext. */
     public NetworkEntry(
             String id,
             String name,
@@ -59,7 +67,7 @@ public record NetworkEntry(
             boolean isIngress,
             int mtu,
             SortedMap<String, String> labels) {
-        this(id, name, vni, subnets, isEncrypted, isInternal, isAttachable, isIngress, mtu, labels, false);
+        this(id, name, vni, subnets, isEncrypted, isInternal, isAttachable, isIngress, mtu, labels, false, false);
     }
 
     /** Returns an attachable network whose VNI and subnets are allocated from the pools. */
@@ -69,12 +77,31 @@ public record NetworkEntry(
 
     public NetworkEntry ingress() {
         return new NetworkEntry(
-                id, name, vni, subnets, isEncrypted, isInternal, false, true, mtu, labels, hasMulticast);
+                id, name, vni, subnets, isEncrypted, isInternal, false, true, mtu, labels, hasMulticast, isPlaintext);
     }
 
     public NetworkEntry multicast() {
         return new NetworkEntry(
-                id, name, vni, subnets, isEncrypted, isInternal, isAttachable, isIngress, mtu, labels, true);
+                id, name, vni, subnets, isEncrypted, isInternal, isAttachable, isIngress, mtu, labels, true, isPlaintext);
+    }
+
+    public NetworkEntry encrypted() {
+        return new NetworkEntry(
+                id, name, vni, subnets, true, isInternal, isAttachable, isIngress, mtu, labels, hasMulticast, false);
+    }
+
+    /** Opts out of encryption. Requires {@link ClusterState#ENCRYPTED_LEVEL}. */
+    public NetworkEntry plaintext() {
+        return new NetworkEntry(
+                id, name, vni, subnets, false, isInternal, isAttachable, isIngress, mtu, labels, hasMulticast, true);
+    }
+
+    /**
+     * Returns whether the network is unencrypted only because that was the default until version 0.7.0. Raising the swarm
+     * to {@link ClusterState#ENCRYPTED_LEVEL} encrypts it.
+     */
+    public boolean awaitsEncryption() {
+        return !isEncrypted && !isPlaintext;
     }
 
     /** Returns whether a subnet has its own gateway address, which nodes below format level 7 would ignore. */
@@ -107,7 +134,8 @@ public record NetworkEntry(
                 isIngress,
                 mtu,
                 labels,
-                hasMulticast);
+                hasMulticast,
+                isPlaintext);
     }
 
     public byte[] toBytes() {
@@ -122,7 +150,7 @@ public record NetworkEntry(
                 .int32(vni)
                 .list(subnets, IpamFormat::write)
                 .bool(isEncrypted)
-                .octet((isInternal ? INTERNAL : 0) | (hasMulticast ? MULTICAST : 0))
+                .octet((isInternal ? INTERNAL : 0) | (hasMulticast ? MULTICAST : 0) | (isPlaintext ? PLAINTEXT : 0))
                 .bool(isAttachable)
                 .bool(isIngress)
                 .int32(mtu)
@@ -137,7 +165,7 @@ public record NetworkEntry(
         List<AddressPlan> subnets = in.list(IpamFormat::read);
         boolean isEncrypted = in.bool();
         int flags = in.octet();
-        if (flags > (INTERNAL | MULTICAST)) {
+        if (flags > (INTERNAL | MULTICAST | (isEncrypted ? 0 : PLAINTEXT))) {
             throw new MalformedBytesException("invalid network flags " + flags);
         }
         return new NetworkEntry(
@@ -151,6 +179,7 @@ public record NetworkEntry(
                 in.bool(),
                 in.int32(),
                 in.stringMap(),
-                (flags & MULTICAST) != 0);
+                (flags & MULTICAST) != 0,
+                (flags & PLAINTEXT) != 0);
     }
 }

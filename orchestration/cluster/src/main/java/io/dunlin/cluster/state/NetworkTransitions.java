@@ -34,11 +34,21 @@ record NetworkTransitions(StateData data) {
                                 + ", whose tasks have not stopped yet: wait for them, or remove their node if it is down");
             }
         }
-        Outcome outcome = data.networks.create(network, data.isExtended(), data.nowMillis);
+        NetworkEntry stored = data.encryptsByDefault() && network.awaitsEncryption() ? network.encrypted() : network;
+        Outcome outcome = data.networks.create(stored, data.isExtended(), data.nowMillis);
         if (outcome instanceof Outcome.Done) {
             data.revisions.onNetworkChanged(network.id());
         }
         return outcome;
+    }
+
+    /** Encrypts the networks that were created below {@link ClusterState#ENCRYPTED_LEVEL}. */
+    void onEncryptedLevel() {
+        List<NetworkEntry> changed = data.networks.all().stream()
+                .filter(NetworkEntry::awaitsEncryption)
+                .toList();
+        data.networks.encryptAwaiting();
+        changed.forEach(network -> data.revisions.onNetworkChanged(network.id()));
     }
 
     Outcome remove(RemoveNetwork remove) {

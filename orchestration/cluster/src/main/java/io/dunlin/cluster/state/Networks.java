@@ -77,6 +77,13 @@ final class Networks {
         idsByName.put(lowerCase(network.name()), network.id());
     }
 
+    /** Encrypts the networks that await it, including the retired ones, whose tasks may still be running. */
+    void encryptAwaiting() {
+        for (var table : List.of(byId, retired)) {
+            table.replaceAll((_, network) -> network.awaitsEncryption() ? network.encrypted() : network);
+        }
+    }
+
     Outcome create(NetworkEntry requested, boolean isExtended, long nowMillis) {
         if (byId.containsKey(requested.id())
                 || retired.containsKey(requested.id())

@@ -55,6 +55,10 @@ final class StateData {
         return level >= ClusterState.EXTENDED_LEVEL;
     }
 
+    boolean encryptsByDefault() {
+        return level >= ClusterState.ENCRYPTED_LEVEL;
+    }
+
     /** Returns the IDs of a task's networks; empty if its service has been removed. */
     List<String> networksOf(TaskEntry task) {
         return services.find(task.service())

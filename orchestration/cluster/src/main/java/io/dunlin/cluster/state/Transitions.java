@@ -324,11 +324,21 @@ final class Transitions {
             return Outcome.rejected(
                     Reason.TOO_NEW, "format level " + higher + " is not supported by all managers: upgrade " + older);
         }
+        boolean encrypts = higher >= ClusterState.ENCRYPTED_LEVEL && !data.encryptsByDefault();
+        Optional<Outcome> unsupported = FeatureGate.requireAll(
+                        data.nodes.all(), ClusterState.ENCRYPTED_LEVEL, "format level " + higher + " encrypts running networks")
+                .filter(_ -> encrypts);
+        if (unsupported.isPresent()) {
+            return unsupported.get();
+        }
         boolean wasExtended = data.isExtended();
         data.level = Math.max(data.level, higher);
         if (data.isExtended() && !wasExtended) {
             tasks.onExtendedLevel();
             data.revisions.onExtendedLevel();
+        }
+        if (encrypts) {
+            networks.onEncryptedLevel();
         }
         return Outcome.DONE;
     }

@@ -68,7 +68,8 @@ record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log
                 false,
                 0,
                 new TreeMap<>(),
-                network.options().hasMulticast());
+                network.options().hasMulticast(),
+                !spec.isEncrypted());
         logRejection("network " + spec.name(), membership.change(new Command.CreateNetwork(entry)));
     }
 

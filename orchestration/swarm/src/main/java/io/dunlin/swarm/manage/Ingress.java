@@ -19,7 +19,7 @@ public final class Ingress {
     public static void create(ClusterStore manager, Host host) throws IOException {
         if (!manager.read(state -> state.networks().stream().anyMatch(NetworkEntry::isIngress))) {
             NetworkEntry ingress =
-                    NetworkEntry.of(Identifiers.next(host.random()), NAME).ingress();
+                    NetworkEntry.of(Identifiers.next(host.random()), NAME).ingress().encrypted();
             SubnetChoice.create(manager, ingress, host.routes().list().keySet());
         }
     }

@@ -224,7 +224,8 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                 spec.isIngress(),
                 spec.underlayMtu(),
                 new TreeMap<>(spec.labels()),
-                spec.hasMulticast());
+                spec.hasMulticast(),
+                !network.isEncrypted());
     }
 
     /** Assigns each IP range and gateway to the subnet that contains it. */
