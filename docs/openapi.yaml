@@ -1284,7 +1284,8 @@ components:
         subnets: {type: array, items: {type: string}}
         gateways: {type: array, items: {type: string}, description: "At most one per subnet. Default: its first host address"}
         ranges: {type: array, items: {type: string}}
-        encrypted: {type: boolean}
+        encrypted: {type: boolean, description: "Networks are encrypted by default. False is refused: use plaintext"}
+        plaintext: {type: boolean, description: "Sends and accepts unencrypted VXLAN"}
         internal: {type: boolean}
         multicast: {type: boolean}
         gateway: {type: boolean}

@@ -10,6 +10,7 @@ import io.dunlin.daemon.api.spec.NetworkJson;
 import io.dunlin.daemon.text.NetworkText;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NetworkSpec.Encryption;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.vxlan.wire.Cidr;
@@ -70,11 +71,12 @@ final class NetworkCommand extends CommandGroup {
             },
             footer = {
                 "  overlay-node network create backend",
-                "  overlay-node network create --subnet 10.1.0.0/24 --opt encrypted --internal backend",
+                "  overlay-node network create --subnet 10.1.0.0/24 --internal backend",
                 "  overlay-node network create --attachable --label team=a backend    # in a swarm"
             })
     static final class Create extends ClientCommand {
         private static final String ENCRYPTED = "encrypted";
+        private static final String PLAINTEXT = "plaintext";
         private static final String GATEWAY = "gateway";
         private static final String MULTICAST = "multicast";
         private static final String UNDERLAY_MTU = "com.docker.network.driver.mtu=";
@@ -99,12 +101,18 @@ final class NetworkCommand extends CommandGroup {
                 paramLabel = "OPTION",
                 description = {
                     "Set a driver option. Repeatable.",
-                    "encrypted: encrypt all of the network's traffic on the underlay.",
+                    "encrypted: the default. As in Docker, any value enables it.",
+                    "plaintext: the same as --plaintext.",
                     "multicast: carry IPv4 and IPv6 multicast, and IPv4 broadcast.",
                     "gateway: route external traffic of this node's endpoints through the node, unless they already have a default route.",
                     "com.docker.network.driver.mtu=N: set the underlay MTU in bytes (swarm only)."
                 })
         private List<String> options = new ArrayList<>();
+
+        @Option(
+                names = "--plaintext",
+                description = "Do not encrypt the network. Anyone on the underlay can then read and forge its traffic.")
+        private boolean isPlaintext;
 
         @Option(names = "--internal", description = "Do not resolve DNS names outside the network.")
         private boolean isInternal;
@@ -167,19 +175,32 @@ final class NetworkCommand extends CommandGroup {
                     network,
                     vni == null ? null : new Vni(vni),
                     subnets.stream().map(Cidr::parse).toList(),
-                    isEncrypted(),
+                    encryption(),
                     isInternal,
                     mtu));
         }
 
-        private boolean isEncrypted() {
+        private Encryption encryption() {
             for (String option : options) {
-                if (!List.of(ENCRYPTED, MULTICAST, GATEWAY).contains(option) && !option.startsWith(UNDERLAY_MTU)) {
-                    throw new BadInput("invalid --opt " + option + ": expected " + ENCRYPTED + ", " + MULTICAST + ", "
-                            + GATEWAY + " or " + UNDERLAY_MTU + "N");
+                if (!List.of(PLAINTEXT, MULTICAST, GATEWAY).contains(option)
+                        && !isEncrypted(option)
+                        && !option.startsWith(UNDERLAY_MTU)) {
+                    throw new BadInput("invalid --opt " + option + ": expected " + ENCRYPTED + ", " + PLAINTEXT + ", "
+                            + MULTICAST + ", " + GATEWAY + " or " + UNDERLAY_MTU + "N");
                 }
             }
-            return options.contains(ENCRYPTED);
+            boolean isRequired = options.stream().anyMatch(Create::isEncrypted);
+            if (!isPlaintext && !options.contains(PLAINTEXT)) {
+                return isRequired ? Encryption.REQUIRED : Encryption.DEFAULT;
+            }
+            if (isRequired) {
+                throw new BadInput("--plaintext contradicts --opt encrypted: remove one of them");
+            }
+            return Encryption.PLAINTEXT;
+        }
+
+        private static boolean isEncrypted(String option) {
+            return option.equals(ENCRYPTED) || option.startsWith(ENCRYPTED + "=");
         }
 
         private CreateNetwork request() {

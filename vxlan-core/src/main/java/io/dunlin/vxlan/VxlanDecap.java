@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The pipeline stage that strips the VXLAN and Ethernet headers from underlay datagrams. A frame is accepted only if
  * its network is configured on this node and the sending VTEP is a member of that network. On an encrypted network, the
  * frame must also have been {@linkplain PacketBatch#isOpened decrypted}. On other networks it must be plaintext, unless
- * the sender is one of the {@link EncryptingVteps}. The parsed fields remain available by packet
+ * the sender is one of the {@link EncryptingVteps}. A network that is being migrated to encryption accepts both. The parsed fields remain available by packet
  * index until the next batch.
  *
  * <p>Not thread-safe: each worker has its own instance.
@@ -26,7 +26,7 @@ public final class VxlanDecap {
     private final long[] destinationMac;
     private final EncryptingVteps encrypting;
 
-    /** The VTEPs that may encrypt the packets of an unencrypted network, because their path requires it. */
+    /** The VTEPs that exchange encrypted packets in a network that is not, or not yet, encrypted for all. */
     @FunctionalInterface
     public interface EncryptingVteps {
         /** Returns whether the VTEP with these high and low 64 address bits is one of them. Must not allocate. */
@@ -83,7 +83,8 @@ public final class VxlanDecap {
         if (network[i] == null) {
             return DropReason.UNKNOWN_VNI;
         }
-        if (network[i].isEncrypted() != batch.isOpened(i)) {
+        if (network[i].isEncrypted() != batch.isOpened(i)
+                && network[i].upgraded().isEmpty()) {
             if (!batch.isOpened(i)) {
                 return DropReason.NOT_ENCRYPTED;
             }

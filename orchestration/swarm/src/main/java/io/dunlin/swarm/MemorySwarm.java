@@ -3,6 +3,7 @@ package io.dunlin.swarm;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.manager.MemoryManagers;
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Heartbeat;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.gossip.GossipConfig;
@@ -124,6 +125,7 @@ public final class MemorySwarm implements AutoCloseable {
         InetAddress at = address.toInetAddress();
         MemoryClusterMember part = managers.join(name, new InetSocketAddress(at, SwarmConfig.MANAGER_PORT), role);
         if (members.isEmpty()) {
+            var _ = part.requireManager().raiseLevel(ClusterState.ENCRYPTED_LEVEL); // The only node supports it.
             Ingress.create(part.requireManager(), host);
         }
         Host own = host.supervisor(Supervision.outsideNode()); // A node must not report the threads of the others.

@@ -31,6 +31,14 @@ public interface SwarmNetwork {
 
     boolean isEncrypted();
 
+    /**
+     * Returns whether the network has {@linkplain SwarmNetworkSpec#plaintext opted out} of encryption. A network that is
+     * neither this nor encrypted was created by version 0.7.0 or earlier, and is encrypted once all nodes are upgraded.
+     *
+     * @since 0.8.0
+     */
+    boolean isPlaintext();
+
     boolean isInternal();
 
     /** Returns whether the network carries multicast and broadcast. */

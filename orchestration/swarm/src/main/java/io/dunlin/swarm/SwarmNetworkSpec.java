@@ -46,9 +46,9 @@ public final class SwarmNetworkSpec {
         this.hasMulticast = hasMulticast;
     }
 
-    /** Returns the specification of an attachable network with the given name. */
+    /** Returns the specification of an encrypted, attachable network with the given name. */
     public static SwarmNetworkSpec named(String name) {
-        return of(NetworkSpec.named(name));
+        return of(NetworkSpec.named(name).encrypted());
     }
 
     /**
@@ -63,9 +63,19 @@ public final class SwarmNetworkSpec {
         return new SwarmNetworkSpec(network, List.of(), List.of(), true, false, 0, new TreeMap<>(), false, false);
     }
 
-    /** Encrypts all of the network's traffic between nodes. */
+    /** Encrypts all of the network's traffic between nodes, which is the default. */
     public SwarmNetworkSpec encrypted() {
         return with(network.encrypted());
+    }
+
+    /**
+     * Sends and accepts plain VXLAN, as a kernel VXLAN peer requires. Anyone on the underlay can then read and forge the
+     * network's traffic. Requires that no node of the swarm runs version 0.7.0.
+     *
+     * @since 0.8.0
+     */
+    public SwarmNetworkSpec plaintext() {
+        return with(network.plaintext());
     }
 
     /** Makes the network carry multicast and broadcast. Requires that no node of the swarm runs version 0.2.0. */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * var config = SwarmConfig.of(NodeConfig.named("host1").dataPath("192.168.99.101"), Path.of("/var/lib/myprogram/swarm"));
  * Optional<SwarmNode> before = SwarmNode.resume(config);
  * try (SwarmNode node = before.isPresent() ? before.get() : SwarmNode.join(config, token, "192.168.99.100")) {
- *     node.swarm().createNetwork(SwarmNetworkSpec.named("backend").encrypted());      // on a manager
+ *     node.swarm().createNetwork(SwarmNetworkSpec.named("backend"));                  // on a manager
  *     node.network("backend").attach(EndpointSpec.named("db").namespace("/run/netns/db"));
  * }
  * }</pre>

@@ -241,7 +241,7 @@ class InvalidServicesTest {
 
     @Test
     void invalidNetworksNeverEnterTheLog() throws IOException {
-        SwarmNetworkSpec network = SwarmNetworkSpec.named("other");
+        SwarmNetworkSpec network = SwarmNetworkSpec.named("other").plaintext();
         for (int mtu : new int[] {-5, 1, 150, 625, 65_536, 99_999_999}) {
             assertRefused("between 626 and 65535", () -> swarm.createNetwork(network.underlayMtu(mtu)));
         }

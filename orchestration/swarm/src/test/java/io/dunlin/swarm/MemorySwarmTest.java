@@ -62,8 +62,12 @@ class MemorySwarmTest {
 
     @Test
     void carriesPacketsInPlainAndEncryptedNetworks() throws IOException {
-        one.swarm().createNetwork(SwarmNetworkSpec.named("plain"));
-        one.swarm().createNetwork(SwarmNetworkSpec.named("secret").encrypted());
+        one.swarm().createNetwork(SwarmNetworkSpec.named("plain").plaintext());
+        one.swarm().createNetwork(SwarmNetworkSpec.named("secret"));
+        assertThat(one.swarm().networks())
+                .filteredOn(SwarmNetwork::isEncrypted)
+                .map(SwarmNetwork::name)
+                .containsOnly("ingress", "secret");
         for (String network : new String[] {"plain", "secret"}) {
             Endpoint web = attach(one, network, "web");
             Endpoint db = attach(two, network, "db");

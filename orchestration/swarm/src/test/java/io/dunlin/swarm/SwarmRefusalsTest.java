@@ -37,7 +37,9 @@ class SwarmRefusalsTest {
         try (var hosts = MemorySwarm.start()) {
             SwarmNode manager = hosts.manager("manager");
             SwarmNode worker = hosts.worker("worker");
-            manager.swarm().createNetwork(SwarmNetworkSpec.named("shop").subnet("10.7.0.0/30"));
+            manager.swarm()
+                    .createNetwork(
+                            SwarmNetworkSpec.named("shop").subnet("10.7.0.0/30").plaintext());
             var _ = manager.overlay().network(SHOP).attach(endpoint("db"));
 
             assertRefused(Reason.MISMATCH, () -> worker.overlay().network(SHOP.subnet("10.9.0.0/24")));

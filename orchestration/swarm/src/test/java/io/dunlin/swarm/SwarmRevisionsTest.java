@@ -64,6 +64,7 @@ class SwarmRevisionsTest {
                         NodeOptions.DEFAULT,
                         new MemoryPlatform((_, _) -> true));
         swarm = new ManagedSwarm(member, host, node, Map::of);
+        announce(ClusterState.HEARTBEAT_LEVEL); // Otherwise the first change raises the swarm to the newest level.
         Ingress.create(member.requireManager(), host);
     }
 

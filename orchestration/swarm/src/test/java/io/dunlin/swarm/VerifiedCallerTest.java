@@ -63,7 +63,7 @@ class VerifiedCallerTest {
                 SwarmNode worker = SwarmNode.join(lasting(2), manager.joinToken(SwarmRole.WORKER), PREFIX + 1)) {
             Swarm swarm = manager.swarm();
             swarm.createNetwork(SwarmNetworkSpec.named("secret").encrypted());
-            swarm.createNetwork(SwarmNetworkSpec.named("plain"));
+            swarm.createNetwork(SwarmNetworkSpec.named("plain").plaintext());
             Endpoint db = run(swarm, "secret", "db", "manager");
             Endpoint api = run(swarm, "secret", "api", "worker");
             Endpoint plainDb = run(swarm, "plain", "plain-db", "manager");

@@ -10,6 +10,7 @@ import java.util.TreeMap;
  */
 final class DriverOptions {
     static final String ENCRYPTED = "encrypted";
+    static final String PLAINTEXT = "plaintext";
     static final String MULTICAST = "multicast";
     static final String MTU = "com.docker.network.driver.mtu";
     static final String VNI = "com.docker.network.driver.overlay.vxlanid_list";
@@ -22,6 +23,9 @@ final class DriverOptions {
         options.put(VNI, Integer.toString(network.vni()));
         if (network.isEncrypted()) {
             options.put(ENCRYPTED, "");
+        }
+        if (network.isPlaintext()) {
+            options.put(PLAINTEXT, "");
         }
         if (network.hasMulticast()) {
             options.put(MULTICAST, "");
@@ -47,7 +51,7 @@ final class DriverOptions {
     /** Returns whether an option reads back as given without being stored. */
     static boolean isImplied(String key, String value) {
         return switch (key) {
-            case ENCRYPTED, MULTICAST -> value.isEmpty();
+            case ENCRYPTED, PLAINTEXT, MULTICAST -> value.isEmpty();
             case MTU, VNI -> value.matches("[1-9][0-9]*");
             default -> false;
         };

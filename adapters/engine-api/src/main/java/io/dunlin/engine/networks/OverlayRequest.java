@@ -87,6 +87,7 @@ final class OverlayRequest {
         options.forEach((key, value) -> {
             switch (key) {
                 case DriverOptions.ENCRYPTED -> encrypt(value);
+                case DriverOptions.PLAINTEXT -> spec = isPlaintext(options) ? spec.plaintext() : spec;
                 case DriverOptions.MULTICAST -> spec = isEnabled(key, value) ? spec.multicast() : spec;
                 case DriverOptions.MTU -> spec = spec.underlayMtu(number(options, key));
                 case DriverOptions.VNI -> {}
@@ -104,8 +105,17 @@ final class OverlayRequest {
     private void encrypt(String value) {
         spec = spec.encrypted();
         if (value.equalsIgnoreCase("false") || value.equals("0")) {
-            warnings.add("the option encrypted enables encryption whatever its value, as in Docker: omit it instead");
+            warnings.add(
+                    "the option encrypted enables encryption whatever its value, as in Docker: use the option plaintext instead");
         }
+    }
+
+    private boolean isPlaintext(Map<String, String> options) {
+        boolean isPlaintext = isEnabled(DriverOptions.PLAINTEXT, options.getOrDefault(DriverOptions.PLAINTEXT, ""));
+        if (isPlaintext && options.containsKey(DriverOptions.ENCRYPTED)) {
+            throw body.invalid("Options", "plaintext contradicts encrypted: remove one of them");
+        }
+        return isPlaintext;
     }
 
     private boolean isEnabled(String key, String value) {

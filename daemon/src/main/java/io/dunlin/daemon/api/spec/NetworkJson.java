@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NetworkSpec.Encryption;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.SwarmNetworkSpec;
 import io.dunlin.vxlan.wire.Cidr;
@@ -15,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The JSON representation of a network in a create request. Only the name is required:
  * <pre>{@code
- * {"name":"backend","vni":4096,"subnets":["10.1.0.0/24"],"encrypted":true,"internal":true,"mtu":1400,"gateway":false}
+ * {"name":"backend","vni":4096,"subnets":["10.1.0.0/24"],"internal":true,"mtu":1400,"gateway":false}
  * }</pre>
  *
+ * @param encrypted true to require encryption, which is the default; false is refused
+ * @param plaintext whether the network opts out of encryption
  * @param gateway whether this node provides external connectivity to its endpoints in the network; not available in a
  *     swarm
  * @param mtu the overlay MTU in bytes, or 0 to derive it from the underlay MTU; not available in a swarm
@@ -29,7 +32,8 @@ public record NetworkJson(
         @JsonProperty(required = true) String name,
         @Nullable Integer vni,
         List<String> subnets,
-        boolean encrypted,
+        @Nullable Boolean encrypted,
+        boolean plaintext,
         boolean internal,
         boolean gateway,
         int mtu,
@@ -56,7 +60,8 @@ public record NetworkJson(
                 spec.name(),
                 vni == null ? null : vni.value(),
                 spec.subnets().stream().map(Cidr::toString).toList(),
-                spec.isEncrypted(),
+                spec.encryption() == Encryption.REQUIRED ? true : null,
+                spec.isPlaintext(),
                 spec.isInternal(),
                 hasGateway,
                 spec.mtu(),
@@ -121,8 +126,23 @@ public record NetworkJson(
                 name,
                 vni == null ? null : new Vni(vni),
                 subnets.stream().map(Cidr::parse).toList(),
-                encrypted,
+                encryption(),
                 internal,
                 mtu));
+    }
+
+    private Encryption encryption() {
+        if (encrypted == null) {
+            return plaintext ? Encryption.PLAINTEXT : Encryption.DEFAULT;
+        }
+        if (!encrypted) {
+            throw new BadInput(
+                    "\"encrypted\": false is not accepted, because networks are encrypted by default: remove it, and"
+                            + " set \"plaintext\": true if the network must send clear text (upgrade step \"Mark plaintext networks\")");
+        }
+        if (plaintext) {
+            throw new BadInput("\"plaintext\" contradicts \"encrypted\": remove one of them");
+        }
+        return Encryption.REQUIRED;
     }
 }

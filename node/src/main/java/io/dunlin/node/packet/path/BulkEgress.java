@@ -49,7 +49,7 @@ final class BulkEgress {
     /** Prepares an IP packet for {@link #flush}, or returns false if it does not belong on a link. */
     boolean add(PacketBatch batch, int index, long fromMac, Route.Remote to, ForwardingTable.Network network) {
         IpAddress vtep = to.vtep();
-        SendingLink link = network.isEncrypted() && batch.protocol(index) == IpProtocol.TCP
+        SendingLink link = network.encryptsTo(vtep.high(), vtep.low()) && batch.protocol(index) == IpProtocol.TCP
                 ? links.select(vtep, batch.flow(index), batch.length(index))
                 : null;
         if (link == null || !esp.hasKey(vtep) || transit.paths().indirectTo(vtep.high(), vtep.low()) != null) {

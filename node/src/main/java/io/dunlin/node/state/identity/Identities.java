@@ -42,6 +42,11 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
         networks.put(Objects.requireNonNull(network.vni()), new NetworkIdentities(network, addresses, callers));
     }
 
+    /** Replaces the specification of an open network, which has become encrypted. */
+    public void redefined(NetworkSpec network) {
+        network(Objects.requireNonNull(network.vni())).redefine(network);
+    }
+
     /** Unregisters a network that this node is leaving, and removes its identities immediately. */
     public void closed(Vni vni) {
         NetworkIdentities network = networks.remove(vni);

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives the identities of one network from its endpoints and the labels of its services. Guarded by the node's lock. */
 final class NetworkIdentities {
-    private final NetworkSpec network;
     private final Vni vni;
     private final GossipedPeers.Addresses addresses;
     private final CallerFactory callers;
+    private NetworkSpec network;
 
     /** The local and static endpoints, which take precedence over gossiped ones. */
     private final Map<IpAddress, Claim> own = new HashMap<>();
@@ -45,6 +45,11 @@ final class NetworkIdentities {
         this.vni = Objects.requireNonNull(network.vni());
         this.addresses = addresses;
         this.callers = callers;
+    }
+
+    void redefine(NetworkSpec spec) {
+        network = spec;
+        allChanged();
     }
 
     void addOwn(Claim claim) {

@@ -5,6 +5,7 @@ import io.dunlin.node.ClusterStats;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.platform.PortSearch;
 import io.dunlin.node.state.records.NodeRecord;
+import io.dunlin.vxlan.VxlanDecap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
 import java.net.InetAddress;
@@ -60,6 +61,8 @@ public final class PeerVteps {
     /** The peers that support paths, by name. */
     private final Map<String, AnnouncedPeer> withPaths = new HashMap<>();
 
+    private final UpgradedVteps upgraded = new UpgradedVteps();
+
     private boolean havePathsChanged;
     private boolean supportsPaths;
     private boolean identifiesByName;
@@ -102,7 +105,8 @@ public final class PeerVteps {
     @Nullable
     IpAddress announced(Row row) {
         String owner = row.owner();
-        forget(owner);
+        forgetAddresses(owner);
+        upgraded.set(owner, NodeRecord.supportsMigration(row.value()));
         NodeRecord node = rejections.decode(row, "node", NodeRecord::decode);
         if (node == null || !isCompatible(owner, node)) {
             return null;
@@ -249,7 +253,17 @@ public final class PeerVteps {
         }
     }
 
+    /** Returns the peers that accept ESP in a network that awaits encryption. Any thread may read the result. */
+    public VxlanDecap.EncryptingVteps upgraded() {
+        return upgraded;
+    }
+
     void forget(String owner) {
+        upgraded.set(owner, false);
+        forgetAddresses(owner);
+    }
+
+    private void forgetAddresses(String owner) {
         outdated.remove(owner);
         hasChanged |= listeners.remove(owner) != null;
         havePathsChanged |= withPaths.remove(owner) != null;

@@ -93,9 +93,6 @@ public final class MemoryManagers {
             members.remove(id);
             throw new RejectedException(refused.message());
         }
-        if (isFirst) {
-            Manager.require(member.submit(new Command.RaiseLevel(ClusterState.ENCRYPTED_LEVEL)));
-        }
         return member;
     }
 

@@ -30,7 +30,8 @@ public final class FeatureGate {
                 requireAll(nodes, "the updated service has access rules");
             case CreateNetwork(var network)
             when network.isPlaintext() ->
-                requireAll(nodes, ClusterState.ENCRYPTED_LEVEL, "network " + network.name() + " has the option plaintext");
+                requireAll(
+                        nodes, ClusterState.ENCRYPTED_LEVEL, "network " + network.name() + " has the option plaintext");
             case CreateNetwork(var network)
             when network.hasMulticast() -> requireAll(nodes, "network " + network.name() + " has the option multicast");
             case CreateToken _ ->

@@ -82,7 +82,18 @@ public record NetworkEntry(
 
     public NetworkEntry multicast() {
         return new NetworkEntry(
-                id, name, vni, subnets, isEncrypted, isInternal, isAttachable, isIngress, mtu, labels, true, isPlaintext);
+                id,
+                name,
+                vni,
+                subnets,
+                isEncrypted,
+                isInternal,
+                isAttachable,
+                isIngress,
+                mtu,
+                labels,
+                true,
+                isPlaintext);
     }
 
     public NetworkEntry encrypted() {

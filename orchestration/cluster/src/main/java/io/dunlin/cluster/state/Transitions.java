@@ -326,7 +326,9 @@ final class Transitions {
         }
         boolean encrypts = higher >= ClusterState.ENCRYPTED_LEVEL && !data.encryptsByDefault();
         Optional<Outcome> unsupported = FeatureGate.requireAll(
-                        data.nodes.all(), ClusterState.ENCRYPTED_LEVEL, "format level " + higher + " encrypts running networks")
+                        data.nodes.all(),
+                        ClusterState.ENCRYPTED_LEVEL,
+                        "format level " + higher + " encrypts running networks")
                 .filter(_ -> encrypts);
         if (unsupported.isPresent()) {
             return unsupported.get();

@@ -8,11 +8,8 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.NetworkEntry;
-import io.dunlin.cluster.state.NodeCapacity;
-import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Outcome;
-import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.cluster.state.ServiceEntry;
@@ -21,10 +18,12 @@ import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -83,28 +82,27 @@ class LevelUpgradeTest {
                 worker, view -> view.tasks().filter(tasks -> tasks.size() == 1).isPresent());
     }
 
-    private NodeDescription describeWorker(NodeDescription description) throws IOException {
-        commit(
-                worker,
-                new Command.ReportCapacity(worker.node(), new NodeCapacity(List.of(), Resources.NONE, description)));
-        return first.requireManager().read(state -> state.description(worker.node()));
+    @Test
+    void aNewSwarmStartsAtTheLevelThatEncrypts() throws IOException {
+        assertThat(first.requireManager().read(ClusterState::level)).isEqualTo(ClusterState.ENCRYPTED_LEVEL);
     }
 
     @Test
-    void theLeaderRaisesTheLevelAfterTheLastWorkerIsUpgradedAndAgainAfterARestore() throws IOException {
-        var description = new NodeDescription("w", "linux", "x86_64", new TreeMap<>());
-        commit(first, new Command.SetLevel(worker.node(), ClusterState.SECRETS_LEVEL));
-        assertThat(first.requireManager().raiseLevel(ClusterState.TASKS_LEVEL)).isEqualTo(Outcome.DONE);
-        assertThat(describeWorker(description)).isEqualTo(NodeDescription.NONE);
-        Backup beforeUpgrade = first.requireManager().backup();
-
-        commit(worker, new Command.SetLevel(worker.node(), ClusterState.NEWEST_LEVEL));
-        awaitView(worker, NodeView::isExtended);
-        assertThat(describeWorker(description)).isEqualTo(description);
+    void theLeaderRaisesTheLevelOfARestoredSwarmOnceTheLastWorkerHasReportedItsUpgrade() throws Exception {
+        commit(worker, new Command.SetLevel(worker.node(), ClusterState.HEARTBEAT_LEVEL));
+        Backup current = first.requireManager().backup();
+        byte[] state = current.state().toBytes();
+        ByteBuffer.wrap(state).putInt(ClusterState.HEARTBEAT_LEVEL); // Formats 9 and 10 have the same fields.
+        var beforeUpgrade = new Backup(current.root().toPem(), current.index(), state);
+        assertThat(beforeUpgrade.state().level()).isEqualTo(ClusterState.HEARTBEAT_LEVEL);
 
         first.close();
         first = hosts.put(Memberships.restore(restoredSetup(), hosts.at(1), beforeUpgrade));
-        awaitView(worker, view -> view.managers().equals(List.of(first.node())) && view.isExtended());
+
+        assertThat(first.requireManager()
+                        .<Integer>find(restored ->
+                                Optional.of(restored.level()).filter(level -> level > ClusterState.HEARTBEAT_LEVEL)))
+                .isEqualTo(ClusterState.ENCRYPTED_LEVEL);
     }
 
     /** Returns the setup of a host that replaces the first manager, with its name and address but none of its files. */

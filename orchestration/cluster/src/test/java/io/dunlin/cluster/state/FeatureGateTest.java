@@ -97,7 +97,7 @@ class FeatureGateTest {
 
         assertThat(bytes).hasSameSizeAs(plain);
         assertThat(NetworkEntry.read(new ByteReader(bytes))).isEqualTo(MULTICAST);
-        bytes[flags] = 4;
+        bytes[flags] = 8;
         assertThatThrownBy(() -> NetworkEntry.read(new ByteReader(bytes))).isInstanceOf(MalformedBytesException.class);
     }
 }

@@ -225,6 +225,7 @@ class ScopedTokensTest {
     @Test
     void aSwarmStaysAtLevel7UntilItNeedsLevel8AndAllManagersSupportIt() {
         var before = new Swarm(IpamConfig.defaults());
+        before.ask(new Command.SetLevel(Swarm.MANAGER, ClusterState.HEARTBEAT_LEVEL));
         before.ask(new Command.RaiseLevel(ClusterState.TASKS_LEVEL));
         assertThat(before.state.levelToRaise(1)).hasValue(ClusterState.EXTENDED_LEVEL);
         before.ask(new Command.RaiseLevel(ClusterState.EXTENDED_LEVEL));

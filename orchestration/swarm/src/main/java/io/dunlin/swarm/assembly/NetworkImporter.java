@@ -15,6 +15,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.state.addresses.IpamAddresses;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,7 @@ record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log
 
     void importState(OverlayNode node) throws IOException {
         for (OverlayNetwork network : node.networks()) {
-            importNetwork(network);
+            importNetwork(network, isPlaintext(node, network));
             Optional<String> networkId = idOf(network.spec().name());
             if (networkId.isPresent()) {
                 for (Endpoint endpoint : network.endpoints()) {
@@ -52,7 +53,14 @@ record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log
         }
     }
 
-    private void importNetwork(OverlayNetwork network) throws IOException {
+    /** A node on loopback leaves its networks unencrypted without having been told to, which a swarm must not inherit. */
+    private static boolean isPlaintext(OverlayNode node, OverlayNetwork network) {
+        IpAddress dataPath = node.config().dataPath();
+        boolean isOnLoopback = dataPath != null && dataPath.toInetAddress().isLoopbackAddress();
+        return network.spec().isPlaintext() && (node.config().isPlaintext() || !isOnLoopback);
+    }
+
+    private void importNetwork(OverlayNetwork network, boolean isPlaintext) throws IOException {
         NetworkSpec spec = network.spec();
         List<AddressPlan> subnets = spec.subnets().stream()
                 .map(subnet -> AddressPlan.of(Subnet.parse(subnet.toString())))
@@ -62,14 +70,14 @@ record NetworkImporter(ClusterMember membership, Host host, Consumer<String> log
                 spec.name(),
                 spec.vni() == null ? 0 : spec.vni().value(),
                 subnets,
-                spec.encryption() != NetworkSpec.Encryption.PLAINTEXT,
+                !isPlaintext,
                 spec.isInternal(),
                 true,
                 false,
                 0,
                 new TreeMap<>(),
                 network.options().hasMulticast(),
-                !spec.isEncrypted());
+                isPlaintext);
         logRejection("network " + spec.name(), membership.change(new Command.CreateNetwork(entry)));
     }
 

@@ -4,6 +4,7 @@ import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Role;
@@ -81,6 +82,7 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
             return manager.read(state -> {
                 var problems = new ArrayList<>(quorumProblems(state, unreachable, hasLeader));
                 problems.addAll(nodeProblems(state, peers));
+                problems.addAll(migrationProblems(state));
                 Set<String> down =
                         down(state, peers).stream().map(NodeEntry::id).collect(Collectors.toSet());
                 problems.addAll(ServiceProblems.of(state, down, host.clock().millis()));
@@ -149,6 +151,22 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
                                         "node " + name,
                                         "it is a gossip member, but is unknown to the managers: check \"overlay-node status\" on that host")));
         return problems;
+    }
+
+    /** Names the nodes that keep networks unencrypted, including those that are down. */
+    private static List<Problem> migrationProblems(ClusterState state) {
+        if (state.networks().stream().noneMatch(NetworkEntry::awaitsEncryption)) {
+            return List.of();
+        }
+        return state.nodes().stream()
+                .filter(each -> each.level() < ClusterState.ENCRYPTED_LEVEL)
+                .map(state.nodeNames()::displayName)
+                .map(name -> new Problem(
+                        Problem.SECURITY,
+                        "node " + name,
+                        "its version keeps the swarm's networks from being encrypted: upgrade it, or remove it with"
+                                + " \"overlay-node node rm " + name + "\""))
+                .toList();
     }
 
     private List<NodeEntry> down(ClusterState state, Set<String> peers) {

@@ -18,8 +18,9 @@ public final class Ingress {
     /** Creates the ingress network unless the swarm already has one. */
     public static void create(ClusterStore manager, Host host) throws IOException {
         if (!manager.read(state -> state.networks().stream().anyMatch(NetworkEntry::isIngress))) {
-            NetworkEntry ingress =
-                    NetworkEntry.of(Identifiers.next(host.random()), NAME).ingress().encrypted();
+            NetworkEntry ingress = NetworkEntry.of(Identifiers.next(host.random()), NAME)
+                    .ingress()
+                    .encrypted();
             SubnetChoice.create(manager, ingress, host.routes().list().keySet());
         }
     }

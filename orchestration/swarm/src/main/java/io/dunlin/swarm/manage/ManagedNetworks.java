@@ -59,6 +59,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
             List<Cidr> subnets,
             List<IpAddress> gateways,
             boolean isEncrypted,
+            boolean isPlaintext,
             boolean isInternal,
             boolean isAttachable,
             boolean isIngress,
@@ -140,6 +141,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                         .map(IpamAddresses::ip)
                         .toList(),
                 network.isEncrypted(),
+                network.isPlaintext(),
                 network.isInternal(),
                 network.isAttachable(),
                 network.isIngress(),

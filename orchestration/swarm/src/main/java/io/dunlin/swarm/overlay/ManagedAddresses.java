@@ -34,6 +34,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -60,6 +62,9 @@ final class ManagedAddresses implements AddressAuthority {
 
     /** The networks that the node has joined, keyed by the network name that the caller requested. */
     private final Map<String, NetworkEntry> open = new ConcurrentHashMap<>();
+
+    /** For each open network that awaited encryption when it was opened, by ID: completes when it is encrypted. */
+    private final Map<String, CompletableFuture<Void>> migrations = new ConcurrentHashMap<>();
 
     /**
      * @param knowsCluster returns whether peer discovery is considered complete on this node
@@ -91,6 +96,16 @@ final class ManagedAddresses implements AddressAuthority {
     private void onAssignments(Assignments assignments) {
         collector.inherit(assignments.view());
         held.reconcile(assignments.view());
+        completeMigrations(assignments.view());
+    }
+
+    private void completeMigrations(NodeView view) {
+        for (NetworkEntry network : view.networks()) {
+            CompletableFuture<Void> migration = migrations.get(network.id());
+            if (migration != null && network.isEncrypted()) {
+                migration.complete(null);
+            }
+        }
     }
 
     /** Sets the listener that runs after an endpoint has got a {@link #refusal}. It must not block. */
@@ -129,7 +144,11 @@ final class ManagedAddresses implements AddressAuthority {
         }
         for (int i = 0; i < requested.size(); i++) {
             open.put(requested.get(i).name(), found.get(i));
+            if (found.get(i).awaitsEncryption()) {
+                migrations.putIfAbsent(found.get(i).id(), new CompletableFuture<>());
+            }
         }
+        view().ifPresent(this::completeMigrations); // The view may have changed since the lookup.
         return completed;
     }
 
@@ -155,29 +174,39 @@ final class ManagedAddresses implements AddressAuthority {
                 .map(AddressPlan::subnet)
                 .map(IpamAddresses::cidr)
                 .toList();
-        boolean isPlaintext = requested.isEncrypted() && !entry.isEncrypted();
+        boolean isPlaintext = requested.encryption() == NetworkSpec.Encryption.REQUIRED && entry.isPlaintext();
         boolean conflicts = requested.vni() != null && requested.vni().value() != entry.vni()
                 || !requested.subnets().isEmpty() && !new HashSet<>(requested.subnets()).equals(new HashSet<>(subnets))
                 || isPlaintext;
         if (conflicts) {
             String message = "network \"" + requested.name() + "\" of the swarm has VNI " + entry.vni()
                     + " and "
-                    + subnets + (entry.isEncrypted() ? ", encrypted" : "") + ", but was requested with "
+                    + subnets + (entry.isPlaintext() ? ", plaintext" : "") + ", but was requested with "
                     + (requested.vni() == null ? "" : "VNI " + requested.vni() + " and ") + requested.subnets()
-                    + (requested.isEncrypted() ? ", encrypted" : "")
+                    + (isPlaintext ? ", encrypted" : "")
                     + ": omit these settings, or create another network";
             throw isPlaintext
                     ? new RefusedException(Reason.MISMATCH, message, new PlaintextNetworkException(message))
                     : new RefusedException(Reason.MISMATCH, message);
         }
-        int mtu = entry.mtu() == 0 ? requested.mtu() : InnerMtu.of(entry.mtu(), isUnderlayIpv4, entry.isEncrypted());
+        // A network that awaits encryption is opened as an encrypted one, so that its MTU never changes.
+        boolean isEncrypted = !entry.isPlaintext();
+        int mtu = entry.mtu() == 0 ? requested.mtu() : InnerMtu.of(entry.mtu(), isUnderlayIpv4, isEncrypted);
         return new NetworkSpec(
                 requested.name(),
                 new Vni(entry.vni()),
                 subnets,
-                entry.isEncrypted(),
+                isEncrypted ? NetworkSpec.Encryption.DEFAULT : NetworkSpec.Encryption.PLAINTEXT,
                 requested.isInternal() || entry.isInternal(),
                 mtu);
+    }
+
+    @Override
+    public Optional<CompletionStage<Void>> pendingEncryption(String network) {
+        return Optional.ofNullable(open.get(network))
+                .map(entry -> migrations.get(entry.id()))
+                .filter(migration -> !migration.isDone())
+                .map(migration -> migration);
     }
 
     @Override
@@ -200,6 +229,7 @@ final class ManagedAddresses implements AddressAuthority {
         NetworkEntry closed = open.remove(network);
         // The swarm ignores the case of names, so the same network may still be open under another spelling.
         if (closed != null && open.values().stream().noneMatch(each -> each.id().equals(closed.id()))) {
+            migrations.remove(closed.id());
             held.removeAll(closed.id());
             collector.onClosed(closed.id());
         }

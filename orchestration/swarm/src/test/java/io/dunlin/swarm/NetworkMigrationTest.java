@@ -1,0 +1,102 @@
+package io.dunlin.swarm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dunlin.cluster.manager.Host;
+import io.dunlin.cluster.manager.MemoryClusterMember;
+import io.dunlin.cluster.manager.MemoryManagers;
+import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.Outcome;
+import io.dunlin.cluster.state.Role;
+import io.dunlin.ipam.IpamConfig;
+import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
+import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.Problem;
+import io.dunlin.node.platform.MemoryPlatform;
+import io.dunlin.swarm.assembly.SystemHost;
+import io.dunlin.swarm.health.SwarmProblems;
+import io.dunlin.swarm.overlay.SwarmGossip;
+import io.dunlin.swarm.overlay.SwarmManagers;
+import io.dunlin.swarm.overlay.SwarmSettings;
+import io.dunlin.testkit.Await;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A running manager in a swarm whose other node is down, and was last seen with version 0.7.0. */
+class NetworkMigrationTest {
+    private static final String ADDRESS = "198.18.0.1";
+
+    private final Host host = SystemHost.get();
+    private MemoryClusterMember manager;
+    private MemoryClusterMember released;
+    private SwarmGossip gossip;
+    private OverlayNode node;
+
+    @BeforeEach
+    void start() throws IOException {
+        var managers = new MemoryManagers(host, IpamConfig.defaults(), 4789);
+        var address = new InetSocketAddress(IpAddress.parse(ADDRESS).toInetAddress(), 2377);
+        manager = managers.join("m", address, Role.MANAGER);
+        released = managers.join("released", address, Role.WORKER);
+        commit(new Command.SetLevel(released.node(), ClusterState.HEARTBEAT_LEVEL));
+        commit(new Command.CreateNetwork(NetworkEntry.of("n", "old")));
+        gossip = SwarmGossip.of(manager, host);
+        node = new SwarmManagers(manager, host)
+                .startNode(
+                        SwarmSettings.complete(
+                                NodeConfig.named("m").dataPath(ADDRESS), manager, gossip.config(ADDRESS, ADDRESS)),
+                        NodeOptions.DEFAULT,
+                        new MemoryPlatform((_, _) -> true));
+        node.health().include(new SwarmProblems(manager, host, node));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        node.close();
+        gossip.close();
+    }
+
+    private void commit(Command command) throws IOException {
+        assertThat(manager.change(command)).isEqualTo(Outcome.DONE);
+    }
+
+    private List<String> insecure() {
+        return node.health().problems().stream()
+                .filter(problem -> problem.kind().equals(Problem.SECURITY))
+                .map(Problem::subject)
+                .toList();
+    }
+
+    @Test
+    void anOpenNetworkIsEncryptedOnceTheLastReleasedNodeIsRemoved() throws IOException {
+        OverlayNetwork network = node.network(NetworkSpec.named("old").encrypted());
+        IpAddress db = network.attach(EndpointSpec.named("db").inMemory())
+                .spec()
+                .addresses()
+                .getFirst();
+        assertThat(network.spec().isEncrypted()).isFalse();
+        assertThat(network.caller(db.toInetAddress()).orElseThrow().isEncrypted())
+                .isFalse();
+        assertThat(network.mtu()).isEqualTo(1408);
+        assertThat(insecure()).containsOnly("network old", "node released");
+
+        commit(new Command.RemoveNode(released.node(), true));
+        assertThat(manager.requireManager().raiseLevel(1)).isEqualTo(Outcome.DONE);
+
+        Await.await(() -> network.caller(db.toInetAddress()).orElseThrow().isEncrypted());
+        assertThat(network.spec().isEncrypted()).isTrue();
+        assertThat(network.mtu()).isEqualTo(1408);
+        assertThat(insecure()).isEmpty();
+    }
+}
