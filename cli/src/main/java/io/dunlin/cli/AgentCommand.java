@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "  overlay-node keys create cluster.key",
-            "  java -javaagent:$(overlay-node agent --path)=name=web,private,key-file=cluster.key -jar web.jar",
-            "  java -javaagent:$(overlay-node agent --path)=name=api,private,key-file=cluster.key,join=host1 -jar api.jar"
+            "  java -javaagent:$(overlay-node agent --path)=name=web,key-file=cluster.key -jar web.jar",
+            "  java -javaagent:$(overlay-node agent --path)=name=api,key-file=cluster.key,join=host1 -jar api.jar"
         })
 final class AgentCommand extends ConsoleCommand implements Runnable {
     @Option(names = "--path", description = "Print only the path of the agent's jar.")
@@ -27,7 +27,7 @@ final class AgentCommand extends ConsoleCommand implements Runnable {
             out().println(jar);
         } else {
             out().println("To put a JVM program on the overlay, start it with the agent:");
-            out().println("  java -javaagent:" + jar + "=name=NAME,private,key-file=FILE[,join=HOST] -jar app.jar");
+            out().println("  java -javaagent:" + jar + "=name=NAME,key-file=FILE[,join=HOST] -jar app.jar");
         }
         out().flush();
     }

@@ -56,6 +56,9 @@ final class JoinOptions {
         if (members.isEmpty() && (dataPath != null || gossip.isPresent())) {
             throw new BadInput("--data-path-addr, --key-file, --label and --profile require --join");
         }
+        if (members.isEmpty() && gossip.isPlaintext()) {
+            throw new BadInput("--plaintext requires --join: a running node uses the networks that it has");
+        }
         if (members.isEmpty() && tokenFile != null) {
             throw new BadInput("--token-file requires --join with the address of a member of the swarm");
         }
@@ -79,7 +82,7 @@ final class JoinOptions {
         String token = JoinTokenText.read(tokenFile);
         JoinTokenText.warning(tokenFile).ifPresent(warnings);
         return Optional.of(new TemporaryNode.SwarmAccess(
-                node, localAddress(addresses.getFirst()).toString(), addresses, token));
+                node, localAddress(addresses.getFirst()).toString(), addresses, token, gossip.isPlaintext()));
     }
 
     boolean readsStandardInput() {

@@ -244,7 +244,8 @@ public final class Overlay implements Closeable {
     }
 
     /**
-     * The settings of an {@link Overlay}, which mean the same as the Java agent's options. A key or a token is required.
+     * The settings of an {@link Overlay}, which mean the same as the Java agent's options. A key or a token is required,
+     * except on a loopback address.
      * Not thread-safe. Each method returns this builder, and throws {@link IllegalArgumentException} for an invalid value.
      */
     public static final class Builder {
@@ -310,7 +311,7 @@ public final class Overlay implements Closeable {
 
         /**
          * Sets the cluster's key, which is 16, 24 or 32 random bytes. Any host that has it can join. The array is copied, so
-         * it may be wiped after this call. A key of zeros is a {@linkplain OverlayHealth#problems() problem}.
+         * it may be wiped after this call. {@link #start} refuses a key of zeros.
          */
         public Builder key(byte[] bytes) {
             if (!KeyRing.isKeyLength(bytes.length)) {
@@ -345,7 +346,10 @@ public final class Overlay implements Closeable {
             return this;
         }
 
-        /** Adds {@linkplain AccessRule#parse access rules} to the {@link #service(String)}, such as {@code api:5432}. Not for a swarm. */
+        /**
+         * Adds {@linkplain AccessRule#parse access rules}, such as {@code api:5432}. The program enforces exactly these, in
+         * place of its {@linkplain #service(String) service's}. They affect no other replica. Not for a swarm.
+         */
         public Builder allowFrom(String... accessRules) {
             for (String rule : accessRules) {
                 rules.add(AccessRule.parse(rule));
@@ -354,8 +358,8 @@ public final class Overlay implements Closeable {
         }
 
         /**
-         * Makes the program enforce exactly the rules of {@link #allowFrom}, which no peer can change, and which end with
-         * it. By default, they replace the rules of the whole service, and stay. Not for a swarm.
+         * Makes the program ignore its service's rules even without {@link #allowFrom}, which implies this setting. It then
+         * accepts every caller. Not for a swarm.
          */
         public Builder ownRules() {
             ruleMode = RuleMode.OWN;
@@ -515,7 +519,7 @@ public final class Overlay implements Closeable {
                     service.map(spec::service).orElse(spec),
                     EndpointOptions.DEFAULT.labels(labels).labels(),
                     rules.isEmpty() ? AccessPolicy.OPEN : AccessPolicy.of(rules),
-                    ruleMode,
+                    rules.isEmpty() ? ruleMode : RuleMode.OWN,
                     state.isPresent());
             var progress = Progress.limited(
                     timeout, wording, System::nanoTime, line -> LOG.info(log, line), line -> LOG.warn(log, line));
@@ -532,7 +536,7 @@ public final class Overlay implements Closeable {
         }
 
         private NetworkSettings networkSettings() {
-            return new NetworkSettings(network, List.copyOf(subnets), !allowsPlaintext, hasMulticast);
+            return new NetworkSettings(network, List.copyOf(subnets), NetworkSettings.encryptedUnless(allowsPlaintext), hasMulticast);
         }
 
         private void checkCombination() {
@@ -549,7 +553,7 @@ public final class Overlay implements Closeable {
                         "clearRules removes the access rules of a service: it needs service(NAME), and no allowFrom");
             }
             if (!rules.isEmpty() && service.isEmpty()) {
-                throw new IllegalArgumentException("allowFrom sets the access rules of a service: add service(NAME)");
+                throw new IllegalArgumentException("allowFrom guards a backend of a service: add service(NAME)");
             }
             var _ = networkSettings().spec("default"); // This checks the subnets against each other.
             if (join.size() > MemberValues.MAX_JOIN) {

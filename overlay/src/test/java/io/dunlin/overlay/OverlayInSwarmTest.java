@@ -178,7 +178,7 @@ class OverlayInSwarmTest {
 
     @Test
     void aStartThatFailsAfterTheJoinLeavesTheSwarm() throws IOException {
-        swarm.createNetwork(SwarmNetworkSpec.named("plain"));
+        swarm.createNetwork(SwarmNetworkSpec.named("plain").plaintext());
         String worker = manager.joinToken(SwarmRole.WORKER);
         String scoped = scopedToken();
 

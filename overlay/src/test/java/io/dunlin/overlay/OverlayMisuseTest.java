@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.tuple;
 
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.LinkOptions;
@@ -63,10 +62,9 @@ class OverlayMisuseTest {
     }
 
     @Test
-    void anEmptyKeyIsRefusedAndNothingStartsWithoutOne() {
+    void anEmptyKeyOrTokenIsRefused() {
         assertThatIllegalArgumentException().isThrownBy(() -> builder.key(new byte[0]));
         assertThatIllegalArgumentException().isThrownBy(() -> builder.token(""));
-        assertThatIllegalArgumentException().isThrownBy(builder::start).withMessageContaining("key");
     }
 
     @Test
@@ -104,14 +102,10 @@ class OverlayMisuseTest {
     }
 
     @Test
-    @Tag("slow")
-    void aKeyThatWasWipedTooEarlyIsAProblemButTheProgramRuns() throws IOException {
-        try (Overlay web = builder.key(new byte[32]).start()) {
-            assertThat(web.health().isReady()).isTrue();
-            assertThat(web.health().problems())
-                    .extracting(Problem::kind, Problem::subject)
-                    .containsExactly(tuple(Problem.SECURITY, "cluster key"));
-        }
+    void aKeyThatWasWipedTooEarlyIsRefused() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(builder.key(new byte[32])::start)
+                .withMessageContaining("zero");
     }
 
     @Test

@@ -189,12 +189,16 @@ class OverlayTest {
     }
 
     @Test
-    void aKeyIsRequiredUnlessPlaintextIsAllowed() throws IOException {
+    void aKeyIsRequiredBeyondLoopback() throws IOException {
+        // The refusal precedes any attempt to reach the seed.
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> keyless("web", 1).start())
-                .withMessageContainingAll("keyFile(FILE)", "allowPlaintext()");
-        try (Overlay open = keyless("web", 1).allowPlaintext().start()) {
-            assertThat(open.network().spec().isEncrypted()).isFalse();
+                .isThrownBy(Overlay.named("web").join("192.0.2.1")::start)
+                .withMessageContainingAll("keyFile(FILE)", "allowPlaintext()", "(upgrade step \"Add a key\")");
+        try (Overlay web = keyless("web", 1).start();
+                Overlay app = keyless("app", 2).join(web.joinAddress()).start();
+                ServerSocket _ = web.serverSocketFactory().createServerSocket(80)) {
+            app.socketFactory().createSocket("web", 80).close();
+            await(() -> app.health().problems().isEmpty());
         }
     }
 
@@ -207,7 +211,7 @@ class OverlayTest {
                             .join(plain.joinAddress())
                             .timeout(FOREVER)
                             .start())
-                    .withMessageContainingAll("not encrypted", "allowPlaintext()");
+                    .withMessageContainingAll("not encrypted", "allowPlaintext()", "Mark plaintext networks");
 
             assertNothingRunsOn(2);
             await(() -> plain.node().peers().all().isEmpty());

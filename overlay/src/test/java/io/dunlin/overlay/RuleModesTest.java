@@ -39,6 +39,11 @@ class RuleModesTest {
         return program("db", host).join(seed.joinAddress());
     }
 
+    private static Overlay withSharedRules(Overlay member, AccessPolicy rules, Overlay.Builder replica) throws IOException {
+        member.network().policies().set("db", rules);
+        return replica.start();
+    }
+
     private static AccessPolicy rulesAt(Overlay member) {
         return member.network().policies().get("db");
     }
@@ -52,15 +57,28 @@ class RuleModesTest {
     @Test
     void aMistakeInOwnRulesStaysInItsReplicaAndIsExplained() throws Exception {
         try (Overlay api = program("api", 1).start();
-                Overlay shared = db(2, api).allowFrom("api").start();
-                Overlay mistyped = db(3, api).ownRules().allowFrom("apo").start()) {
-            call(api, shared);
+                Overlay correct = db(2, api).allowFrom("api").start();
+                Overlay mistyped = db(3, api).allowFrom("apo").start()) {
+            call(api, correct);
             assertThatThrownBy(() -> call(api, mistyped))
                     .isInstanceOf(ConnectException.class)
                     .hasMessageContaining("no access rule of service db");
             assertThat(api.endpoint().explain("db3:" + PORT).toString())
                     .contains("restart db3, which enforces its own rules");
-            assertThat(rulesAt(api)).isEqualTo(API);
+            assertThat(rulesAt(api)).isEqualTo(AccessPolicy.OPEN);
+        }
+    }
+
+    @Test
+    void aCanaryLeavesNoRulesBehind() throws IOException {
+        try (Overlay api = program("api", 1).start();
+                Overlay batch = program("batch", 4).join(api.joinAddress()).start();
+                Overlay stable = db(2, api).allowFrom("api").start()) {
+            try (Overlay canary = db(3, api).allowFrom("batch").start()) {
+                call(batch, canary);
+            }
+            call(api, stable);
+            assertThatThrownBy(() -> call(batch, stable)).hasMessageContaining("no access rule of service db");
         }
     }
 
@@ -80,8 +98,8 @@ class RuleModesTest {
     @Test
     void sharedRulesApplyToAllReplicasUntilOneClearsThem() throws IOException {
         try (Overlay api = program("api", 1).start();
-                Overlay mistyped = db(2, api).allowFrom("apo").start()) {
-            await(() -> rulesAt(api).equals(TYPO));
+                Overlay mistyped = withSharedRules(api, TYPO, db(2, api))) {
+            assertThatThrownBy(() -> call(api, mistyped)).hasMessageContaining("no access rule of service db");
             try (Overlay _ = db(3, api).clearRules().start()) {
                 await(() -> rulesAt(mistyped).isOpen() && rulesAt(api).isOpen());
             }
@@ -93,11 +111,12 @@ class RuleModesTest {
     @Tag("slow")
     void aFailedStartChangesNoRules() throws IOException {
         try (Overlay db =
-                program("db", 1).subnet("10.231.0.0/29").allowFrom("api").start()) {
+                program("db", 1).subnet("10.231.0.0/29").start()) {
+            db.network().policies().set("db", API);
             for (int i = 0; i < 3; i++) {
                 db.network().attach(EndpointSpec.named("filler" + i).inMemory());
             }
-            assertThatThrownBy(db(2, db).allowFrom("apo").timeout(Duration.ofSeconds(1))::start)
+            assertThatThrownBy(db(2, db).clearRules().timeout(Duration.ofSeconds(1))::start)
                     .hasMessageContaining("no free address");
             assertThat(rulesAt(db)).isEqualTo(API);
         }

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EndpointFirewall implements HostFirewall, AutoCloseable {
     private enum Incident {
+        PRIVATE_LISTENER,
         CLOSED_PORT,
         NO_RULE,
         REFUSED_DESTINATION,
@@ -47,6 +48,7 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
     }
 
     private final HostPolicy policy;
+    private final Consumer<String> notices;
     private final Consumer<String> warnings;
     private final String endpointName;
     private final OutsideClients rules;
@@ -56,7 +58,7 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
     /** The open ports in ascending order, which can be searched for each datagram without boxing. */
     private final int[] openPorts;
 
-    /** Null if the network is not encrypted, so that the host's networks are no worse than the overlay. */
+    /** Null if the program is not private, and the host's networks are no worse than its unencrypted overlay. */
     private final @Nullable MemberHosts members;
 
     private volatile List<Problem> problems = List.of();
@@ -64,25 +66,17 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
     /** The revision of the rules that the admitted connections were last checked against. Guarded by this. */
     private @Nullable Object checkedRevision;
 
-    /**
-     * Starts to guard an endpoint's program, and adds its problems to the node's health report.
-     *
-     * @throws IllegalArgumentException if the policy is private, but the network is not encrypted
-     */
+    /** Starts to guard an endpoint's program, and adds its problems to the node's health report. */
     public EndpointFirewall(
-            OverlayNode node, OverlayNetwork network, Endpoint endpoint, HostPolicy policy, Consumer<String> warnings) {
-        boolean isEncrypted = network.spec().isEncrypted();
-        if (policy.isPrivate() && !isEncrypted) {
-            throw new IllegalArgumentException(
-                    "network \"" + network.spec().name() + "\" is not encrypted, but private requires it");
-        }
+            OverlayNode node, OverlayNetwork network, Endpoint endpoint, HostPolicy policy, Consumer<String> notices, Consumer<String> warnings) {
         this.policy = policy;
+        this.notices = notices;
         this.warnings = warnings;
         this.endpointName = endpoint.spec().name();
         this.rules = network.policies().outsideClients(endpoint);
         this.openPorts =
                 policy.openPorts().stream().mapToInt(Integer::intValue).sorted().toArray();
-        this.members = isEncrypted ? new MemberHosts(node, network, warnings) : null;
+        this.members = policy.isPrivate() || network.spec().isEncrypted() ? new MemberHosts(node, network, warnings) : null;
         node.health().include(() -> problems);
     }
 
@@ -97,6 +91,14 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
     @Override
     public Exposure exposure(int port) {
         return isOpen(port) ? Exposure.ALL : policy.wildcard();
+    }
+
+    /** Clients that the host refuses never reach this firewall, so it names the remedy in advance. */
+    @Override
+    public void onListening(int port) {
+        if (policy.isPrivate() && !isOpen(port) && isFirst(Incident.PRIVATE_LISTENER)) {
+            notices.accept("port " + port + " is private: probes and clients outside the overlay need host-port=" + port);
+        }
     }
 
     @Override
@@ -205,7 +207,7 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
 
     private void reportClearText(String event, String member) {
         String detail = event + ", the host of node " + member + ", outside the overlay and without its encryption:"
-                + " add the option private";
+                + " remove private=false";
         problems = List.of(new Problem(Problem.SECURITY, "endpoint " + endpointName, detail));
         warnings.accept("this program " + detail);
     }

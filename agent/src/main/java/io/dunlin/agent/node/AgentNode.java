@@ -27,7 +27,6 @@ import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
-import io.dunlin.node.state.peers.OpenGossip;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.HostName;
@@ -95,7 +94,6 @@ public final class AgentNode {
             var _ = modules.test("java.logging"); // The YAML parser and the certificate library refer to it.
         }
         Console.demote("no seed has responded yet");
-        Console.demote(" has no key: ");
         Optional<ConfigFile> file = options.config().map(path -> ConfigFile.read(path, options, name()));
         if (file.isPresent()) {
             resources.add(file.get().plan().associations()::wipe);
@@ -113,16 +111,13 @@ public final class AgentNode {
                     .open(early, options.statusPort().get());
         }
 
-        Member.Attached parts = started.attach((node, setup, own, loop) -> {
-            warnIfOpen(node);
-            return open(node, plan(file, setup, own), own.name(), loop);
-        });
+        Member.Attached parts = started.attach((node, setup, own, loop) -> open(node, plan(file, setup, own), own.name(), loop));
         attached = parts;
         parts.node().supervisor().include(early);
         warnOfHiddenRoutes(parts.network().spec());
         reportHiddenNameServers(parts.node(), parts.network().spec());
         var firewall =
-                new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::warn);
+                new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::notice, Console::warn);
         started.own(firewall::close);
         var overlay = new EndpointOverlay(
                 parts.node().supervisor(),
@@ -157,7 +152,6 @@ public final class AgentNode {
                         new NodeSetup(each.node(), each.options()),
                         Optional.ofNullable(each.settings().get("gossip.keyFile"))
                                 .map(options.config().orElseThrow()::resolveSibling),
-                        options.host().isPrivate(),
                         !each.associations().equals(SecurityAssociations.NONE))),
                 false,
                 options.wording(),
@@ -216,23 +210,6 @@ public final class AgentNode {
         opened.networks().start();
         opened.networks().hold(name, "the application");
         return opened.networks();
-    }
-
-    private static boolean isOpen(OverlayNode node) {
-        GossipConfig gossip = node.config().gossip();
-        return gossip != null && OpenGossip.risk(gossip).isPresent();
-    }
-
-    private void warnIfOpen(OverlayNode node) {
-        if (isOpen(node)) {
-            Console.warn("without a key, anyone who can reach "
-                    + Objects.requireNonNull(node.config().gossip()).listen()
-                    + " can join, take over names and replace access rules: run \"overlay-node keys create cluster.key\","
-                    + (options.config().isPresent()
-                            ? " and set gossip.keyFile"
-                            : " and add private,key-file=cluster.key")
-                    + " on all members");
-        }
     }
 
     private static void warnOfHiddenRoutes(NetworkSpec network) throws IOException {
@@ -308,7 +285,8 @@ public final class AgentNode {
         if (node.paths().reachability().state() == Reachability.State.OUTBOUND_ONLY) {
             return "outbound-only, so others must join through another node";
         }
-        return (isOpen(node) ? "without key-file, anyone who reaches this port can use" : "others can use") + " join="
+        GossipConfig gossip = Objects.requireNonNull(node.config().gossip());
+        return (gossip.isPlaintext() && gossip.keyRing() == null ? "without key-file, anyone who reaches this port can use" : "others can use") + " join="
                 + node.gossipAddress().get();
     }
 

@@ -14,8 +14,8 @@ import java.util.Optional;
 /**
  * The options that say who may call the JVM, and how it appears to the servers that it calls.
  *
- * @param policy the access rules of the JVM's service
- * @param ruleMode what those rules apply to
+ * @param policy the JVM's own access rules
+ * @param ruleMode which rules the JVM enforces
  * @param labels the labels of the JVM's endpoint
  */
 public record AccessOptions(AccessPolicy policy, RuleMode ruleMode, Map<String, String> labels) {
@@ -29,7 +29,11 @@ public record AccessOptions(AccessPolicy policy, RuleMode ruleMode, Map<String, 
     }
 
     private static RuleMode ruleMode(OptionValues values) {
-        RuleMode mode = values.one(Option.RULES, AccessOptions::parseMode).orElse(RuleMode.SHARED);
+        RuleMode mode = values.one(Option.RULES, AccessOptions::parseMode).orElse(values.has(Option.ALLOW_FROM) ? RuleMode.OWN : RuleMode.SHARED);
+        if (mode == RuleMode.SHARED && values.has(Option.ALLOW_FROM)) {
+            throw new BadInput(values.source(Option.RULES) + " is \"shared\", but allow-from guards only this JVM:"
+                    + " remove it, and give allow-from to every replica (upgrade step \"Give each replica its rules\")");
+        }
         if (mode == RuleMode.CLEAR && (values.has(Option.ALLOW_FROM) || !values.has(Option.SERVICE))) {
             throw new BadInput(values.source(Option.RULES)
                     + " clears the access rules of a service: it needs service=NAME, and no allow-from");

@@ -5,6 +5,7 @@ import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.node.NetworkSpec;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.MemberValues;
 import io.dunlin.overlay.input.TypedAddress;
@@ -38,9 +39,9 @@ import java.util.regex.Pattern;
  * @param join the members or managers to join through, as {@code HOST[:PORT]}. The default port depends on which they are
  * @param service the service that the endpoint is a backend of
  * @param ready the evidence that the application is ready
- * @param access the access rules of that service, and the labels of the endpoint
+ * @param access the access rules of the JVM, and the labels of the endpoint
  * @param names the further host names that belong to the overlay
- * @param isEncrypted whether the network must be encrypted, as it must for a private JVM
+ * @param encryption whether the network must be encrypted
  * @param hasMulticast whether the network must carry multicast and broadcast
  * @param keyFile the cluster's gossip keys
  * @param tokenFile a swarm's join token. Without {@code state}, the node is temporary
@@ -68,7 +69,7 @@ public record AgentOptions(
         Optional<ReadinessCheck> ready,
         AccessOptions access,
         NamePolicy names,
-        boolean isEncrypted,
+        NetworkSpec.Encryption encryption,
         boolean hasMulticast,
         Optional<Path> keyFile,
         Optional<Path> tokenFile,
@@ -100,19 +101,18 @@ public record AgentOptions(
     /**
      * Parses the variables for a JVM that has inherited them from a running one. It is as private as that one, and calls
      * others as the same service. But it has a name of its own, opens no port to the host's networks, is never ready as a
-     * backend, and does not change the service's shared rules, which may be newer than its variables.
+     * backend, and does not clear the service's shared rules, which may be newer than its variables.
      */
     public static AgentOptions ofSecondJvm(Map<String, String> environment) {
         var values = new OptionValues("", environment);
         values.remove(Option.NAME, Option.STATE, Option.STATUS_PORT, Option.HOST_PORT);
-        if (AccessOptions.parse(values).ruleMode() != RuleMode.OWN) {
-            values.remove(Option.RULES, Option.ALLOW_FROM, Option.ALLOW_MODE);
+        if (AccessOptions.parse(values).ruleMode() == RuleMode.CLEAR) {
+            values.remove(Option.RULES);
         }
         return parse(values, true);
     }
 
     private static AgentOptions parse(OptionValues values, boolean isSecondJvm) {
-        HostPolicy host = HostOptions.parse(values);
         var options = new AgentOptions(
                 values.one(Option.NAME, text -> MemberValues.hostName("endpoint", text)),
                 values.one(Option.NETWORK, MemberValues::network),
@@ -124,7 +124,7 @@ public record AgentOptions(
                         : values.one(Option.READY, AgentOptions::readinessCheck),
                 AccessOptions.parse(values),
                 NameOptions.parse(values),
-                values.isTrue(Option.ENCRYPTED) || host.isPrivate(),
+                encryption(values),
                 values.isTrue(Option.MULTICAST),
                 values.one(Option.KEY_FILE, AgentOptions::secretFile),
                 values.one(Option.TOKEN_FILE, AgentOptions::secretFile),
@@ -135,7 +135,7 @@ public record AgentOptions(
                 values.one(Option.DATA_PATH_PORT, HostOptions::port),
                 values.one(Option.STATUS_PORT, AgentOptions::listenAddress),
                 values.all(Option.SUBNET, Cidr::parse),
-                host,
+                HostOptions.parse(values),
                 values.one(Option.CIPHER_DIRECTORY, AgentOptions::path),
                 values.one(Option.GRACE_PERIOD, text -> MemberValues.gracePeriod(duration(text))),
                 values.one(Option.PADDING, MemberValues::padding),
@@ -144,6 +144,22 @@ public record AgentOptions(
                 isSecondJvm);
         options.checkCombination(values);
         return options;
+    }
+
+    private static NetworkSpec.Encryption encryption(OptionValues values) {
+        if (values.isFalse(Option.ENCRYPTED)) {
+            throw new BadInput(values.source(Option.ENCRYPTED) + " is false, but members encrypt by default: remove it,"
+                    + " or replace it with plaintext to send clear text (upgrade step \"Mark plaintext networks\")");
+        }
+        boolean isPlaintext = values.isTrue(Option.PLAINTEXT);
+        if (!values.has(Option.ENCRYPTED)) {
+            return NetworkSettings.encryptedUnless(isPlaintext);
+        }
+        if (isPlaintext) {
+            throw new BadInput(
+                    values.source(Option.PLAINTEXT) + " contradicts " + values.source(Option.ENCRYPTED) + ": keep one");
+        }
+        return NetworkSpec.Encryption.REQUIRED;
     }
 
     private void checkCombination(OptionValues values) {
@@ -178,10 +194,7 @@ public record AgentOptions(
         }
         if (values.has(Option.ALLOW_FROM) && service.isEmpty()) {
             throw new BadInput(
-                    values.source(Option.ALLOW_FROM) + " sets the access rules of a service: add service=NAME");
-        }
-        if (isEncrypted && keyFile.isEmpty() && tokenFile.isEmpty() && state.isEmpty() && config.isEmpty()) {
-            throw new BadInput(wording().missingKey());
+                    values.source(Option.ALLOW_FROM) + " guards a backend of a service: add service=NAME");
         }
         if (join.size() > MemberValues.MAX_JOIN) {
             throw new BadInput(values.source(Option.JOIN) + " has " + join.size() + " addresses: the maximum is "
@@ -199,12 +212,12 @@ public record AgentOptions(
 
     /** Returns how messages name the options. */
     public Wording wording() {
-        return new AgentWording((host.isPrivate() ? Option.PRIVATE : Option.ENCRYPTED).key());
+        return new AgentWording();
     }
 
     /** Returns what the options require of the network, whose name may come from the configuration file. */
     public NetworkSettings networkSettings(Optional<String> networkName) {
-        return new NetworkSettings(networkName, subnets, isEncrypted, hasMulticast);
+        return new NetworkSettings(networkName, subnets, encryption, hasMulticast);
     }
 
     /** Returns the options' changes to the configuration of the node. */

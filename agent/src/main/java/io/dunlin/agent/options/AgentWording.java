@@ -2,12 +2,8 @@ package io.dunlin.agent.options;
 
 import io.dunlin.overlay.settings.Wording;
 
-/**
- * Names the agent's options in messages.
- *
- * @param encryptionOption the option with which the user has required encryption
- */
-record AgentWording(String encryptionOption) implements Wording {
+/** Names the agent's options in messages. */
+record AgentWording() implements Wording {
     @Override
     public String option(String name) {
         return name;

@@ -19,18 +19,18 @@ final class HostOptions {
      * @throws BadInput if a value is invalid, or contradicts another
      */
     static HostPolicy parse(OptionValues values) {
-        boolean isPrivate = values.isTrue(Option.PRIVATE);
+        boolean isPrivate = !values.isFalse(Option.PRIVATE);
         Optional<Exposure> listen = values.one(
                 Option.LISTEN, text -> OptionValues.isFirst(text, "both", "overlay") ? Exposure.ALL : Exposure.NONE);
         Exposure wildcard = listen.orElse(isPrivate ? Exposure.LOOPBACK : Exposure.ALL);
         List<Integer> ports = values.all(Option.HOST_PORT, HostOptions::port);
         if (isPrivate && wildcard == Exposure.ALL) {
-            throw new BadInput(values.source(Option.LISTEN) + " is \"both\", which contradicts "
-                    + values.source(Option.PRIVATE) + ": remove it, and open single ports with host-port=PORT");
+            throw new BadInput(values.source(Option.LISTEN) + " is \"both\", but this JVM is private: remove it, and open"
+                    + " single ports with host-port=PORT, or add private=false (upgrade step \"Open host ports\")");
         }
         if (!ports.isEmpty() && wildcard == Exposure.ALL) {
             throw new BadInput(values.source(Option.HOST_PORT)
-                    + " has no effect, because all ports are open to the host: add private");
+                    + " has no effect, because all ports are open to the host: remove it, or remove private=false");
         }
         return new HostPolicy(isPrivate, wildcard, Set.copyOf(ports));
     }

@@ -23,8 +23,6 @@ public final class IgnoredSettings {
 
     /** An empty variable counts as unset, which for these options can remove a protection. */
     private static final List<Option> SECURITY_OPTIONS = List.of(
-            Option.PRIVATE,
-            Option.ENCRYPTED,
             Option.KEY_FILE,
             Option.TOKEN_FILE,
             Option.CONFIG,

@@ -19,6 +19,7 @@ enum Option {
     PRIVATE("true"),
     HOST_PORT("8081"),
     ENCRYPTED("true"),
+    PLAINTEXT("true"),
     MULTICAST("true"),
     KEY_FILE("cluster.key"),
     TOKEN_FILE("worker.token"),
@@ -60,7 +61,7 @@ enum Option {
 
     /** Returns whether the option may be given without a value, which then is {@code true}. */
     boolean isFlag() {
-        return this == PRIVATE || this == ENCRYPTED || this == MULTICAST;
+        return this == PRIVATE || this == ENCRYPTED || this == PLAINTEXT || this == MULTICAST;
     }
 
     boolean isRepeatable() {

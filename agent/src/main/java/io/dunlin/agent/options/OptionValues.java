@@ -169,7 +169,16 @@ final class OptionValues {
 
     /** Returns whether an option that is true or false is given and true. */
     boolean isTrue(Option option) {
-        return one(option, text -> isFirst(text, "true", "false")).orElse(false);
+        return flag(option).orElse(false);
+    }
+
+    /** Returns whether an option that is true or false is given and false. */
+    boolean isFalse(Option option) {
+        return !flag(option).orElse(true);
+    }
+
+    private Optional<Boolean> flag(Option option) {
+        return one(option, text -> isFirst(text, "true", "false"));
     }
 
     /** Returns whether the text is the first of two possible values, ignoring case. */

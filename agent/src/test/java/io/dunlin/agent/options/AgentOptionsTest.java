@@ -8,8 +8,10 @@ import io.dunlin.agent.log.Console;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.nio.routing.HostFirewall.Exposure;
 import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.NetworkSpec.Encryption;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.TypedAddress;
+import io.dunlin.overlay.settings.RuleMode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,13 +23,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class AgentOptionsTest {
     @Test
-    void noOptionIsRequired() {
+    void aJvmIsPrivateAndEncryptedByDefault() {
         AgentOptions options = AgentOptions.parse("", Map.of("DUNLIN_TASK", "web.1", "DUNLIN_NAME", " "));
 
         assertThat(options.name()).isEmpty();
         assertThat(options.join()).isEmpty();
-        assertThat(options.isEncrypted()).isFalse();
-        assertThat(options.host()).isEqualTo(new HostPolicy(false, Exposure.ALL, Set.of()));
+        assertThat(options.encryption()).isEqualTo(Encryption.DEFAULT);
+        assertThat(options.host()).isEqualTo(new HostPolicy(true, Exposure.LOOPBACK, Set.of()));
         assertThat(options.timeout()).isEqualTo(Duration.ofSeconds(30));
         assertThat(options.log()).isEqualTo(Console.Level.WARN);
     }
@@ -66,7 +68,7 @@ class AgentOptionsTest {
                         .map(each -> TypedAddress.parse(each, 7946))
                         .distinct())
                 .containsExactly(new HostPort("a", 7946), new HostPort("fd00::1", 8000));
-        assertThat(flag.isEncrypted()).isTrue();
+        assertThat(flag.encryption()).isEqualTo(Encryption.REQUIRED);
         assertThat(flag.host().wildcard()).isEqualTo(Exposure.NONE);
         assertThat(flag.address()).contains(new HostPort("eth0", 9000));
         assertThat(flag.mayNameHosts()).isTrue();
@@ -141,17 +143,33 @@ class AgentOptionsTest {
     }
 
     @Test
-    void privateRequiresEncryptionAndKeepsListenersOnLoopback() {
+    void privateKeepsListenersOnLoopback() {
         AgentOptions flag =
-                AgentOptions.parse("private,encrypted=false,key-file=k,host-port=80,host-port=8081", Map.of());
+                AgentOptions.parse("key-file=k,host-port=80,host-port=8081", Map.of());
 
-        assertThat(flag.isEncrypted()).isTrue();
         assertThat(flag.host()).isEqualTo(new HostPolicy(true, Exposure.LOOPBACK, Set.of(80, 8081)));
         assertThat(AgentOptions.parse("key-file=k", Map.of("DUNLIN_PRIVATE", "true", "DUNLIN_HOST_PORT", "80, 8081")))
                 .isEqualTo(flag);
         assertThat(AgentOptions.parse("private,token-file=t,listen=overlay", Map.of())
                         .host())
                 .isEqualTo(new HostPolicy(true, Exposure.NONE, Set.of()));
+    }
+
+    @Test
+    void eachOptOutLeavesTheOtherDefault() {
+        AgentOptions plaintext = AgentOptions.parse("plaintext", Map.of());
+        AgentOptions shared = AgentOptions.parse("private=false,listen=both", Map.of());
+
+        assertThat(plaintext.encryption()).isEqualTo(Encryption.PLAINTEXT);
+        assertThat(plaintext.host().isPrivate()).isTrue();
+        assertThat(shared.encryption()).isEqualTo(Encryption.DEFAULT);
+        assertThat(shared.host()).isEqualTo(new HostPolicy(false, Exposure.ALL, Set.of()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"service=db,SHARED", "'service=db,allow-from=api',OWN", "'service=db,allow-from=api,rules=own',OWN"})
+    void onlyAJvmWithoutRulesFollowsItsService(String flag, RuleMode mode) {
+        assertThat(AgentOptions.parse(flag, Map.of()).access().ruleMode()).isEqualTo(mode);
     }
 
     @Test
@@ -232,12 +250,13 @@ class AgentOptionsTest {
             encrypted=yes                  | expected true or false
             wait=-1s                       | invalid duration
             log=loud                       | expected error, warn, info or debug
-            encrypted                      | add key-file=FILE
-            private                        | the option private needs the cluster's key
-            private,key-file=k,listen=both | contradicts option private
+            encrypted=false                | with plaintext to send clear text (upgrade step "Mark plaintext networks")
+            encrypted,plaintext            | contradicts option encrypted
+            listen=both                    | add private=false (upgrade step "Open host ports")
+            service=db,allow-from=api,rules=shared | (upgrade step "Give each replica its rules")
             private,key-file=k,host-port=0 | expected 1 to 65535
             private,key-file=k,host-port=80,81 | host-port=A,host-port=B
-            host-port=80                   | has no effect
+            private=false,host-port=80     | has no effect
             token-file=t,subnet=10.1.0.0/24 | cannot be combined with option token-file
             token-file=t,state=s,key-file=k | cannot be combined with option token-file
             allow-from=api                 | add service=NAME

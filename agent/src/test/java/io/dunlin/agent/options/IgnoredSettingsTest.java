@@ -34,7 +34,7 @@ class IgnoredSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"KEY_FILE,''", "TOKEN_FILE,' '", "PRIVATE,''", "ENCRYPTED,''", "ALLOW_FROM,''", "ALLOW_FROM,' , '"})
+    @CsvSource({"KEY_FILE,''", "TOKEN_FILE,' '", "ALLOW_FROM,''", "ALLOW_FROM,' , '"})
     void anEmptySecuritySettingIsReported(String name, String value) {
         assertThat(IgnoredSettings.find("", Map.of("DUNLIN_" + name, value), Set.of()))
                 .singleElement()

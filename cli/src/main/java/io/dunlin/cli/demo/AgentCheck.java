@@ -105,7 +105,7 @@ record AgentCheck(
     }
 
     private static String options(String name, String more) {
-        return "name=" + name + ",network=backend,private,key-file=key,address=127.0.0.1," + more;
+        return "name=" + name + ",network=backend,key-file=key,address=127.0.0.1," + more;
     }
 
     private void show(String options, String program) {

@@ -64,8 +64,9 @@ public final class TemporaryNode implements ForwardingNode {
      *
      * @param address the local underlay address
      * @param members the addresses of managers or other members
+     * @param isPlaintext whether the node may use a network that is not encrypted
      */
-    public record SwarmAccess(String name, String address, List<HostPort> members, String token) {
+    public record SwarmAccess(String name, String address, List<HostPort> members, String token, boolean isPlaintext) {
         /** Omits the token. */
         @Override
         public String toString() {
@@ -76,7 +77,8 @@ public final class TemporaryNode implements ForwardingNode {
     /**
      * Joins a cluster and attaches an endpoint with the same name as the node.
      *
-     * @param gossip the node's name, seeds and local listen address, which the data path also uses
+     * @param gossip the node's name, seeds and local listen address, which the data path also uses. Unless it allows
+     *     plaintext, the network must be encrypted
      * @param links the proxy through which the node may dial members
      * @param network the network to attach to, or null if the cluster has only one
      * @param progress receives a progress message for each slow step
@@ -90,7 +92,7 @@ public final class TemporaryNode implements ForwardingNode {
                 _ -> gossip,
                 NodeOptions.DEFAULT.ports(PortPolicy.PREFERRED).links(links));
         return start(
-                gossip.name(), gossip.listen().host(), gossip.seeds(), Optional.empty(), tuning, network, progress);
+                gossip.name(), gossip.listen().host(), gossip.seeds(), Optional.empty(), tuning, networkSettings(network, gossip.isPlaintext()), progress);
     }
 
     /**
@@ -114,8 +116,12 @@ public final class TemporaryNode implements ForwardingNode {
                 access.members(),
                 Optional.of(access::token),
                 NodeTuning.NONE,
-                network,
+                networkSettings(network, access.isPlaintext()),
                 progress);
+    }
+
+    private static NetworkSettings networkSettings(@Nullable String name, boolean isPlaintext) {
+        return new NetworkSettings(Optional.ofNullable(name), List.of(), NetworkSettings.encryptedUnless(isPlaintext), false);
     }
 
     private static TemporaryNode start(
@@ -124,7 +130,7 @@ public final class TemporaryNode implements ForwardingNode {
             List<HostPort> members,
             Optional<Supplier<String>> token,
             NodeTuning tuning,
-            @Nullable String network,
+            NetworkSettings network,
             Consumer<String> progress)
             throws IOException, InterruptedException {
         var settings = new JoinSettings(
@@ -135,7 +141,7 @@ public final class TemporaryNode implements ForwardingNode {
                 Optional.empty(),
                 token.map(Secret::fixed),
                 Optional.empty(),
-                new NetworkSettings(Optional.ofNullable(network), List.of(), false, false),
+                network,
                 tuning,
                 Optional.empty(),
                 true,

@@ -161,7 +161,7 @@ class TemporaryNodeTest {
                     .secret()
                     .orElseThrow();
             var access = new TemporaryNode.SwarmAccess(
-                    "laptop", LOCAL_ADDRESS, List.of(new HostPort(CLUSTER_ADDRESS, SwarmConfig.MANAGER_PORT)), token);
+                    "laptop", LOCAL_ADDRESS, List.of(new HostPort(CLUSTER_ADDRESS, SwarmConfig.MANAGER_PORT)), token, false);
 
             assertThatThrownBy(() -> TemporaryNode.join(access, "frontend", _ -> {}))
                     .isInstanceOf(BadInput.class);
@@ -233,6 +233,19 @@ class TemporaryNodeTest {
         assertThatThrownBy(() -> join(1, "back"))
                 .isInstanceOf(BadInput.class)
                 .hasMessage("the cluster has no network \"back\": expected one of backend, frontend");
+    }
+
+    @Test
+    void usesAPlaintextNetworkOnlyIfAskedTo() throws Exception {
+        start(NetworkSpec.named("backend").plaintext());
+        assertThatThrownBy(() -> join(1, null))
+                .isInstanceOf(BadInput.class)
+                .hasMessageContainingAll("network \"backend\" is not encrypted", "add --plaintext");
+
+        GossipConfig laptop = gossip("visitor", LOCAL_ADDRESS, 1).join(CLUSTER_ADDRESS).plaintext();
+        try (TemporaryNode visitor = TemporaryNode.join(laptop, NO_PROXY, null, lines::add)) {
+            assertThat(visitor.joinMessage()).startsWith("joined the cluster");
+        }
     }
 
     @Test

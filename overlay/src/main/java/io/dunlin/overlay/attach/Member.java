@@ -179,7 +179,7 @@ public final class Member implements Closeable {
     /** Takes the first four steps on this thread, without a time limit. Call {@link #close} even if this method fails. */
     public Attached attach(Networks networks) throws IOException, InterruptedException {
         Cluster cluster = Cluster.of(settings, progress, resources);
-        if (cluster.hasManagers() && (!wanted.policy().isOpen() || wanted.ruleMode() != RuleMode.SHARED)) {
+        if (cluster.hasManagers() && wanted.ruleMode() != RuleMode.SHARED) {
             throw new BadInput(settings.state().map(Path::toString).orElse("the token")
                     + " belongs to a member of a swarm, whose managers decide on access rules: remove "
                     + settings.wording().option(wanted.policy().isOpen() ? "rules" : "allow-from")
@@ -191,7 +191,7 @@ public final class Member implements Closeable {
         cluster.followSecret(node);
 
         String name = cluster.awaitNetwork(node, wanted);
-        NetworkReconciler reconciler = open(networks, node, setup, name);
+        NetworkReconciler reconciler = open(networks, node, setup, name, cluster.hasManagers());
         OverlayNetwork network = reconciler.find(name).orElseThrow();
         checkNetwork(node, network, setup);
         Optional<SwarmAgent> swarm = cluster.follow(node, reconciler);
@@ -271,33 +271,37 @@ public final class Member implements Closeable {
         }
     }
 
-    private NetworkReconciler open(Networks networks, OverlayNode node, NodeSetup setup, String name)
+    private NetworkReconciler open(Networks networks, OverlayNode node, NodeSetup setup, String name, boolean hasManagers)
             throws IOException {
         var loop = new ReconcileLoop(node.supervisor());
         resources.add(loop::close);
         NetworkSettings own = settings.network();
+        // A swarm then refuses a plaintext network, but not one that awaits the end of a rolling upgrade.
+        NetworkSpec spec = hasManagers && !own.isPlaintext() ? own.spec(name).encrypted() : own.spec(name);
         try {
-            return networks.open(
-                    node, setup, DesiredNetwork.empty(Origin.file(""), own.spec(name), own.options()), loop);
+            return networks.open(node, setup, DesiredNetwork.empty(Origin.file(""), spec, own.options()), loop);
         } catch (IllegalStateException | IllegalArgumentException e) {
-            if (settings.isGuest()) {
-                throw new BadInput(e);
-            }
-            String message = OneLine.of(e);
             boolean isKnownAsPlaintext = node.pools().networks().stream()
                     .anyMatch(each -> each.name().equalsIgnoreCase(name) && !each.isEncrypted());
-            boolean isPlaintext =
-                    e.getCause() instanceof PlaintextNetworkException || (own.isEncrypted() && isKnownAsPlaintext);
-            throw new IOException(message + (isPlaintext ? settings.wording().plaintextRemedy() : ""), e);
+            boolean isPlaintext = e.getCause() instanceof PlaintextNetworkException
+                    || (isKnownAsPlaintext
+                            && !own.isPlaintext()
+                            && settings.file().isEmpty()
+                            && node.keys().isPresent());
+            String message = isPlaintext ? settings.wording().plaintextNetwork(name) : OneLine.of(e);
+            if (settings.isGuest()) {
+                throw new BadInput(message, e);
+            }
+            throw new IOException(message, e);
         }
     }
 
     private void checkNetwork(OverlayNode node, OverlayNetwork network, NodeSetup setup) throws IOException {
         NetworkSpec spec = network.spec();
         Wording wording = settings.wording();
-        if (settings.network().isEncrypted() && !spec.isEncrypted()) {
+        if (settings.network().requiresEncryption() && !spec.isEncrypted()) {
             throw new IOException("network \"" + spec.name() + "\" is not encrypted, but the option "
-                    + wording.encryptionOption() + " requires it");
+                    + wording.option("encrypted") + " requires it");
         }
         if (settings.network().hasMulticast() && !network.options().hasMulticast()) {
             throw new IOException(
@@ -306,6 +310,7 @@ public final class Member implements Closeable {
         }
         if (spec.isEncrypted()
                 && node.keys().isEmpty()
+                && node.gossipAddress().isPresent()
                 && !settings.file().map(ConfiguredNode::hasStaticKeys).orElse(false)) {
             throw new IOException("network \"" + spec.name() + "\" is encrypted, but this node has no key: add "
                     + wording.option("key-file", "FILE") + " on all nodes");

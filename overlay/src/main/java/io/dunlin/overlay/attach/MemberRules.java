@@ -20,7 +20,7 @@ final class MemberRules {
     /** Guards the program's endpoint from its first packet. */
     void beforeAttach(OverlayNetwork network) throws IOException {
         String service = wanted.spec().service();
-        if (service == null || (wanted.policy().isOpen() && wanted.ruleMode() != RuleMode.OWN)) {
+        if (service == null || wanted.ruleMode() != RuleMode.OWN) {
             return;
         }
         AccessPolicy shared = network.policies().get(service);
@@ -38,31 +38,21 @@ final class MemberRules {
         }
     }
 
-    /** Replaces or removes the service's shared rules, if the program asks for that. Returns whether they have changed. */
+    /** Removes the service's shared rules, if the program asks for that. Returns whether it had any. */
     boolean afterStart(OverlayNetwork network) throws IOException {
         String service = wanted.spec().service();
-        boolean shares = switch (wanted.ruleMode()) {
-            case SHARED -> !wanted.policy().isOpen();
-            case CLEAR -> true;
-            case OWN -> false;
-        };
-        if (service == null || !shares) {
+        if (service == null || wanted.ruleMode() != RuleMode.CLEAR) {
             return false;
         }
         AccessPolicy before;
         try {
-            before = network.policies().share(service, wanted.policy());
+            before = network.policies().share(service, AccessPolicy.OPEN);
         } catch (IllegalStateException e) {
             throw new IOException(e.getMessage(), e);
         }
-        boolean hasChanged = !before.equals(wanted.policy());
-        if (hasChanged && !before.isOpen()) {
-            LOG.warn(
-                    "replacing the rules of service {} on all nodes: {}, instead of {}",
-                    service,
-                    wanted.policy(),
-                    before);
+        if (!before.isOpen()) {
+            LOG.warn("removing the shared rules of service {} on all nodes: {}", service, before);
         }
-        return hasChanged;
+        return !before.isOpen();
     }
 }

@@ -106,9 +106,6 @@ final class GossipCluster implements Cluster {
         }
         NodeSetup setup = file.setup();
         GossipConfig gossip = setup.config().gossip();
-        if (file.needsKey() && gossip != null && gossip.keyRing() == null) {
-            throw new BadInput("the option private needs the cluster's key: set gossip.keyFile in " + file.path());
-        }
         InetAddress address =
                 Underlay.named(Objects.requireNonNull(setup.config().dataPath()).toString());
         if (gossip != null) {
@@ -129,8 +126,15 @@ final class GossipCluster implements Cluster {
                 ? Optional.of(Underlay.named(settings.address().get().host()))
                 : Optional.empty();
 
+        if (!settings.isGuest()) { // A guest gets a better error from its seed, which may belong to a swarm.
+            checkKey(
+                    gossip,
+                    given.map(InetAddress::isLoopbackAddress)
+                            .orElse(gossip.seeds().stream().allMatch(GossipCluster::isLoopback)));
+        }
         search = new SeedSearch(gossip, given, options.links(), settings, progress);
         SeedSearch.Found found = search.run();
+        checkKey(gossip, found.address().isLoopbackAddress());
         isFirst = found.member().isEmpty();
         isSeed = found.isSeed();
         List<HostPort> seeds = search.seedsAfter(found);
@@ -147,6 +151,19 @@ final class GossipCluster implements Cluster {
             node = node.pools(DefaultPools.ofHost());
         }
         return new NodeSetup(tuned(node).dataPath(address).gossip(gossip), options);
+    }
+
+    /** Refuses a node without a key, unless it has opted out of encryption, or only this host can reach it. */
+    private void checkKey(GossipConfig gossip, boolean isOnLoopback) {
+        boolean needsKey = settings.network().requiresEncryption() || (!isOnLoopback && !gossip.isPlaintext());
+        if (needsKey && gossip.keyRing() == null) {
+            throw new BadInput(settings.wording().missingKey());
+        }
+    }
+
+    private static boolean isLoopback(HostPort seed) {
+        InetAddress literal = seed.address().getAddress();
+        return literal == null ? seed.host().equalsIgnoreCase("localhost") : literal.isLoopbackAddress();
     }
 
     /** Applies the program's changes, except for gossip settings, because the seed search has run without them. */
@@ -186,10 +203,9 @@ final class GossipCluster implements Cluster {
             KeyRing keys = settings.key().get().read();
             resources.add(keys::close);
             gossip = gossip.encrypted(keys);
-        } else if (settings.network().isEncrypted()) {
-            throw new BadInput(settings.wording().missingKey());
         }
-        return settings.tuning().gossip().apply(gossip);
+        gossip = settings.tuning().gossip().apply(gossip);
+        return settings.network().isPlaintext() ? gossip.plaintext() : gossip;
     }
 
     @Override

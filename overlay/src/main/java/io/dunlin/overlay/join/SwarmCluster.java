@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class SwarmCluster implements Cluster {
     private static final PrintableLog LOG = PrintableLog.of(SwarmCluster.class);
     private static final String CREATE_NETWORK =
-            "create one on a manager with \"overlay-node network create --attachable --opt encrypted NAME\"";
+            "create one on a manager with \"overlay-node network create --attachable NAME\"";
 
     /** A manager that lags behind the leader rejects a token that has just been created. Four attempts take a second. */
     private static final int TOLERATED_REJECTIONS = 4;
@@ -252,7 +252,7 @@ final class SwarmCluster implements Cluster {
             progress.retryAfter(
                     error.isEmpty()
                             ? "the swarm has no network \"" + network
-                                    + "\": run \"overlay-node network create --attachable --opt encrypted " + network
+                                    + "\": run \"overlay-node network create --attachable " + network
                                     + "\" on a manager"
                             : "cannot reach the swarm's managers: " + error);
         }

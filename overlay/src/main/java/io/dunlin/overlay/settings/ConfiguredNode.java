@@ -8,8 +8,7 @@ import java.util.Optional;
  *
  * @param location the prefix of error messages about the node's settings
  * @param keyFile the file of the gossip keys
- * @param needsKey whether gossip without a key is an error
  * @param hasStaticKeys whether the file has security associations, with which a network is encrypted without a gossip key
  */
 public record ConfiguredNode(
-        Path path, String location, NodeSetup setup, Optional<Path> keyFile, boolean needsKey, boolean hasStaticKeys) {}
+        Path path, String location, NodeSetup setup, Optional<Path> keyFile, boolean hasStaticKeys) {}

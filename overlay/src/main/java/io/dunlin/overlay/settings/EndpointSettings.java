@@ -8,8 +8,8 @@ import java.util.Map;
  * A program's endpoint.
  *
  * @param spec the name, and the service and addresses if the program has chosen them
- * @param policy the access rules of that service. {@link AccessPolicy#OPEN} leaves the service's rules as they are
- * @param ruleMode what those rules apply to
+ * @param policy the program's own access rules, which are {@link AccessPolicy#OPEN} unless the mode is {@code OWN}
+ * @param ruleMode which rules the program enforces
  * @param keepsAddress whether the address stays allocated after the exit, for the next program with the same name
  */
 public record EndpointSettings(

@@ -11,10 +11,25 @@ import java.util.Optional;
  *
  * @param name the network, or empty for the only one
  * @param subnets the subnets, or none to accept any
+ * @param encryption with {@code PLAINTEXT}, the program needs no key, and accepts a network whether or not it is encrypted
  */
-public record NetworkSettings(Optional<String> name, List<Cidr> subnets, boolean isEncrypted, boolean hasMulticast) {
+public record NetworkSettings(Optional<String> name, List<Cidr> subnets, NetworkSpec.Encryption encryption, boolean hasMulticast) {
+    /** Returns the requirement of a program whose only setting is the opt-out. */
+    public static NetworkSpec.Encryption encryptedUnless(boolean isPlaintext) {
+        return isPlaintext ? NetworkSpec.Encryption.PLAINTEXT : NetworkSpec.Encryption.DEFAULT;
+    }
+
+    public boolean isPlaintext() {
+        return encryption == NetworkSpec.Encryption.PLAINTEXT;
+    }
+
+    /** Returns whether the user has asked for encryption, which then applies even on loopback. */
+    public boolean requiresEncryption() {
+        return encryption == NetworkSpec.Encryption.REQUIRED;
+    }
+
     public NetworkSpec spec(String networkName) {
-        return new NetworkSpec(networkName, null, subnets, isEncrypted, false, 0);
+        return new NetworkSpec(networkName, null, subnets, encryption, false, 0);
     }
 
     public NetworkOptions options() {

@@ -1,8 +1,8 @@
 package io.dunlin.overlay.settings;
 
-/** What a program's access rules apply to. */
+/** Which access rules a program enforces. */
 public enum RuleMode {
-    /** The rules replace those of the whole service, and outlive the program. Without any, the service's rules stay. */
+    /** The program has no rules of its own, and follows those of its service. */
     SHARED,
     /** The program enforces exactly its own rules, which no peer can change. */
     OWN,

@@ -13,20 +13,17 @@ public interface Wording {
     /** Spells an option with a value. */
     String option(String name, String value);
 
-    /** Returns the name of the option that requires an encrypted network. */
-    default String encryptionOption() {
-        return option("encrypted");
-    }
-
     default String missingKey() {
-        return "the option " + encryptionOption() + " needs the cluster's key or a swarm's token: add "
+        return "members encrypt their traffic, so this one needs the cluster's key or a swarm's token: add "
                 + option("key-file", "FILE") + " or " + option("token-file", "FILE")
-                + ". To create a key, run: overlay-node keys create cluster.key";
+                + ". To create a key, run \"overlay-node keys create cluster.key\". To send clear text and let anyone"
+                + " join, add " + option("plaintext") + " (upgrade step \"Add a key\")";
     }
 
-    /** Returns what to append to the error that the network is not encrypted. */
-    default String plaintextRemedy() {
-        return "";
+    default String plaintextNetwork(String network) {
+        return "network \"" + network + "\" is not encrypted: to use it anyway, add " + option("plaintext")
+                + ". Otherwise, choose another network, or upgrade and restart all its members together"
+                + " (upgrade step \"Mark plaintext networks\")";
     }
 
     default String keyRefused(HostPort seed, boolean hasKey) {

@@ -1,5 +1,6 @@
 package io.dunlin.overlay.pairs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.wire.KeyRing;
@@ -31,7 +32,7 @@ class SessionLoopTest {
         var path = (DataPath) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {DataPath.class}, (_, _, _) -> Set.of());
         var workload = new Workload("id", "client", "shop", Map.of());
-        var handshake = new SessionHandshake(workload, OWN, 1400, KeyRing.of(new byte[32]), () -> 0);
+        var handshake = new SessionHandshake(workload, OWN, 1400, KeyRing.of("k".repeat(32).getBytes(UTF_8)), () -> 0);
         var table = new SessionTable(path, 0, () -> 0);
         var failures = new LinkedBlockingQueue<Throwable>();
         try (var listener = Pairings.listen(new InetSocketAddress(OWN.toInetAddress(), 0));

@@ -1,5 +1,6 @@
 package io.dunlin.overlay.pairs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.heap.FailingAllocations;
@@ -63,7 +64,7 @@ class SessionTableShortageTest {
 
     private SessionHandshake newProcess(IpAddress address) {
         var workload = new Workload(address.toString(), "web", "shop", Map.of());
-        return new SessionHandshake(workload, address, 1400, KeyRing.of(new byte[32]), () -> now);
+        return new SessionHandshake(workload, address, 1400, KeyRing.of("k".repeat(32).getBytes(UTF_8)), () -> now);
     }
 
     /** Accepts a new process as {@link SessionLoop} does, which closes the connection after a failure. The peer dials again. */

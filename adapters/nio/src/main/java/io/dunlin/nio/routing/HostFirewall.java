@@ -33,6 +33,13 @@ public interface HostFirewall {
         return Exposure.NONE;
     }
 
+    /**
+     * Reports that the program has bound a port of its choice, on an address at which it would expect the host's clients.
+     *
+     * @since 0.8.0
+     */
+    default void onListening(int port) {}
+
     /** Reports that a listener with the exposure {@link Exposure#LOOPBACK} goes without a port on the host. */
     default void onLoopbackUnavailable(int port, BindException cause) {}
 

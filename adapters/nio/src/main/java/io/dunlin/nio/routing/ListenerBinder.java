@@ -3,6 +3,7 @@ package io.dunlin.nio.routing;
 import io.dunlin.nio.routing.Routing.Side;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.channels.NetworkChannel;
@@ -52,6 +53,15 @@ public final class ListenerBinder {
     }
 
     private Bound bind(Side side, InetSocketAddress local) throws IOException {
+        Bound bound = bindSide(side, local);
+        InetAddress address = local.getAddress();
+        if (local.getPort() != 0 && !address.isLoopbackAddress() && !routing.isOverlay(address)) {
+            routing.firewall().onListening(local.getPort());
+        }
+        return bound;
+    }
+
+    private Bound bindSide(Side side, InetSocketAddress local) throws IOException {
         if (side == Side.OVERLAY) {
             return new Bound(side, new InetSocketAddress(local.getAddress(), ports.bindOverlay(local)));
         }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Two members of one entrance, each of which is the only backend of a service, and calls the other's. */
+/** Two members of one entrance, each of which is the only backend of a service, and calls the other's. They set no safety option. */
 final class Cluster {
     static final String KEY = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
     static final String FIRST_SERVICE = "web";
@@ -28,7 +28,6 @@ final class Cluster {
               - name: backend
                 vni: 4096
                 subnets: [10.1.0.0/24]
-                encrypted: true
                 services: [{name: SERVICE}]
                 endpoints: [{name: NAME, namespace: "WORKLOAD", service: SERVICE}]
             """;
@@ -39,11 +38,23 @@ final class Cluster {
     private final List<String> seeds = new ArrayList<>();
     private @Nullable Kubernetes kubernetes;
     private Duration skipped = Duration.ZERO;
+    private boolean hasKey = true;
 
     Cluster(Lab lab, Entrance entrance) {
         Lab.assumeNamespaces("gcc", "nft", "prlimit");
         this.lab = lab;
         this.entrance = entrance;
+    }
+
+    /** Returns a cluster of agents that have opted out of every protection. */
+    static Cluster unprotected(Lab lab) {
+        var cluster = new Cluster(lab, Entrance.AGENT);
+        cluster.hasKey = false;
+        return cluster;
+    }
+
+    boolean hasKey() {
+        return hasKey;
     }
 
     /** Starts the members. The first one founds the cluster, and allocates its addresses. */
@@ -116,8 +127,7 @@ final class Cluster {
                         LibraryProgram.class, entrance.name(), host.name(), service, target, host.address(), join);
             case AGENT ->
                 host.java(Workload.class, target)
-                        .agent("name=" + host.name() + ",network=backend,encrypted,service=" + service + ",key-file="
-                                + Member.KEY_FILE + ",state=" + Member.DISK + ",join=" + String.join(",join=", seeds));
+                        .agent("name=" + host.name() + ",network=backend,service=" + service + (hasKey ? ",key-file=" + Member.KEY_FILE : ",plaintext,private=false") + ",state=" + Member.DISK + ",join=" + String.join(",join=", seeds));
             case POD -> Objects.requireNonNull(kubernetes).createPod(host, service, target);
             case DAEMON ->
                 host.javaWithDunlin(DaemonProgram.class, "run", "--config", "node.yaml")

@@ -5,13 +5,16 @@ import static io.dunlin.interop.events.Entrance.DAEMON;
 import static io.dunlin.interop.events.Entrance.NODE;
 import static io.dunlin.interop.events.Entrance.OVERLAY;
 import static io.dunlin.interop.events.Entrance.POD;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Lab;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Checks the part of the {@link Contract} that fits into a plain CI run. {@link LongContractNamespaceTest} has the rest. */
@@ -38,5 +41,17 @@ class ContractNamespaceTest {
     @FieldSource("CASES")
     void callsRecoverAndProblemsSayWhyTheyFail(Contract contract) throws Exception {
         contract.check(lab);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theRequiredSettingsExposeNothingToAStranger(Entrance entrance) throws Exception {
+        assertThat(Exposure.of(lab, new Cluster(lab, entrance))).isEmpty();
+    }
+
+    /** Shows that the previous test can fail. */
+    @Test
+    void theOptOutsExposeEverything() throws Exception {
+        assertThat(Exposure.of(lab, Cluster.unprotected(lab))).containsExactly(Exposure.values());
     }
 }

@@ -95,7 +95,7 @@ public final class LibraryProgram {
         closeAtExit(node);
         health = node.health()::problems;
         OverlayNetwork network = node.network(
-                NetworkSpec.named("backend").vni(4096).subnet("10.1.0.0/24").encrypted());
+                NetworkSpec.named("backend").vni(4096).subnet("10.1.0.0/24"));
         var _ = retry(() -> network.service(ServiceSpec.named(service)));
         Endpoint endpoint =
                 retry(() -> network.attach(EndpointSpec.named(name).sockets().service(service)));

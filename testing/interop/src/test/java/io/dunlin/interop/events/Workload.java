@@ -1,11 +1,14 @@
 package io.dunlin.interop.events;
 
+import io.dunlin.interop.lab.UnderlayCapture;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.security.Security;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ServerSocketFactory;
@@ -21,6 +24,7 @@ public final class Workload {
     /** What a workload reports as its failure while it has seen none. */
     static final String UNKNOWN = "too few calls";
 
+    private static final byte[] ANSWER = UnderlayCapture.MARKER.getBytes(StandardCharsets.UTF_8);
     private static final int TIMEOUT_MILLIS = 2000;
     private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
 
@@ -79,7 +83,7 @@ public final class Workload {
 
     private static void serve(ServerSocket listener) throws IOException {
         try (Socket socket = listener.accept()) {
-            socket.getOutputStream().write(PORT % 256);
+            socket.getOutputStream().write(ANSWER);
         }
     }
 
@@ -87,7 +91,7 @@ public final class Workload {
         try (Socket socket = sockets.createSocket()) {
             socket.connect(new InetSocketAddress(target, PORT), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
-            if (socket.getInputStream().read() != PORT % 256) {
+            if (!Arrays.equals(socket.getInputStream().readNBytes(ANSWER.length), ANSWER)) {
                 throw new IOException("the server did not answer");
             }
         }

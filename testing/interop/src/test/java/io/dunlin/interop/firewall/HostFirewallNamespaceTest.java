@@ -54,13 +54,15 @@ class HostFirewallNamespaceTest {
         lab.namespaces().ip("h1", "address", "add", "172.31.0.1/24", "dev", "eth1");
         lab.namespaces().ip("h2", "route", "add", "172.31.0.1", "via", first.address());
         Child neighbor = first.java(EchoPeer.class).start();
-        Child server = member(first, "name=server,private,host-port=7020,host-port=7021,host-port=7022,host-port=7023");
-        Child client = member(second, "name=client,private");
+        Child server = member(first, "name=server,host-port=7020,host-port=7021,host-port=7022,host-port=7023");
+        Child client = member(second, "name=client");
         assertThat(each("listen", server, ANY, WILDCARD_PORTS))
                 .allMatch(local -> local.matches(".*/[0.:\\[\\]]+:700\\d"));
         each("listen", server, first.address(), BOUND_PORTS);
         each("listen", server, ANY, OPEN_PORTS);
 
+        assertThat(server.output().lines().filter(line -> line.contains("host-port")))
+                .containsExactly("dunlin: port 7000 is private: probes and clients outside the overlay need host-port=7000");
         assertServed(client, "server", WILDCARD_PORTS);
         assertServed(neighbor, "127.0.0.1", WILDCARD_PORTS);
         assertServed(server, "127.0.0.1", WILDCARD_PORTS);
@@ -93,7 +95,7 @@ class HostFirewallNamespaceTest {
         assertThat(warnings(client)).singleElement().asString().contains("refused to send to " + first.address());
 
         // A second JVM on the host has the same ports on the overlay, although loopback's are taken.
-        Child twin = member(first, "name=twin,private");
+        Child twin = member(first, "name=twin");
         assertThat(each("listen", twin, ANY, WILDCARD_PORTS))
                 .allMatch(local -> local.matches(".*/[0.:\\[\\]]+:700\\d"));
         assertServed(client, "twin", WILDCARD_PORTS);
@@ -103,8 +105,8 @@ class HostFirewallNamespaceTest {
     @Test
     void rulesFromGossipApplyToClientsOnTheHostsNetwork() {
         Child neighbor = first.java(EchoPeer.class).start();
-        Child server = member(first, "name=server,service=db,encrypted");
-        member(second, "name=client,encrypted");
+        Child server = member(first, "name=server,service=db,private=false");
+        member(second, "name=client,private=false");
         each("listen", server, ANY, WILDCARD_PORTS);
         each("listen", server, first.address(), BOUND_PORTS);
         each("listen", server, ANY, OPEN_PORTS);
@@ -142,7 +144,7 @@ class HostFirewallNamespaceTest {
                 .orFail();
         Child server = member(
                 first,
-                "name=server,service=db,private,allow-from=outside:7020,host-port=7020,host-port=7021,host-port=7022");
+                "name=server,service=db,allow-from=outside:7020,host-port=7020,host-port=7021,host-port=7022");
         each("listen", server, first.address(), BOUND_PORTS);
         each("listen", server, ANY, OPEN_PORTS);
 
@@ -159,11 +161,11 @@ class HostFirewallNamespaceTest {
                 .awaitLine("no node runs here yet");
         String init = second.overlayNode("swarm", "init", "--advertise-addr", second.address())
                 .run();
-        second.overlayNode("network", "create", "--attachable", "--opt", "encrypted", "backend")
+        second.overlayNode("network", "create", "--attachable", "backend")
                 .run();
         second.overlayNode("service", "create", "--network", "backend", "db").run();
         Child server = first.java(EchoPeer.class)
-                .agent("name=server,service=db,network=backend,private,host-port=7020,wait=90s,join=" + second.address()
+                .agent("name=server,service=db,network=backend,host-port=7020,wait=90s,join=" + second.address()
                         + ",token-file=" + first.write("token", init))
                 .start();
         each("listen", server, ANY, OPEN_PORTS);
@@ -179,8 +181,8 @@ class HostFirewallNamespaceTest {
 
     @Test
     void clearTextBetweenMembersIsReportedOnceAtBothEnds() {
-        Child server = member(first, "name=server,encrypted");
-        Child client = member(second, "name=client,encrypted");
+        Child server = member(first, "name=server,private=false");
+        Child client = member(second, "name=client,private=false");
         each("listen", server, ANY, WILDCARD_PORTS);
         assertServed(client, "server", WILDCARD_PORTS);
         assertServed(stranger, first.address(), WILDCARD_PORTS);
@@ -196,8 +198,8 @@ class HostFirewallNamespaceTest {
 
     @Test
     void aMemberThatArrivesOnAnOpenPortIsReportedOnce() {
-        Child server = member(first, "name=server,private,host-port=7020,host-port=7021,host-port=7022,host-port=7023");
-        Child client = member(second, "name=client,encrypted,kubernetes-domain=shop.svc.cluster.local");
+        Child server = member(first, "name=server,host-port=7020,host-port=7021,host-port=7022,host-port=7023");
+        Child client = member(second, "name=client,private=false,kubernetes-domain=shop.svc.cluster.local");
         each("listen", server, ANY, OPEN_PORTS);
         assertServed(stranger, first.address(), OPEN_PORTS);
         assertServed(client, "server.shop.svc", OPEN_PORTS);
@@ -211,7 +213,7 @@ class HostFirewallNamespaceTest {
 
     @Test
     void aClientOnTheHostsNetworkCannotUseOverlayAddresses() {
-        Child server = member(first, "name=server,encrypted,subnet=10.9.0.0/24");
+        Child server = member(first, "name=server,private=false,subnet=10.9.0.0/24");
         String address = server.output().replaceFirst("(?s).*server is (\\S+) .*", "$1");
         lab.namespaces().ip("h1", "address", "add", address + "/24", "dev", NamespaceLab.UNDERLAY);
         lab.namespaces().ip("h3", "address", "add", "10.9.0.3/24", "dev", NamespaceLab.UNDERLAY);
@@ -228,13 +230,13 @@ class HostFirewallNamespaceTest {
                 .options("-Ddunlin.encrypted=true")
                 .environment("DUNLIN_KEY_FILE", "")
                 .start();
-        server.awaitLine("ready");
 
+        assertThat(server.awaitExit()).isEqualTo(2);
+        assertThat(server.awaitLine("dunlin: error")).contains("keys create", "plaintext", "(upgrade step \"Add a key\")");
         assertThat(warnings(server))
                 .satisfiesExactly(
                         line -> assertThat(line).contains("DUNLIN_KEY_FILE is empty"),
-                        line -> assertThat(line).contains("dunlin.encrypted is ignored"),
-                        line -> assertThat(line).contains("without a key, anyone who can reach " + first.address()));
+                        line -> assertThat(line).contains("dunlin.encrypted is ignored"));
     }
 
     private Child member(Host host, String options) {

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 
 /** A host of a {@link Lab}: a loopback address or a network namespace, with a directory for its processes. */
 public final class Host {
+    private static final String KEY = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
+
     private final Lab lab;
     private final String name;
     private final String address;
@@ -62,6 +64,11 @@ public final class Host {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the agent's option for the key that all hosts share, and gives this host its copy. */
+    public String keyOption() {
+        return "key-file=" + write("shared.key", KEY);
     }
 
     /** Prepares a JVM that has only the test classes on its class path, and thus neither Dunlin nor JUnit. */

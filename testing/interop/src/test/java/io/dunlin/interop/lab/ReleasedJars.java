@@ -35,7 +35,7 @@ public record ReleasedJars(Path directory) {
         }
     }
 
-    /** Returns the agent, which is kept since 0.6.0. */
+    /** Returns the agent. */
     public Path agent() {
         return directory.resolve("dunlin-agent.jar");
     }

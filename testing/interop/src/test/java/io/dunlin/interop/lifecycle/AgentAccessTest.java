@@ -21,7 +21,7 @@ class AgentAccessTest {
     }
 
     @Test
-    void theRulesOfOneReplicaGuardAllOfThem() {
+    void aReplicaEnforcesItsOwnRulesOrElseThoseOfItsService() {
         Host host = lab.loopbackHost();
         String common = ",network=backend,join=" + host.address();
         Child first = host.java(Puppet.class, "listen")
@@ -36,12 +36,13 @@ class AgentAccessTest {
                 host.java(Puppet.class).agent("name=api1,service=api" + common).start();
         api.awaitLine("ready");
 
-        assertThat(call(api, "second")).as("allowed by its service").isEqualTo("second");
+        assertThat(call(api, "first")).as("allowed by its service").isEqualTo("first");
         assertThat(call(second, "first")).as("allowed by its label").isEqualTo("first");
-        assertThat(call(first, "second")).contains("ConnectException");
-        assertThat(host.overlayNode("service", "inspect", "db", "--node", "second")
-                        .run())
-                .contains("allow from: api:7000", "allow from: label=team=ops", "1 denied");
+        assertThat(call(first, "second")).as("a replica without rules").isEqualTo("second");
+
+        host.overlayNode("service", "update", "db", "--allow-from", "batch", "--node", "second").run();
+        assertThat(call(api, "second")).contains("ConnectException");
+        assertThat(call(api, "first")).as("a replica with its own rules").isEqualTo("first");
         assertThat(host.overlayNode("endpoint", "ls", "--json", "--node", "second")
                         .run())
                 .containsPattern("\"team\" ?: ?\"ops\"");

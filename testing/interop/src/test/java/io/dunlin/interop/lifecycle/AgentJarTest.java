@@ -51,7 +51,7 @@ class AgentJarTest {
 
         assertThat(output.lines().filter(line -> !line.startsWith("dunlin: waiting up to")))
                 .containsExactly(
-                        "dunlin: web is 10.231.7.181 on network overlay; others can use join=" + host.address()
+                        "dunlin: web is 10.231.7.181 on network overlay, private; others can use join=" + host.address()
                                 + ":7946",
                         "isolation -> logging=OwnLogManager native=false open=false slf4j=null threads=1");
     }

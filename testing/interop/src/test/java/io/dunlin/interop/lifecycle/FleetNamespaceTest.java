@@ -7,13 +7,17 @@ import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.interop.lab.ReleasedJars;
+import io.dunlin.interop.lab.UnderlayCapture;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.testkit.Program;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,12 +37,13 @@ class FleetNamespaceTest {
     private final List<Pod> running = new ArrayList<>();
     private final List<Child> all = new ArrayList<>();
     private String subnet = "";
-    private List<Path> releasedJars = List.of();
+    private @Nullable ReleasedJars release;
     private int checks;
 
     private enum Kind {
         AGENT,
         LIBRARY,
+        RELEASED_AGENT,
         RELEASED_LIBRARY
     }
 
@@ -87,26 +92,31 @@ class FleetNamespaceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "0.4.0")
-    @Tag("older-releases")
-    void aClusterOfRelease040KeepsItsSubnetWhileItIsReplaced(ReleasedJars release) throws Exception {
-        aClusterOfAReleaseIsReplacedOneJvmAtATime(release);
-
-        assertThat(running).allMatch(pod -> pod.process().output().contains("started at 10.0.0."));
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = "newest")
-    void aClusterOfAReleaseIsReplacedOneJvmAtATime(ReleasedJars release) throws Exception {
-        releasedJars = release.library();
+    void aClusterOfAReleaseIsReplacedOneJvmAtATimeWithoutAFailedCallOrClearText(ReleasedJars jars) throws Exception {
+        release = jars;
+        var capture = UnderlayCapture.betweenHosts(lab, hosts.getFirst(), Set.of(Replica.PORT));
         for (String service : SERVICES) {
-            start(service, Kind.RELEASED_LIBRARY).process().awaitLine("ready");
+            start(service, mixed() == Kind.AGENT ? Kind.RELEASED_AGENT : Kind.RELEASED_LIBRARY).process().awaitLine("ready");
         }
         awaitAllCalls("the start");
+        List<String> beforeAllServicesExisted = failedCalls();
+        assertThat(beforeAllServicesExisted).as("the control").isNotEmpty();
+
         for (Pod old : List.copyOf(running)) {
             replace(old);
             awaitAllCalls("replacing " + old.name());
         }
+
+        assertThat(failedCalls()).isEqualTo(beforeAllServicesExisted);
+        capture.assertOnlyEncrypted((long) checks * SERVICES.size() * UnderlayCapture.MARKER.length());
+    }
+
+    private List<String> failedCalls() {
+        return all.stream()
+                .flatMap(child -> child.output().lines())
+                .filter(line -> line.startsWith(Replica.FAILED))
+                .toList();
     }
 
     private Kind mixed() {
@@ -145,18 +155,22 @@ class FleetNamespaceTest {
         String name = service + "-" + all.size();
         String key = host.write("key-" + name, StartFailureTest.KEY).toString();
         List<String> seeds = hosts.stream().map(Host::address).toList();
-        Jvm jvm = kind == Kind.AGENT
-                ? host.java(classPath(kind), Replica.class.getName(), name)
-                        .agent("name=" + name + ",private,log=info,wait=90s,service=" + service + ",key-file=" + key
-                                + ",join=" + String.join(",join=", seeds)
-                                + (subnet.isEmpty() ? "" : ",subnet=" + subnet)
-                                + (service.equals("db") ? ",allow-from=api" : ""))
-                : host.java(
+        String options = "name=" + name + ",log=info,wait=90s,service=" + service + ",key-file=" + key
+                + ",join=" + String.join(",join=", seeds)
+                + (subnet.isEmpty() ? "" : ",subnet=" + subnet)
+                + (service.equals("db") ? ",allow-from=api" : "");
+        Jvm jvm = switch (kind) {
+            case AGENT -> host.java(classPath(kind), Replica.class.getName(), name).agent(options);
+            case RELEASED_AGENT -> host.java(classPath(kind), Replica.class.getName(), name)
+                    .options("-javaagent:" + lab.readableCopy(Objects.requireNonNull(release).agent()) + "=encrypted," + options);
+            case LIBRARY, RELEASED_LIBRARY -> host.java(
                                 classPath(kind),
                                 Replica.class.getName(),
                                 Stream.concat(Stream.of(name, key, subnet), seeds.stream())
                                         .toArray(String[]::new))
                         .options("--enable-native-access=ALL-UNNAMED");
+        };
+        jvm.options("-D" + Replica.STEADY + "=" + (release != null));
         var pod = new Pod(name, service, host, jvm.label(name).start());
         running.add(pod);
         all.add(pod.process());
@@ -166,7 +180,7 @@ class FleetNamespaceTest {
     private List<Path> classPath(Kind kind) throws Exception {
         var entries = new ArrayList<Path>();
         if (kind == Kind.RELEASED_LIBRARY) {
-            entries.addAll(releasedJars);
+            entries.addAll(Objects.requireNonNull(release).library());
         }
         entries.add(Path.of("../../cli/target/overlay-node.jar"));
         entries.add(Path.of(Replica.class

@@ -27,17 +27,14 @@ class HostSetupNamespaceTest {
         lab.namespaces().ip("a", "route", "add", "10.119.0.0/23", "dev", NamespaceLab.UNDERLAY);
         String name = "web-" + ProcessHandle.current().pid();
         Child web = a.java(Puppet.class, "listen")
-                .agent("name=" + name + ",log=info")
+                .agent("name=" + name + ",log=info,plaintext")
                 .environment("XDG_RUNTIME_DIR", UNWRITABLE)
                 .start();
 
         String address = web.awaitValue("ready as ");
         assertThat(address).as("the first subnet that the host has no route to").startsWith("10.59.");
         assertThat(web.output()).contains("without key-file", "join=" + a.address() + ":7946");
-        assertThat(web.output().lines().filter(line -> line.contains("warning")))
-                .singleElement()
-                .asString()
-                .contains("without a key");
+        assertThat(web.output()).doesNotContain("warning");
         Path socket = Path.of(web.awaitValue("control socket "));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(socket.getParent())))
                 .isEqualTo("rwx------");
@@ -47,14 +44,14 @@ class HostSetupNamespaceTest {
                 .contains(address);
 
         assertThat(a.java(Puppet.class, "call " + name, "return")
-                        .agent("join=localhost")
+                        .agent("plaintext,join=localhost")
                         .run())
                 .contains("join=" + a.address() + ":46", "-> " + name);
 
         Host b = lab.namespaceHost("b");
         lab.namespaces().ip("b", "route", "add", "10.59.0.0/25", "dev", NamespaceLab.UNDERLAY);
         assertThat(b.java(Puppet.class, "call " + name, "return")
-                        .agent("join=" + a.address())
+                        .agent("plaintext,join=" + a.address())
                         .run())
                 .contains("overlaps the host's route to 10.59.0.0/25", "-> " + name);
 

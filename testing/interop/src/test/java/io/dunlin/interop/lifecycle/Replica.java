@@ -1,5 +1,6 @@
 package io.dunlin.interop.lifecycle;
 
+import io.dunlin.interop.lab.UnderlayCapture;
 import io.dunlin.overlay.Overlay;
 import java.io.BufferedReader;
 import java.io.DataInputStream;
@@ -26,13 +27,21 @@ import org.jspecify.annotations.Nullable;
  * followed by a hyphen and a number. It uses the library if further arguments give a key file, a subnet and seeds.
  *
  * <p>For the input {@code TAG NAME...}, it prints {@code TAG done} once each of these backends has answered again.
+ * With the property {@link #STEADY}, it also prints each call that fails although the rules allow it.
  */
 public final class Replica {
-    private static final int PORT = 7000;
-    private static final int TIMEOUT_MILLIS = 1000;
+    /** The system property for a run without faults, in which only a busy machine can delay a call. */
+    static final String STEADY = "replica.steady";
+
+    static final String FAILED = "FAILED: ";
+    static final int PORT = 7000;
+
+    private static final int TIMEOUT_MILLIS = Boolean.getBoolean(STEADY) ? 30_000 : 1000;
     private static final long PAUSE_NANOS = 100_000_000;
 
     private static final Set<String> FAILURES = ConcurrentHashMap.newKeySet();
+
+    private static volatile boolean reportsFailures = Boolean.getBoolean(STEADY);
 
     private Replica() {}
 
@@ -44,12 +53,20 @@ public final class Replica {
         Set<String> awaited = ConcurrentHashMap.newKeySet();
         repeat(0, () -> {
             try (Socket client = listener.accept()) {
-                new DataOutputStream(client.getOutputStream()).writeUTF(name);
+                new DataOutputStream(client.getOutputStream()).writeUTF(name + " " + UnderlayCapture.MARKER);
             }
         });
         for (String service : List.of("web", "api", "db")) {
             repeat(PAUSE_NANOS, () -> {
-                String backend = call(overlay, service);
+                String backend;
+                try {
+                    backend = call(overlay, service);
+                } catch (IOException e) {
+                    if (reportsFailures && (!service.equals("db") || name.startsWith("api"))) {
+                        System.out.println(FAILED + name + " called " + service + ": " + e);
+                    }
+                    throw e;
+                }
                 if (!backend.startsWith(service) || backend.startsWith("db") && name.startsWith("web")) {
                     System.out.println("VIOLATION: " + name + " called " + service + ", and " + backend + " answered");
                 }
@@ -70,7 +87,9 @@ public final class Replica {
             }
             System.out.println(words.get(0) + " done");
         }
+        reportsFailures = false; // The exit cuts off this JVM's own calls.
         if (overlay != null) {
+            overlay.drain();
             overlay.close();
         }
     }
@@ -96,7 +115,7 @@ public final class Replica {
                 overlay == null ? new Socket() : overlay.socketFactory().createSocket()) {
             socket.connect(new InetSocketAddress(address, PORT), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
-            return new DataInputStream(socket.getInputStream()).readUTF();
+            return new DataInputStream(socket.getInputStream()).readUTF().split(" ", 2)[0];
         }
     }
 

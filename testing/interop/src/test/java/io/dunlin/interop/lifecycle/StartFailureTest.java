@@ -26,7 +26,7 @@ class StartFailureTest {
         Host first = lab.loopbackHost();
         Path key = first.write("key", KEY + "\n");
         Child web = first.java(Puppet.class, "listen")
-                .agent("name=web,network=plain,key-file=" + key)
+                .agent("name=web,network=plain,plaintext,key-file=" + key)
                 .start();
         web.awaitLine("ready");
         String join = "join=" + first.address();
@@ -40,10 +40,9 @@ class StartFailureTest {
                 1,
                 "name=web," + join + ",key-file=" + key,
                 "the name \"web\" is in use by the node at " + first.address());
-        assertFails(
-                1, "name=a,encrypted," + join + ",key-file=" + key, "network \"plain\" already exists", "encrypted");
-        assertFails(1, "name=a,private," + join + ",key-file=" + key, "network \"plain\" already exists", "encrypted");
-        assertFails(2, "name=a,private,state=state", "the option private needs the cluster's key");
+        assertFails(1, "name=a," + join + ",key-file=" + key, "network \"plain\" is not encrypted", "add plaintext");
+        assertFails(2, "name=a,encrypted,state=state", "needs the cluster's key");
+        assertFails(2, "name=a,key-file=" + first.write("zeros", "A".repeat(43) + "="), "zero");
         assertFails(2, "name=a,key-file=missing", "key file missing does not exist");
         assertFails(2, "name=a,subnet=127.0.0.0/8", "subnet 127.0.0.0/8 contains this host's address");
 
@@ -51,7 +50,7 @@ class StartFailureTest {
                 Files.writeString(first.write("windows", ""), "\uFEFF" + KEY + "\r\n", StandardCharsets.UTF_16LE);
         assertThat(lab.loopbackHost()
                         .java(Puppet.class, "call web", "return")
-                        .agent(join + ",key-file=" + windowsKey)
+                        .agent(join + ",plaintext,key-file=" + windowsKey)
                         .run())
                 .contains("on network plain", "call web -> web");
         assertThat(web.output()).doesNotContain("NAME_CONFLICT");
@@ -82,23 +81,17 @@ class StartFailureTest {
     }
 
     @Test
-    void privateRefusesAConfigurationFileThatIsNotPrivate() {
+    void encryptedRefusesAConfigurationFileWithAPlaintextNetwork() {
         Host host = lab.loopbackHost();
         String node = "node: a\ndataPath: {address: " + host.address() + "}\n";
         host.write("key", KEY);
-        host.write("open.yaml", node + "gossip: {}\n");
-        host.write("plain.yaml", node + "gossip: {keyFile: key}\nnetworks: [{name: plain}]\n");
+        host.write("plain.yaml", node + "gossip: {keyFile: key}\nnetworks: [{name: plain, plaintext: true}]\n");
 
-        Child open = host.java(Puppet.class)
-                .agentVerbatim("private,config=open.yaml")
-                .start();
-        assertThat(open.awaitExit()).as(open.output()).isEqualTo(2);
-        assertThat(open.output()).contains("set gossip.keyFile");
         Child plain = host.java(Puppet.class)
-                .agentVerbatim("private,config=plain.yaml")
+                .agentVerbatim("encrypted,config=plain.yaml")
                 .start();
         assertThat(plain.awaitExit()).as(plain.output()).isEqualTo(1);
-        assertThat(plain.output()).contains("is not encrypted, but the option private requires it");
+        assertThat(plain.output()).contains("is not encrypted, but the option encrypted requires it");
     }
 
     @Test

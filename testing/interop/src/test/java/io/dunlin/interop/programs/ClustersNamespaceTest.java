@@ -2,6 +2,7 @@ package io.dunlin.interop.programs;
 
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Lab;
+import io.dunlin.interop.lab.UnderlayCapture;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

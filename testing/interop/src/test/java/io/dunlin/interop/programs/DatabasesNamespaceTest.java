@@ -1,12 +1,13 @@
 package io.dunlin.interop.programs;
 
-import static io.dunlin.interop.programs.UnderlayCapture.MARKER;
+import static io.dunlin.interop.lab.UnderlayCapture.MARKER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.interop.lab.MavenProject;
+import io.dunlin.interop.lab.UnderlayCapture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

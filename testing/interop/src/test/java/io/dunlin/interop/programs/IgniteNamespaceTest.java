@@ -1,6 +1,6 @@
 package io.dunlin.interop.programs;
 
-import static io.dunlin.interop.programs.UnderlayCapture.MARKER;
+import static io.dunlin.interop.lab.UnderlayCapture.MARKER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
@@ -8,6 +8,7 @@ import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.interop.lab.MavenProject;
+import io.dunlin.interop.lab.UnderlayCapture;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

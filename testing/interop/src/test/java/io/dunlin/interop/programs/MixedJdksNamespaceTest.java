@@ -7,6 +7,7 @@ import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Lab;
+import io.dunlin.interop.lab.UnderlayCapture;
 import io.dunlin.interop.lifecycle.Puppet;
 import java.io.IOException;
 import java.util.ArrayList;

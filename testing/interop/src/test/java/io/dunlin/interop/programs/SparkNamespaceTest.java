@@ -1,6 +1,6 @@
 package io.dunlin.interop.programs;
 
-import static io.dunlin.interop.programs.UnderlayCapture.MARKER;
+import static io.dunlin.interop.lab.UnderlayCapture.MARKER;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,7 @@ import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.interop.lab.MavenProject;
+import io.dunlin.interop.lab.UnderlayCapture;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ class SparkNamespaceTest {
         }
 
         // Relative paths would be resolved in the executor's own directory.
-        String agent = "-javaagent:" + lab.readableCopy(Jvm.AGENT_JAR) + "=network=backend,private,wait=90s,key-file="
+        String agent = "-javaagent:" + lab.readableCopy(Jvm.AGENT_JAR) + "=network=backend,wait=90s,key-file="
                 + network.keyFile(first) + ",join=" + first.address();
         String jars = classPath.stream()
                 .map(entry -> lab.readableCopy(entry).toString())

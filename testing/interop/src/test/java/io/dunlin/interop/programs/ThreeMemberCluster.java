@@ -1,6 +1,6 @@
 package io.dunlin.interop.programs;
 
-import static io.dunlin.interop.programs.UnderlayCapture.MARKER;
+import static io.dunlin.interop.lab.UnderlayCapture.MARKER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;

@@ -1,6 +1,6 @@
 package io.dunlin.interop.programs;
 
-import static io.dunlin.interop.programs.UnderlayCapture.MARKER;
+import static io.dunlin.interop.lab.UnderlayCapture.MARKER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
@@ -9,6 +9,7 @@ import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.interop.lab.MavenProject;
+import io.dunlin.interop.lab.UnderlayCapture;
 import io.dunlin.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -89,9 +90,9 @@ class WebNamespaceTest {
         Host second = lab.namespaceHost("h2");
         var capture = UnderlayCapture.betweenHosts(lab, first, PORTS);
 
-        servers(first, "jdk").agent("name=web,network=backend").start().awaitLine("listening");
+        servers(first, "jdk").agent("name=web,network=backend,plaintext").start().awaitLine("listening");
         String output = clients(second, "web", "url-connection")
-                .agent("name=client,network=backend,wait=90s,join=" + first.address())
+                .agent("name=client,network=backend,plaintext,wait=90s,join=" + first.address())
                 .run();
 
         assertThat(output).contains("echoed");

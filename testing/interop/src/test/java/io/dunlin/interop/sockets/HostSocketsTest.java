@@ -32,7 +32,7 @@ class HostSocketsTest {
         Jvm jvm = host.java(HostScenarios.class)
                 .options("-esa", "-da:java.net.DatagramSocket", "-javaagent:" + earlierAgent());
         Child plain = jvm.start();
-        Child routed = jvm.agent("name=app,network=backend").start();
+        Child routed = jvm.agent("name=app,network=backend,private=false").start();
 
         List<String> expected = Steps.in(plain.awaitSuccess());
         assertThat(expected)

@@ -20,12 +20,12 @@ class MulticastSocketsNamespaceTest {
         Host first = lab.namespaceHost("first");
         Host second = lab.namespaceHost("second");
         first.java(MulticastPeer.class, "responder")
-                .agent("name=responder,network=backend,multicast,subnet=10.6.0.0/23,subnet=fd06::/64")
+                .agent("name=responder,network=backend,multicast,subnet=10.6.0.0/23,subnet=fd06::/64," + first.keyOption())
                 .start()
                 .awaitLine("responding");
 
         String output = second.java(MulticastPeer.class, "seeker", NamespaceLab.UNDERLAY)
-                .agent("name=seeker,join=" + first.address())
+                .agent("name=seeker,join=" + first.address() + "," + second.keyOption())
                 .run();
 
         assertThat(Steps.in(output)).containsExactlyElementsOf("""

@@ -31,14 +31,14 @@ class OverlaySocketsNamespaceTest {
         Host second = lab.namespaceHost("second");
         Path keys = keyStore();
         Child server = first.java(OverlayServer.class)
-                .agent("name=server,network=backend,listen=overlay")
+                .agent("name=server,network=backend,listen=overlay," + first.keyOption())
                 .options("-Djavax.net.ssl.keyStore=" + keys, "-Djavax.net.ssl.keyStorePassword=" + PASSWORD)
                 .start();
         Child decoy = second.java(Decoy.class).start();
         String serverAddress = server.awaitValue("serving at ");
         decoy.awaitLine("ready");
         Child client = second.java(OverlayScenarios.class)
-                .agent("name=client,network=backend,join=" + first.address())
+                .agent("name=client,network=backend,private=false,join=" + first.address() + "," + second.keyOption())
                 .options("-Djavax.net.ssl.trustStore=" + keys, "-Djavax.net.ssl.trustStorePassword=" + PASSWORD)
                 .options("--add-opens=java.base/java.net=ALL-UNNAMED")
                 .options("-DsocksProxyHost=127.0.0.1", "-DsocksProxyPort=" + Decoy.PROXY)

@@ -1,11 +1,9 @@
 package io.dunlin.interop.sockets;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Lab;
-import java.util.Base64;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,14 +32,11 @@ class SocketApisNamespaceTest {
     final Lab lab = new Lab();
 
     @ParameterizedTest
-    @CsvSource({"listen=both, ok", "listen=overlay, Bind", "private, ok"})
+    @CsvSource({"private=false, ok", "listen=overlay, Bind", "private, ok"})
     void allApisChooseTheSameNetwork(String mode, String sharedPort) {
         Host host = lab.namespaceHost("host");
-        String network = "network=backend,encrypted,key-file="
-                + host.write(
-                        "key", Base64.getEncoder().encodeToString("k".repeat(32).getBytes(UTF_8)));
 
-        String output = host.java(ApiTable.class).agent(network + "," + mode).run();
+        String output = host.java(ApiTable.class).agent(host.keyOption() + "," + mode).run();
 
         for (ApiTable.Api api : ApiTable.Api.values()) {
             assertThat(output.lines().filter(line -> line.startsWith(api + " ")))

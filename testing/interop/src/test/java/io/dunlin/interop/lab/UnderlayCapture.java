@@ -1,11 +1,8 @@
-package io.dunlin.interop.programs;
+package io.dunlin.interop.lab;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.interop.lab.Child;
-import io.dunlin.interop.lab.Host;
-import io.dunlin.interop.lab.Lab;
 import io.dunlin.testkit.Await;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
@@ -22,9 +19,12 @@ import java.util.TreeSet;
  * Records an underlay interface with tcpdump, and reports what an eavesdropper could learn about the programs. Any TCP or
  * UDP packet that does not belong to the nodes is a leak.
  */
-final class UnderlayCapture {
+public final class UnderlayCapture {
     /** The text that fills the programs' messages. */
-    static final String MARKER = "plaintext-marker-of-a-test";
+    public static final String MARKER = "plaintext-marker-of-a-test";
+
+    /** The leak that a packet with the {@link #MARKER} is. */
+    public static final String PLAINTEXT = "plaintext";
 
     private static final String END_OF_CAPTURE = "end-of-capture";
     private static final int PCAP_FILE_HEADER = 24;
@@ -74,12 +74,12 @@ final class UnderlayCapture {
     }
 
     /** Starts to capture all traffic between the given host and the others, and among the others. */
-    static UnderlayCapture betweenHosts(Lab lab, Host any, Set<Integer> applicationPorts) {
+    public static UnderlayCapture betweenHosts(Lab lab, Host any, Set<Integer> applicationPorts) {
         return new UnderlayCapture(lab, NamespaceLab.SWITCH, "br0", any.address(), applicationPorts);
     }
 
     /** Starts to capture the traffic between the processes of one host. */
-    static UnderlayCapture withinHost(Lab lab, Host host, Set<Integer> applicationPorts) {
+    public static UnderlayCapture withinHost(Lab lab, Host host, Set<Integer> applicationPorts) {
         return new UnderlayCapture(lab, host.name(), "lo", host.address(), applicationPorts);
     }
 
@@ -87,13 +87,13 @@ final class UnderlayCapture {
      * Ends the capture, and asserts that it has no leaks but at least as much ESP as the programs have sent. The second
      * condition shows that the capture was on their path.
      */
-    void assertOnlyEncrypted(long applicationBytes) throws IOException {
+    public void assertOnlyEncrypted(long applicationBytes) throws IOException {
         assertThat(stop()).as("leaks on the underlay").isEmpty();
         assertThat(encryptedBytes).as("bytes of ESP on the underlay").isGreaterThan(applicationBytes);
     }
 
     /** Ends the capture and returns its leaks. The test fails if tcpdump has missed a packet. */
-    Set<String> stop() throws IOException {
+    public Set<String> stop() throws IOException {
         // tcpdump discards its buffer when it is stopped, so the file is read up to a last datagram first.
         lab.namespaces()
                 .run(namespace, "bash", "-c", "echo " + END_OF_CAPTURE + " >/dev/udp/" + destination + "/9")
@@ -110,7 +110,7 @@ final class UnderlayCapture {
                 byte[] frame = read(in, length, position);
                 text = new String(frame, ISO_8859_1);
                 if (text.contains(MARKER)) {
-                    leaks.add("plaintext");
+                    leaks.add(PLAINTEXT);
                 }
                 if (!text.contains(END_OF_CAPTURE)) {
                     inspect(ByteBuffer.wrap(frame), "");
