@@ -46,6 +46,8 @@ module io.dunlin.node {
             io.dunlin.overlay,
             io.dunlin.runners,
             io.dunlin.swarm;
+    exports io.dunlin.node.syntax to
+            io.dunlin.swarm;
     exports io.dunlin.node.syntax.files to
             io.dunlin.overlay;
     exports io.dunlin.node.state.security to

@@ -19,7 +19,8 @@ module io.dunlin.swarm {
             io.dunlin.daemon;
     exports io.dunlin.swarm.spec to
             io.dunlin.daemon,
-            io.dunlin.engine;
+            io.dunlin.engine,
+            io.dunlin.runners;
 
     opens io.dunlin.swarm.service to
             com.fasterxml.jackson.databind;

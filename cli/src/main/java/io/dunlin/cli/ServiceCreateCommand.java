@@ -246,8 +246,10 @@ final class ServiceCreateCommand extends ConvergingCommand {
                         "waiting for the cluster to create the service (Ctrl-C stops waiting but does not cancel the request)"));
         ServicesReply.Service service = created.services().getFirst();
         if (flags.values(TaskOption.NETWORK).isEmpty() && service.maker().equals(ServicesReply.SWARM)) {
-            printNotice("service " + service.name() + " joined network " + service.network()
-                    + " (use --network to choose another)");
+            printNotice("service " + service.name()
+                    + (service.tasks() == null
+                            ? " joined network " + service.network() + " (use --network to choose another)"
+                            : " is isolated from other services (use --network to connect it)"));
         }
         AccessWarnings.of(node, service, AccessChange.of(allowed, allowMode)).forEach(this::printNotice);
         return follow(node, created, Convergence.Goal.CREATE, ServiceText::details);

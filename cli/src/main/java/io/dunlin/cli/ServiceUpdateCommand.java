@@ -147,7 +147,7 @@ final class ServiceUpdateCommand extends ConvergingCommand {
             split = "\\s*,\\s*",
             hideParamSyntax = true,
             description =
-                    "Remove an access rule, and close the connections that only it allowed. A service without rules accepts everything. Repeatable.")
+                    "Remove an access rule, and close the connections that only it allowed. Removing the last one leaves the rule \"nobody\". Repeatable.")
     private List<String> allowedRemoved = new ArrayList<>();
 
     @Option(

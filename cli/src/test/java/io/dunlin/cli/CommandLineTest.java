@@ -284,7 +284,7 @@ class CommandLineTest {
     @CsvSource(delimiter = '|', textBlock = """
             network create back@end | invalid network name "back@end": expected 1 to 63 letters, digits, dots, underscores or hyphens, starting with a letter or digit, with no consecutive or trailing dots
             network create backend --subnet 10.1.0.0 | not a CIDR: "10.1.0.0" (like 10.0.0.0/24 or fd00::/64)
-            network create backend --opt fast | invalid --opt fast: expected encrypted, multicast, gateway or com.docker.network.driver.mtu=N
+            network create backend --opt fast | invalid --opt fast: expected encrypted, plaintext, multicast, gateway or com.docker.network.driver.mtu=N
             network create backend --mtu 100 | network "backend": invalid MTU 100: expected 576 to 65535 (at least 1280 with IPv6), or 0 to derive it from the underlay
             endpoint attach --name db --netns db --pid 1 | --netns db and --pid 1 cannot be combined: use only one
             service create db --allow-from api --allow-mode log | unknown access mode "log": expected enforce or audit

@@ -119,7 +119,7 @@ class ServiceCommandsTest {
         node.ok("service update --health-interval '' --health-timeout '' --health-retries '' web");
         assertThat(node.swarm().service(null, "web").spec().health()).isEqualTo(HealthCheck.parse("tcp:80"));
         assertThat(node.run("service create --name other --replicas 0 box").err())
-                .startsWith("service other joined network back");
+                .startsWith("service other is isolated from other services");
     }
 
     @Test

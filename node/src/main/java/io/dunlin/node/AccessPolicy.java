@@ -3,7 +3,6 @@ package io.dunlin.node;
 import static java.util.stream.Collectors.joining;
 
 import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +22,13 @@ public final class AccessPolicy {
     /** The policy without rules, which accepts everything. */
     public static final AccessPolicy OPEN = new AccessPolicy(List.of(), false);
 
+    /**
+     * The policy that admits no caller. Its only rule is {@link AccessRule#NOBODY}.
+     *
+     * @since 0.8.0
+     */
+    public static final AccessPolicy CLOSED = new AccessPolicy(List.of(AccessRule.NOBODY), false);
+
     private final List<AccessRule> rules;
     private final boolean isAudit;
 
@@ -32,7 +38,7 @@ public final class AccessPolicy {
     }
 
     /**
-     * Returns an enforced policy with the given rules, in the syntax of {@link AccessRule}.
+     * Returns an enforced policy with the given rules, in the syntax of {@link AccessRule}, or {@link #CLOSED} if there are none.
      *
      * @throws IllegalArgumentException if a rule is invalid, or there are more than {@value #MAX_RULES}
      */
@@ -41,17 +47,21 @@ public final class AccessPolicy {
     }
 
     /**
-     * Returns an enforced policy with the given rules, or {@link #OPEN} if there are none.
+     * Returns an enforced policy with the given rules, or {@link #CLOSED} if there are none: an empty list of
+     * callers admits nobody. Only {@link #OPEN} admits everybody.
      *
      * @throws IllegalArgumentException if there are more than {@value #MAX_RULES} distinct rules
      */
     public static AccessPolicy of(List<AccessRule> rules) {
-        List<AccessRule> distinct = List.copyOf(new LinkedHashSet<>(rules));
+        List<AccessRule> distinct = rules.stream()
+                .filter(rule -> !rule.equals(AccessRule.NOBODY))
+                .distinct()
+                .toList();
         if (distinct.size() > MAX_RULES) {
             throw new IllegalArgumentException("the policy has " + distinct.size() + " rules: expected at most "
                     + MAX_RULES + "; use labels, subnets or port ranges to combine rules");
         }
-        return distinct.isEmpty() ? OPEN : new AccessPolicy(distinct, false);
+        return distinct.isEmpty() ? CLOSED : new AccessPolicy(distinct, false);
     }
 
     /** Returns the rules in the order in which they were given, without duplicates. */

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>{@code label=KEY=VALUE}</td><td>The endpoints with this label</td></tr>
  * <tr><td>{@code 10.0.1.0/24}, {@code subnet=10.0.1.0/24}, {@code [fd00::/64]}</td><td>Source addresses</td></tr>
  * <tr><td>{@code outside}</td><td>All clients of published ports</td></tr>
+ * <tr><td>{@code nobody}</td><td>Nothing. As a policy's only rule, it closes the service</td></tr>
  * </table>
  *
  * <p>Ports are those of the backend, not of the virtual IP or the published port. A port without a protocol means TCP,
@@ -27,6 +28,13 @@ import org.jspecify.annotations.Nullable;
 public final class AccessRule {
     /** The maximum length of a rule's {@linkplain #toString canonical form}, in ASCII characters. */
     public static final int MAX_LENGTH = 255;
+
+    /**
+     * The rule {@code nobody}, which matches nothing. It is the {@link Kind#SUBNET} of the unspecified address.
+     *
+     * @since 0.8.0
+     */
+    public static final AccessRule NOBODY = parse("nobody");
 
     /** The kinds of sources. */
     public enum Kind {

@@ -85,7 +85,7 @@ class AccessRuleTest {
     @Test
     void aPolicyDropsDuplicatesAndLimitsItsRules() {
         assertThat(AccessPolicy.allowFrom("web", "API:1", "service=api:1")).hasToString("allow from web,api:1");
-        assertThat(AccessPolicy.allowFrom().audit()).isEqualTo(AccessPolicy.OPEN);
+        assertThat(AccessPolicy.OPEN.audit()).isEqualTo(AccessPolicy.OPEN);
         assertThat(AccessPolicy.allowFrom("web").audit()).isNotEqualTo(AccessPolicy.allowFrom("web"));
         String[] tooMany = IntStream.rangeClosed(1, AccessPolicy.MAX_RULES + 1)
                 .mapToObj(port -> "api:" + port)
@@ -93,6 +93,17 @@ class AccessRuleTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> AccessPolicy.allowFrom(tooMany))
                 .withMessageContaining("1025 rules: expected at most 1024");
+    }
+
+    @Test
+    void anEmptyListOfCallersAdmitsNobody() {
+        assertThat(AccessPolicy.allowFrom()).isEqualTo(AccessPolicy.CLOSED).hasToString("allow from nobody");
+        assertThat(ServiceSpec.named("db").allowFrom().policy().isOpen()).isFalse();
+        assertThat(AccessPolicy.allowFrom("Nobody", "api")).isEqualTo(AccessPolicy.allowFrom("api"));
+        assertThat(AccessRule.parse("service=nobody:80")).hasToString("service=nobody:80");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> AccessRule.parse("nobody:80"))
+                .withMessageContaining("service=nobody");
     }
 
     @Test

@@ -536,7 +536,8 @@ public final class Overlay implements Closeable {
         }
 
         private NetworkSettings networkSettings() {
-            return new NetworkSettings(network, List.copyOf(subnets), NetworkSettings.encryptedUnless(allowsPlaintext), hasMulticast);
+            return new NetworkSettings(
+                    network, List.copyOf(subnets), NetworkSettings.encryptedUnless(allowsPlaintext), hasMulticast);
         }
 
         private void checkCombination() {

@@ -39,7 +39,8 @@ class RuleModesTest {
         return program("db", host).join(seed.joinAddress());
     }
 
-    private static Overlay withSharedRules(Overlay member, AccessPolicy rules, Overlay.Builder replica) throws IOException {
+    private static Overlay withSharedRules(Overlay member, AccessPolicy rules, Overlay.Builder replica)
+            throws IOException {
         member.network().policies().set("db", rules);
         return replica.start();
     }
@@ -110,8 +111,7 @@ class RuleModesTest {
     @Test
     @Tag("slow")
     void aFailedStartChangesNoRules() throws IOException {
-        try (Overlay db =
-                program("db", 1).subnet("10.231.0.0/29").start()) {
+        try (Overlay db = program("db", 1).subnet("10.231.0.0/29").start()) {
             db.network().policies().set("db", API);
             for (int i = 0; i < 3; i++) {
                 db.network().attach(EndpointSpec.named("filler" + i).inMemory());

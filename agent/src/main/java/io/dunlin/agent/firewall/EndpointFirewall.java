@@ -68,7 +68,12 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
 
     /** Starts to guard an endpoint's program, and adds its problems to the node's health report. */
     public EndpointFirewall(
-            OverlayNode node, OverlayNetwork network, Endpoint endpoint, HostPolicy policy, Consumer<String> notices, Consumer<String> warnings) {
+            OverlayNode node,
+            OverlayNetwork network,
+            Endpoint endpoint,
+            HostPolicy policy,
+            Consumer<String> notices,
+            Consumer<String> warnings) {
         this.policy = policy;
         this.notices = notices;
         this.warnings = warnings;
@@ -76,7 +81,8 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
         this.rules = network.policies().outsideClients(endpoint);
         this.openPorts =
                 policy.openPorts().stream().mapToInt(Integer::intValue).sorted().toArray();
-        this.members = policy.isPrivate() || network.spec().isEncrypted() ? new MemberHosts(node, network, warnings) : null;
+        this.members =
+                policy.isPrivate() || network.spec().isEncrypted() ? new MemberHosts(node, network, warnings) : null;
         node.health().include(() -> problems);
     }
 
@@ -97,7 +103,8 @@ public final class EndpointFirewall implements HostFirewall, AutoCloseable {
     @Override
     public void onListening(int port) {
         if (policy.isPrivate() && !isOpen(port) && isFirst(Incident.PRIVATE_LISTENER)) {
-            notices.accept("port " + port + " is private: probes and clients outside the overlay need host-port=" + port);
+            notices.accept(
+                    "port " + port + " is private: probes and clients outside the overlay need host-port=" + port);
         }
     }
 

@@ -111,13 +111,14 @@ public final class AgentNode {
                     .open(early, options.statusPort().get());
         }
 
-        Member.Attached parts = started.attach((node, setup, own, loop) -> open(node, plan(file, setup, own), own.name(), loop));
+        Member.Attached parts =
+                started.attach((node, setup, own, loop) -> open(node, plan(file, setup, own), own.name(), loop));
         attached = parts;
         parts.node().supervisor().include(early);
         warnOfHiddenRoutes(parts.network().spec());
         reportHiddenNameServers(parts.node(), parts.network().spec());
-        var firewall =
-                new EndpointFirewall(parts.node(), parts.network(), parts.endpoint(), options.host(), Console::notice, Console::warn);
+        var firewall = new EndpointFirewall(
+                parts.node(), parts.network(), parts.endpoint(), options.host(), Console::notice, Console::warn);
         started.own(firewall::close);
         var overlay = new EndpointOverlay(
                 parts.node().supervisor(),
@@ -286,8 +287,10 @@ public final class AgentNode {
             return "outbound-only, so others must join through another node";
         }
         GossipConfig gossip = Objects.requireNonNull(node.config().gossip());
-        return (gossip.isPlaintext() && gossip.keyRing() == null ? "without key-file, anyone who reaches this port can use" : "others can use") + " join="
-                + node.gossipAddress().get();
+        return (gossip.isPlaintext() && gossip.keyRing() == null
+                        ? "without key-file, anyone who reaches this port can use"
+                        : "others can use")
+                + " join=" + node.gossipAddress().get();
     }
 
     /** Returns the network of this JVM. Must not be called before {@link #start} has returned. */

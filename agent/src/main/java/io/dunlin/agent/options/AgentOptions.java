@@ -193,8 +193,7 @@ public record AgentOptions(
                     Option.ALLOW_FROM);
         }
         if (values.has(Option.ALLOW_FROM) && service.isEmpty()) {
-            throw new BadInput(
-                    values.source(Option.ALLOW_FROM) + " guards a backend of a service: add service=NAME");
+            throw new BadInput(values.source(Option.ALLOW_FROM) + " guards a backend of a service: add service=NAME");
         }
         if (join.size() > MemberValues.MAX_JOIN) {
             throw new BadInput(values.source(Option.JOIN) + " has " + join.size() + " addresses: the maximum is "

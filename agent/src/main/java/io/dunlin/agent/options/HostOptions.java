@@ -25,8 +25,9 @@ final class HostOptions {
         Exposure wildcard = listen.orElse(isPrivate ? Exposure.LOOPBACK : Exposure.ALL);
         List<Integer> ports = values.all(Option.HOST_PORT, HostOptions::port);
         if (isPrivate && wildcard == Exposure.ALL) {
-            throw new BadInput(values.source(Option.LISTEN) + " is \"both\", but this JVM is private: remove it, and open"
-                    + " single ports with host-port=PORT, or add private=false (upgrade step \"Open host ports\")");
+            throw new BadInput(
+                    values.source(Option.LISTEN) + " is \"both\", but this JVM is private: remove it, and open"
+                            + " single ports with host-port=PORT, or add private=false (upgrade step \"Open host ports\")");
         }
         if (!ports.isEmpty() && wildcard == Exposure.ALL) {
             throw new BadInput(values.source(Option.HOST_PORT)

@@ -144,8 +144,7 @@ class AgentOptionsTest {
 
     @Test
     void privateKeepsListenersOnLoopback() {
-        AgentOptions flag =
-                AgentOptions.parse("key-file=k,host-port=80,host-port=8081", Map.of());
+        AgentOptions flag = AgentOptions.parse("key-file=k,host-port=80,host-port=8081", Map.of());
 
         assertThat(flag.host()).isEqualTo(new HostPolicy(true, Exposure.LOOPBACK, Set.of(80, 8081)));
         assertThat(AgentOptions.parse("key-file=k", Map.of("DUNLIN_PRIVATE", "true", "DUNLIN_HOST_PORT", "80, 8081")))

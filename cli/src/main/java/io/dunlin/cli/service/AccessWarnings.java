@@ -39,10 +39,10 @@ public final class AccessWarnings {
     public static List<String> of(ServicesReply.Service service, AccessChange change, List<ServicesReply.Service> all) {
         ServiceAccess access = service.access();
         if (access == null) {
-            return change.allowFromRemove().isEmpty()
-                    ? List.of()
-                    : List.of("warning: service " + service.name()
-                            + " has no access rules left, so it accepts everything");
+            return List.of();
+        }
+        if (access.allowFrom().equals(List.of(AccessRule.NOBODY.toString()))) {
+            return List.of();
         }
         var warnings = new ArrayList<String>();
         PublishedPorts published = service.endpoint();

@@ -86,10 +86,9 @@ class ReplyTextTest {
 
         assertThat(AccessWarnings.of(publishedWith(null), AccessChange.NONE, List.of()))
                 .isEmpty();
-        assertThat(AccessWarnings.of(publishedWith(null), removal, List.of()))
-                .singleElement()
-                .asString()
-                .contains("accepts everything");
+        assertThat(AccessWarnings.of(
+                        publishedWith(new ServiceAccess(List.of("nobody"), "enforce", 0, 0)), removal, List.of()))
+                .isEmpty();
         assertThat(AccessWarnings.of(
                         publishedWith(new ServiceAccess(List.of("web"), "enforce", 0, 0)), removal, List.of()))
                 .singleElement()

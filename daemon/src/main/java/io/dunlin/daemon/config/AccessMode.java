@@ -31,12 +31,12 @@ public enum AccessMode {
     }
 
     /**
-     * Returns the policy with the given rules in this mode.
+     * Returns the policy with the given rules in this mode, or the open policy if none are given.
      *
      * @throws IllegalArgumentException if there are too many rules
      */
     public AccessPolicy policy(List<AccessRule> rules) {
-        AccessPolicy policy = AccessPolicy.of(rules);
+        AccessPolicy policy = rules.isEmpty() ? AccessPolicy.OPEN : AccessPolicy.of(rules);
         return this == AUDIT ? policy.audit() : policy;
     }
 

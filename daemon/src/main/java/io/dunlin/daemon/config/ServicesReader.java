@@ -85,11 +85,11 @@ final class ServicesReader {
     private static AccessPolicy policy(MappingReader from) {
         List<AccessRule> rules = from.list("allowFrom", "api:5432", AccessRule::parse);
         Optional<AccessMode> mode = from.optional("allowMode", "audit", AccessMode::parse);
-        // An empty list looks as if it admitted nobody, but a service without rules admits everybody.
+        // An empty value is often a template's unset variable.
         if (rules.isEmpty() && from.has("allowFrom")) {
             throw new BadInput(
                     from.location() + "\"allowFrom\" is empty: list at least one rule (e.g. allowFrom: [api:5432]),"
-                            + " or remove the key to accept everything");
+                            + " or admit no caller with allowFrom: [nobody]");
         }
         if (rules.isEmpty() && mode.isPresent()) {
             throw new BadInput(

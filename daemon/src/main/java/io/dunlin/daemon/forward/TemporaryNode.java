@@ -92,7 +92,13 @@ public final class TemporaryNode implements ForwardingNode {
                 _ -> gossip,
                 NodeOptions.DEFAULT.ports(PortPolicy.PREFERRED).links(links));
         return start(
-                gossip.name(), gossip.listen().host(), gossip.seeds(), Optional.empty(), tuning, networkSettings(network, gossip.isPlaintext()), progress);
+                gossip.name(),
+                gossip.listen().host(),
+                gossip.seeds(),
+                Optional.empty(),
+                tuning,
+                networkSettings(network, gossip.isPlaintext()),
+                progress);
     }
 
     /**
@@ -121,7 +127,8 @@ public final class TemporaryNode implements ForwardingNode {
     }
 
     private static NetworkSettings networkSettings(@Nullable String name, boolean isPlaintext) {
-        return new NetworkSettings(Optional.ofNullable(name), List.of(), NetworkSettings.encryptedUnless(isPlaintext), false);
+        return new NetworkSettings(
+                Optional.ofNullable(name), List.of(), NetworkSettings.encryptedUnless(isPlaintext), false);
     }
 
     private static TemporaryNode start(

@@ -161,7 +161,11 @@ class TemporaryNodeTest {
                     .secret()
                     .orElseThrow();
             var access = new TemporaryNode.SwarmAccess(
-                    "laptop", LOCAL_ADDRESS, List.of(new HostPort(CLUSTER_ADDRESS, SwarmConfig.MANAGER_PORT)), token, false);
+                    "laptop",
+                    LOCAL_ADDRESS,
+                    List.of(new HostPort(CLUSTER_ADDRESS, SwarmConfig.MANAGER_PORT)),
+                    token,
+                    false);
 
             assertThatThrownBy(() -> TemporaryNode.join(access, "frontend", _ -> {}))
                     .isInstanceOf(BadInput.class);
@@ -242,7 +246,8 @@ class TemporaryNodeTest {
                 .isInstanceOf(BadInput.class)
                 .hasMessageContainingAll("network \"backend\" is not encrypted", "add --plaintext");
 
-        GossipConfig laptop = gossip("visitor", LOCAL_ADDRESS, 1).join(CLUSTER_ADDRESS).plaintext();
+        GossipConfig laptop =
+                gossip("visitor", LOCAL_ADDRESS, 1).join(CLUSTER_ADDRESS).plaintext();
         try (TemporaryNode visitor = TemporaryNode.join(laptop, NO_PROXY, null, lines::add)) {
             assertThat(visitor.joinMessage()).startsWith("joined the cluster");
         }

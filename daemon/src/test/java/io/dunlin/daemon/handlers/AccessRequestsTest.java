@@ -66,7 +66,13 @@ class AccessRequestsTest extends NodeUnderControl {
                 .containsExactly("changed: policy backend/db");
         assertThat(policy()).isEqualTo(AccessPolicy.allowFrom("web").audit());
 
-        assertThat(reload("{name: db}")).containsExactly("removed: policy backend/db");
+        assertThatThrownBy(() -> reload("{name: db}")).hasMessageContainingAll("[nobody]", "Open services explicitly");
+        assertThat(policy()).isEqualTo(AccessPolicy.allowFrom("web").audit());
+        reload("{name: db, allowFrom: [nobody]}");
+        assertThat(policy()).isEqualTo(AccessPolicy.CLOSED);
+
+        update("'allowAll':true");
+        reload("{name: db}");
         assertThat(policy()).isEqualTo(AccessPolicy.OPEN);
         assertThat(network().services().own("db")).containsSame(service);
     }
@@ -115,9 +121,12 @@ class AccessRequestsTest extends NodeUnderControl {
         reload("{name: db}, {name: web, allowFrom: [outside]}");
         update("'allowFrom':['api']");
 
-        assertThat(reloadNetworks(WITH_MULTICAST.formatted("{name: db}, {name: web}")))
+        assertThatThrownBy(() -> reloadNetworks(WITH_MULTICAST.formatted("{name: db}, {name: web}")))
+                .hasMessageContaining("Open services explicitly");
+        assertThat(reloadNetworks(WITH_MULTICAST.formatted("{name: db}, {name: web, allowFrom: [nobody]}")))
                 .contains("changed: network backend");
-        assertThat(network().policies().all()).isEqualTo(Map.of("db", AccessPolicy.allowFrom("api")));
+        assertThat(network().policies().all())
+                .isEqualTo(Map.of("db", AccessPolicy.allowFrom("api"), "web", AccessPolicy.CLOSED));
     }
 
     @Test
@@ -202,10 +211,36 @@ class AccessRequestsTest extends NodeUnderControl {
         assertThat(update("'allowFromAdd':['web'],'allowFromRemove':['api:1']")).contains("has no access rule api:1");
         assertThat(update("'allowFromAdd':['web:0']")).contains("'error'");
         assertThat(update("'allowMode':'off'")).contains("expected enforce or audit");
-        assertThat(update("'allowFromRemove':['api'],'allowMode':'audit'")).contains("would have no access rules");
         assertThat(update("'allowAll':true,'allowFromAdd':['web']")).contains("cannot be combined");
         assertThat(update("'allowFrom':['web'],'publishAdd':['80']")).contains("without a host port");
         assertThat(policy()).isEqualTo(AccessPolicy.allowFrom("api"));
+    }
+
+    @Test
+    void revokingTheLastCallerAdmitsNobodyUntilTheServiceIsOpened() throws IOException {
+        reload("{name: db, allowFrom: [endpoint=api]}");
+        Endpoint db = network()
+                .attach(EndpointSpec.named("db.1")
+                        .address("10.0.0.21")
+                        .service("db")
+                        .sockets());
+        Endpoint api = network().attach(EndpointSpec.named("api").sockets());
+        Endpoint namesake =
+                network().attach(EndpointSpec.named("other").service("nobody").sockets());
+        try (ServerSocket _ = db.serverSocketFactory().createServerSocket(5432)) {
+            api.socketFactory().createSocket("10.0.0.21", 5432).close();
+
+            assertThat(update("'allowFromRemove':['endpoint=api']")).contains("'allowFrom':['nobody']");
+            assertThat(update("'allowFromRemove':['nobody']")).contains("'error'", "--allow-all");
+            for (Endpoint caller : List.of(api, namesake)) {
+                assertThatThrownBy(() -> caller.socketFactory().createSocket("10.0.0.21", 5432))
+                        .isInstanceOf(ConnectException.class);
+            }
+
+            update("'allowAll':true");
+            namesake.socketFactory().createSocket("10.0.0.21", 5432).close();
+        }
+        assertThat(update("'allowMode':'audit'")).contains("would have no access rules");
     }
 
     @Test

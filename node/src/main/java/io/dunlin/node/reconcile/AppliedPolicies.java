@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  *
  * <p>A policy is shared by all nodes, and the latest write wins. This class therefore writes only what has changed in the
  * desired state. In particular, a definition without rules does not remove the rules that another node has set. The
+ * same holds for its own: a definition that loses its rules is refused, because only a command opens a service. The
  * policies of a swarm's services come from its managers, and are not changed.
  */
 final class AppliedPolicies {
@@ -52,6 +53,13 @@ final class AppliedPolicies {
      */
     void apply(List<DesiredNetwork.Service> services) {
         byName(services).forEach((name, service) -> {
+            if (dropsRules(name, service)) {
+                throw new RejectedStateException(service.errorPrefix() + "removing \"allowFrom\" would open service "
+                        + name
+                        + " to everyone: write allowFrom: [nobody], or first open it with \"overlay-node service update --network "
+                        + network.spec().name() + " --allow-all " + name
+                        + "\" (upgrade step \"Open services explicitly\")");
+            }
             if (!service.policy().isOpen() && !service.policy().equals(applied.get(name))) {
                 AccessPolicy previous = network.policies().get(name);
                 try {
@@ -64,21 +72,26 @@ final class AppliedPolicies {
         });
     }
 
+    private boolean dropsRules(String name, DesiredNetwork.Service service) {
+        return service.policy().isOpen()
+                && !service.origin().equals(Origin.SWARM)
+                && network.policies().get(name).equals(applied.get(name));
+    }
+
     /**
-     * Completes a change that has been accepted, and removes the rules that it dropped. Removing them only now means
+     * Completes a change that has been accepted, and removes the rules of the services that it removed. Removing them only now means
      * that a rejected change never opens a service. A removed service keeps its rules while other nodes announce it, or
      * while it has backends, which stay reachable at their own addresses.
      */
     void commit(DesiredNetwork state) {
         Map<String, DesiredNetwork.Service> desired = byName(state.services());
         for (String name : applied.keySet()) {
-            DesiredNetwork.Service service = desired.get(name);
-            boolean isDropped = service == null
-                    ? !isInUse(name, state)
-                    : service.policy().isOpen() && !service.origin().equals(Origin.SWARM);
-            if (isDropped) {
+            if (desired.containsKey(name)) {
+                continue;
+            }
+            if (!isInUse(name, state)) {
                 setOrLog(name, AccessPolicy.OPEN);
-            } else if (service == null) {
+            } else {
                 LOG.info(
                         log,
                         "service " + name

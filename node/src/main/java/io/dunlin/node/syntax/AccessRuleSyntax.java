@@ -19,6 +19,10 @@ public final class AccessRuleSyntax {
     private static final int MAX_PORT = 65_535;
 
     private static final String OUTSIDE = "outside";
+    static final String NOBODY = "nobody";
+
+    /** The source that {@value #NOBODY} stands for. No endpoint or client has this address. */
+    static final Cidr NO_SOURCE = PortOptionsParser.range("0.0.0.0/32");
 
     /** The limit for the input, which leaves space for the parts that the canonical form omits. */
     private static final int MAX_INPUT_LENGTH = 2 * AccessRule.MAX_LENGTH;
@@ -88,6 +92,13 @@ public final class AccessRuleSyntax {
         String name = text.substring(0, endOfName(text, 0));
         if (name.equalsIgnoreCase(OUTSIDE)) {
             return new Source(Kind.OUTSIDE, "", null, text.substring(name.length()));
+        }
+        if (name.equalsIgnoreCase(NOBODY)) {
+            if (!name.equals(text)) {
+                throw new IllegalArgumentException(
+                        "nobody takes no port or protocol: for a service with that name, write service=nobody");
+            }
+            return new Source(Kind.SUBNET, "", NO_SOURCE, "");
         }
         boolean isNumeric = NUMERIC.matcher(name).matches();
         if (text.startsWith("[") || UNBRACKETED_IPV6.matcher(text).matches() || (isNumeric && name.contains("."))) {
@@ -190,9 +201,17 @@ public final class AccessRuleSyntax {
 
     public static String format(
             Kind kind, String name, @Nullable Cidr subnet, int protocol, int firstPort, int lastPort) {
+        if (NO_SOURCE.equals(subnet) && protocol == ANY && firstPort == 0) {
+            return NOBODY;
+        }
         boolean needsBrackets = subnet != null && !subnet.base().isIpv4() && firstPort != 0;
         String source = switch (kind) {
-            case SERVICE -> name.equals(OUTSIDE) || NUMERIC.matcher(name).matches() ? "service=" + name : name;
+            case SERVICE ->
+                name.equals(OUTSIDE)
+                                || name.equals(NOBODY)
+                                || NUMERIC.matcher(name).matches()
+                        ? "service=" + name
+                        : name;
             case ENDPOINT -> "endpoint=" + name;
             case LABEL -> "label=" + name;
             case SUBNET -> needsBrackets ? "[" + subnet + "]" : String.valueOf(subnet);

@@ -33,7 +33,7 @@ public final class ServiceDefinition {
     private final Map<String, String> labels;
     private final Map<String, String> annotations;
     private final @Nullable RegistryCredentials credentials;
-    private final AccessPolicy policy;
+    private final @Nullable AccessPolicy policy;
 
     private ServiceDefinition(
             ServiceSpec spec,
@@ -44,7 +44,7 @@ public final class ServiceDefinition {
             Map<String, String> labels,
             Map<String, String> annotations,
             @Nullable RegistryCredentials credentials,
-            AccessPolicy policy) {
+            @Nullable AccessPolicy policy) {
         this.spec = spec;
         this.network = network;
         this.published = List.copyOf(published);
@@ -58,8 +58,7 @@ public final class ServiceDefinition {
 
     /** Returns the definition of a service without tasks, published ports or labels. */
     public static ServiceDefinition of(ServiceSpec spec) {
-        return new ServiceDefinition(
-                spec, null, List.of(), null, Replicas.of(1), Map.of(), Map.of(), null, AccessPolicy.OPEN);
+        return new ServiceDefinition(spec, null, List.of(), null, Replicas.of(1), Map.of(), Map.of(), null, null);
     }
 
     /** Like {@link #of(ServiceSpec)}, for a service with access rules. */
@@ -73,7 +72,11 @@ public final class ServiceDefinition {
                 other, network, published, tasks, replicas, labels, annotations, credentials, policy);
     }
 
-    /** Sets the network of a new service, unless its tasks list their {@linkplain TaskOption#NETWORK networks}. The default is the only network other than the ingress network, or the ingress network if there is no other. */
+    /**
+     * Sets the network of a new service, unless its tasks list their {@linkplain TaskOption#NETWORK networks}.
+     * Without a network, its tasks are {@linkplain TaskOption#ISOLATED isolated}, and a service without tasks is
+     * created in the only network other than the ingress network.
+     */
     public ServiceDefinition network(@Nullable String other) {
         return new ServiceDefinition(spec, other, published, tasks, replicas, labels, annotations, credentials, policy);
     }
@@ -114,7 +117,8 @@ public final class ServiceDefinition {
     }
 
     /**
-     * Sets who may call the service, in all of its networks. The default is {@link AccessPolicy#OPEN}. Changing the
+     * Sets who may call the service, in all of its networks. A new service is open by default, but an update that
+     * omits the policy of a service with rules is refused: to open it, set {@link AccessPolicy#OPEN}. Changing the
      * policy replaces no task. Rules require that no node of the swarm runs version 0.2.0.
      */
     public ServiceDefinition policy(AccessPolicy other) {
@@ -167,7 +171,16 @@ public final class ServiceDefinition {
     }
 
     public AccessPolicy policy() {
-        return policy;
+        return policy == null ? AccessPolicy.OPEN : policy;
+    }
+
+    /**
+     * Returns whether the policy was set, as opposed to being open by default.
+     *
+     * @since 0.8.0
+     */
+    public boolean hasPolicy() {
+        return policy != null;
     }
 
     /** Returns the credentials that were set on this object, which are never those that the swarm has stored. */

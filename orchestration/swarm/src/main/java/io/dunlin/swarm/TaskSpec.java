@@ -205,7 +205,7 @@ public final class TaskSpec {
 
     /**
      * Sets the user to run as, in the form {@code USER[:GROUP]}, resolved on the host or in the image. The default is
-     * root for a program, and the image's user for a container.
+     * {@code nobody} for a program, and the image's user for a container.
      */
     public TaskSpec user(String name) {
         if (!name.matches("[A-Za-z0-9_][A-Za-z0-9_.-]*(:[A-Za-z0-9_][A-Za-z0-9_.-]*)?")) {

@@ -212,6 +212,20 @@ class MemoryTaskOptionsTest {
     }
 
     @Test
+    void aServiceThatNamesNoNetworkIsIsolatedAlsoAfterItsTasksAreReplaced() throws IOException {
+        manager.swarm()
+                .createService(ServiceDefinition.of(ServiceSpec.named("web")).tasks(TaskSpec.of("server", "v1")));
+        await(() -> servers.size() == 1);
+        manager.swarm().updateService(null, "web", web -> web.tasks(TaskSpec.of("server", "v2")));
+        await(() -> servers.size() == 2);
+
+        assertThat(servers).allSatisfy(server -> {
+            assertThat(server.order.networks()).hasSize(1);
+            assertThat(server.isolatedAtStart).containsExactly("ingress");
+        });
+    }
+
+    @Test
     void aRunnerGetsExpandedTemplatesConfigsAndCredentials() throws IOException {
         TaskSpec spec = SERVER.set(TaskOption.TEMPLATES, true).set(TaskOption.CONFIG, TaskConfig.named("site"));
         manager.swarm().createConfig("site", "listen 80".getBytes(UTF_8), Map.of());

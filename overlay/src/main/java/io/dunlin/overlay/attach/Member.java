@@ -271,8 +271,8 @@ public final class Member implements Closeable {
         }
     }
 
-    private NetworkReconciler open(Networks networks, OverlayNode node, NodeSetup setup, String name, boolean hasManagers)
-            throws IOException {
+    private NetworkReconciler open(
+            Networks networks, OverlayNode node, NodeSetup setup, String name, boolean hasManagers) throws IOException {
         var loop = new ReconcileLoop(node.supervisor());
         resources.add(loop::close);
         NetworkSettings own = settings.network();

@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param subnets the subnets, or none to accept any
  * @param encryption with {@code PLAINTEXT}, the program needs no key, and accepts a network whether or not it is encrypted
  */
-public record NetworkSettings(Optional<String> name, List<Cidr> subnets, NetworkSpec.Encryption encryption, boolean hasMulticast) {
+public record NetworkSettings(
+        Optional<String> name, List<Cidr> subnets, NetworkSpec.Encryption encryption, boolean hasMulticast) {
     /** Returns the requirement of a program whose only setting is the opt-out. */
     public static NetworkSpec.Encryption encryptedUnless(boolean isPlaintext) {
         return isPlaintext ? NetworkSpec.Encryption.PLAINTEXT : NetworkSpec.Encryption.DEFAULT;

@@ -26,7 +26,8 @@ class PeerLimitTest {
                 (_, method, arguments) -> calls.add(method.getName() + " " + arguments[0]));
         var own = new InetSocketAddress(OWN.toInetAddress(), 0);
         var workload = new Workload("id", "client", "shop", Map.of());
-        var handshake = new SessionHandshake(workload, OWN, 1400, KeyRing.of("k".repeat(32).getBytes(UTF_8)), () -> 0);
+        var handshake = new SessionHandshake(
+                workload, OWN, 1400, KeyRing.of("k".repeat(32).getBytes(UTF_8)), () -> 0);
         var table = new SessionTable(path, 0, () -> 0);
         try (var listener = Pairings.listen(own);
                 var loop = new SessionLoop(listener, handshake, table, path, () -> 0, Supervision.outsideNode())) {

@@ -32,7 +32,8 @@ class SessionLoopTest {
         var path = (DataPath) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {DataPath.class}, (_, _, _) -> Set.of());
         var workload = new Workload("id", "client", "shop", Map.of());
-        var handshake = new SessionHandshake(workload, OWN, 1400, KeyRing.of("k".repeat(32).getBytes(UTF_8)), () -> 0);
+        var handshake = new SessionHandshake(
+                workload, OWN, 1400, KeyRing.of("k".repeat(32).getBytes(UTF_8)), () -> 0);
         var table = new SessionTable(path, 0, () -> 0);
         var failures = new LinkedBlockingQueue<Throwable>();
         try (var listener = Pairings.listen(new InetSocketAddress(OWN.toInetAddress(), 0));

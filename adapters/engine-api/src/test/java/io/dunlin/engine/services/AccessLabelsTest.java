@@ -3,6 +3,7 @@ package io.dunlin.engine.services;
 import static io.dunlin.engine.services.Services.json;
 import static io.dunlin.engine.services.Services.spec;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.ServiceSpec;
@@ -39,12 +40,46 @@ class AccessLabelsTest {
         assertThat(changed.policy()).isEqualTo(AccessPolicy.allowFrom("web"));
         assertThat(changed.tasks()).isEqualTo(created.tasks());
         assertThat(services.update("db", "Init", "true").policy()).isEqualTo(changed.policy());
-        assertThat(services.update("db", "/Labels", "{}").policy().isOpen()).isTrue();
+        assertThat(services.update("db", "/Labels", "{'io.dunlin.allow-from':'*'}")
+                        .policy()
+                        .isOpen())
+                .isTrue();
 
         services.api
                 .post(services.updateTarget("db") + "&rollback=previous", services.shown("db"))
                 .expect(200);
         assertThat(services.definition("db").policy()).isEqualTo(changed.policy());
+    }
+
+    @Test
+    void neitherRemovingTheLabelNorARollbackOpensAService() throws IOException {
+        ServiceDefinition open = services.create(spec("db", "/Labels", "{}"));
+        services.update("db", "/Labels", "{'io.dunlin.allow-from':'nobody'}");
+
+        assertThat(services.api
+                        .post(services.updateTarget("db"), spec("db", "/Labels", "{}"))
+                        .expect(400)
+                        .json()
+                        .toString())
+                .contains("Open services explicitly");
+        assertThat(services.api
+                        .post(services.updateTarget("db") + "&rollback=previous", services.shown("db"))
+                        .expect(400)
+                        .json()
+                        .toString())
+                .contains("Open services explicitly");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> services.swarm.updateService(null, "db", old -> ServiceDefinition.of(old.spec())))
+                .withMessageContaining("Open services explicitly");
+        assertThat(services.definition("db").policy()).isEqualTo(AccessPolicy.CLOSED);
+
+        services.swarm.updateService(null, "db", old -> old.policy(AccessPolicy.OPEN));
+        services.update("db", "/Labels", "{'io.dunlin.allow-from':'api','team':'shop'}");
+        services.api
+                .post(services.updateTarget("db") + "&rollback=previous", services.shown("db"))
+                .expect(200);
+        assertThat(services.definition("db").labels()).isEqualTo(open.labels());
+        assertThat(services.definition("db").policy()).isEqualTo(AccessPolicy.allowFrom("api"));
     }
 
     @Test

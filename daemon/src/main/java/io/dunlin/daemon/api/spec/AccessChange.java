@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param allowFrom the rules that replace the current ones, or an empty list to keep those
  * @param allowFromAdd the rules to add
- * @param allowFromRemove the rules to remove, which happens before any are added
+ * @param allowFromRemove the rules to remove, which happens before any are added. Removing the last one leaves
+ *     the rule {@code nobody}
  * @param allowMode {@code enforce} or {@code audit}, or null to keep the mode
- * @param allowAll whether to remove all rules
+ * @param allowAll whether to remove all rules, which is the only change that opens a service
  */
 public record AccessChange(
         List<String> allowFrom,
@@ -75,6 +76,13 @@ public record AccessChange(
             rules.remove(removal);
         }
         rules.addAll(parse(allowFromAdd));
+        if (rules.isEmpty() && !before.isOpen()) {
+            if (before.rules().contains(AccessRule.NOBODY)) {
+                throw new BadInput("removing the rule nobody does not open service \"" + service
+                        + "\": admit callers with --allow-from, or everyone with --allow-all");
+            }
+            rules.add(AccessRule.NOBODY);
+        }
         if (rules.isEmpty() && allowMode != null) {
             throw new BadInput("service \"" + service + "\" would have no access rules, so the mode " + allowMode
                     + " has no effect: add a rule with --allow-from");

@@ -4,6 +4,7 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.state.records.RecordReader;
 import io.dunlin.node.state.records.RecordWriter;
+import io.dunlin.node.syntax.StoredRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +76,7 @@ record BackendAnswer(
 
     private static @Nullable AccessRule parseRule(String text) {
         try {
-            return text.isEmpty() ? null : AccessRule.parse(text);
+            return text.isEmpty() ? null : StoredRule.parse(text);
         } catch (IllegalArgumentException _) {
             return null; // A later version may have more kinds of rules.
         }

@@ -33,6 +33,9 @@ public final class CompiledRules {
         var bySubnet = new HashMap<Cidr, List<AccessRule>>();
         var fromOutside = new ArrayList<AccessRule>();
         for (AccessRule rule : rules) {
+            if (rule.equals(AccessRule.NOBODY)) {
+                continue;
+            }
             List<AccessRule> group = switch (rule.kind()) {
                 case SERVICE -> groupOf(byService, rule.name());
                 case ENDPOINT -> groupOf(byEndpoint, rule.name());

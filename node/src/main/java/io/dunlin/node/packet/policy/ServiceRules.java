@@ -63,7 +63,7 @@ public final class ServiceRules {
     public boolean hasSubnetRule(Identity backend) {
         return enforcedAt(backend).values().stream()
                 .flatMap(policy -> policy.rules().stream())
-                .anyMatch(rule -> rule.kind() == AccessRule.Kind.SUBNET);
+                .anyMatch(rule -> rule.kind() == AccessRule.Kind.SUBNET && !rule.equals(AccessRule.NOBODY));
     }
 
     private Map<String, AccessPolicy> enforcedAt(Identity backend) {

@@ -4,6 +4,7 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
+import io.dunlin.node.syntax.StoredRule;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -71,7 +72,7 @@ public record PolicyRecord(Revision revision, boolean isAudit, int part, int par
         var groups = new ArrayList<List<String>>(List.of(new ArrayList<>()));
         int bytes = 0;
         for (AccessRule rule : policy.rules()) {
-            String text = rule.toString();
+            String text = StoredRule.format(rule);
             if (bytes + 1 + text.length() > MAX_RULE_BYTES) {
                 groups.add(new ArrayList<>());
                 bytes = 0;

@@ -5,6 +5,7 @@ import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.node.state.records.PolicyRecord.Revision;
+import io.dunlin.node.syntax.StoredRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param unknownRules the number of rules that this version cannot parse, and that therefore allow nothing
  */
 record PolicyRevision(Revision revision, AccessPolicy policy, List<Bytes> rows, int unknownRules) {
-    /** A rule for an address that no endpoint or client has. It keeps a policy closed whose rules are all unknown. */
-    private static final AccessRule NOBODY = AccessRule.parse("255.255.255.255/32");
-
     PolicyRevision {
         rows = List.copyOf(rows);
     }
@@ -62,12 +60,12 @@ record PolicyRevision(Revision revision, AccessPolicy policy, List<Bytes> rows, 
         int unknown = 0;
         for (String text : texts) {
             try {
-                rules.add(AccessRule.parse(text));
+                rules.add(StoredRule.parse(text));
             } catch (IllegalArgumentException _) {
                 unknown++;
             }
         }
-        AccessPolicy policy = AccessPolicy.of(rules.isEmpty() && unknown > 0 ? List.of(NOBODY) : rules);
+        AccessPolicy policy = texts.isEmpty() ? AccessPolicy.OPEN : AccessPolicy.of(rules);
         return new PolicyRevision(revision, isAudit ? policy.audit() : policy, rows, unknown);
     }
 

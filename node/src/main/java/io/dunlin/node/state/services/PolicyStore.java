@@ -8,8 +8,11 @@ import io.dunlin.node.state.services.PolicyFile.Network;
 import io.dunlin.vxlan.host.PrivateFiles;
 import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -70,12 +73,7 @@ public final class PolicyStore {
      */
     public static PolicyStore load(@Nullable Path file, String cluster, Supervisor supervisor) throws IOException {
         var store = new PolicyStore(file, cluster, supervisor);
-        if (file == null || Files.notExists(file, NOFOLLOW_LINKS)) {
-            return store;
-        }
-        if (!Files.exists(file, NOFOLLOW_LINKS)) {
-            // A node that never had rules must be able to start without a usable state directory.
-            LOG.warn("cannot access the directory of {}: starting without stored access rules", file);
+        if (file == null || isAbsent(file)) {
             return store;
         }
         try {
@@ -90,6 +88,28 @@ public final class PolicyStore {
                             + "; repair the file, or delete it to start without rules until another node sends them",
                     e);
         }
+    }
+
+    private static boolean isAbsent(Path file) throws IOException {
+        try {
+            var _ = Files.readAttributes(file, BasicFileAttributes.class, NOFOLLOW_LINKS);
+            return false;
+        } catch (AccessDeniedException e) {
+            throw new IOException(
+                    "cannot tell whether " + file + " has access rules, because this user may not enter its"
+                            + " directory: change the permissions, or choose another state directory",
+                    e);
+        } catch (IOException e) {
+            if (e instanceof NoSuchFileException || Files.isRegularFile(nearestExisting(file))) {
+                return true;
+            }
+            throw e;
+        }
+    }
+
+    private static Path nearestExisting(Path path) {
+        Path parent = path.toAbsolutePath().getParent();
+        return parent == null || Files.exists(path) ? path : nearestExisting(parent);
     }
 
     /** Gives a newly attached network its stored policies. The caller must hold the node's lock. */

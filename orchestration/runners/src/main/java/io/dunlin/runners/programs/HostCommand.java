@@ -51,18 +51,27 @@ final class HostCommand {
      * @throws IOException if the tool is missing or fails; the message includes its output
      */
     static String run(String... command) throws IOException {
-        Process process = builder(List.of(command)).redirectErrorStream(true).start();
+        return run(List.of(command), String.join(" ", command) + ": ");
+    }
+
+    /** Works like {@link #run(String...)}, but leaves the command out of the error message. */
+    static String output(List<String> command) throws IOException {
+        return run(command, "");
+    }
+
+    private static String run(List<String> command, String errorPrefix) throws IOException {
+        Process process = builder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), Charset.defaultCharset()).strip();
         try {
             if (process.waitFor() != 0) {
-                throw new IOException(String.join(" ", List.of(command)) + ": " + output);
+                throw new IOException(errorPrefix + output);
             }
             return output;
         } catch (InterruptedException e) {
             process.destroy();
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted: " + String.join(" ", List.of(command)));
+            throw new InterruptedIOException(errorPrefix + "interrupted");
         }
     }
 }

@@ -17,8 +17,13 @@ final class PidNamespaces {
 
     private PidNamespaces() {}
 
-    /** Returns whether the user's programs need a PID namespace, and this host allows one. Warns if it does not. */
-    static boolean isUsedFor(Optional<HostUser> user) throws InterruptedIOException {
+    /**
+     * Returns whether the user's programs need a PID namespace, and this host allows one.
+     *
+     * @param isDefault whether the user is the {@link DefaultUser}
+     * @throws IOException if the default user can have none. A named user gets a warning
+     */
+    static boolean isUsedFor(Optional<HostUser> user, boolean isDefault) throws IOException {
         if (user.isEmpty() || user.get().id().equals("0")) {
             return false;
         }
@@ -31,6 +36,12 @@ final class PidNamespaces {
         } catch (InterruptedIOException e) {
             throw e;
         } catch (IOException e) {
+            if (isDefault) {
+                throw DefaultUser.refusal(
+                        "programs of the default user need a PID namespace, which this host does not allow ("
+                                + e.getMessage() + "): give each service its own --user",
+                        e);
+            }
             LOG.warn(
                     "program tasks of the same user can read each other's secrets, because this host allows no"
                             + " PID namespace ({}): give each service its own --user,"

@@ -263,7 +263,7 @@ record ProgramLauncher(
             commandLine.addAll(List.of(HostCommand.require("unshare"), "--uts"));
             commandLine.addAll(shell(SET_HOSTNAME, sandbox.hostname().get()));
         }
-        boolean hasPidNamespace = PidNamespaces.isUsedFor(user);
+        boolean hasPidNamespace = PidNamespaces.isUsedFor(user, sandbox.hasDefaultUser());
         if (hasPidNamespace) {
             commandLine.addAll(List.of(HostCommand.require("unshare"), "--pid"));
         }
@@ -276,7 +276,7 @@ record ProgramLauncher(
 
     /** Returns the end of the chain, which leaves root's privileges behind and runs the launch script. */
     private List<String> asUser(List<String> command, Path directory) throws IOException {
-        List<String> commandLine = shell(ENTER_DIRECTORY, directory.toString());
+        List<String> commandLine = enterDirectory(directory);
         commandLine.addAll(sandbox.ulimitPrefix());
         if (user.isPresent()) {
             commandLine.addAll(user.get().prefix());
@@ -284,6 +284,11 @@ record ProgramLauncher(
         commandLine.addAll(List.of(HostCommand.require("sh"), "-s", "--"));
         commandLine.addAll(command);
         return commandLine;
+    }
+
+    /** Returns the command prefix that enters the working directory, where root can do so safely. */
+    static List<String> enterDirectory(Path directory) throws IOException {
+        return shell(ENTER_DIRECTORY, directory.toString());
     }
 
     /**

@@ -1,11 +1,13 @@
 package io.dunlin.runners.programs;
 
+import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.swarm.TaskConfig;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSecret;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.Ulimit;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +19,12 @@ import java.util.Optional;
  *
  * @param mounts the read-only bind mounts in the task's mount namespace
  * @param hostname the host name of the task's UTS namespace, or empty if the task shares the host's
+ * @param hasDefaultUser whether the task names no user, and so shares the {@link DefaultUser} with other services
  */
-record ProgramSandbox(List<Mount> mounts, Optional<String> hostname, List<Ulimit> ulimits) {
-    static final ProgramSandbox NONE = new ProgramSandbox(List.of(), Optional.empty(), List.of());
+record ProgramSandbox(List<Mount> mounts, Optional<String> hostname, List<Ulimit> ulimits, boolean hasDefaultUser) {
+    private static final PrintableLog LOG = PrintableLog.of(ProgramSandbox.class);
+
+    static final ProgramSandbox NONE = new ProgramSandbox(List.of(), Optional.empty(), List.of(), false);
 
     /** HOST_NAME_MAX of Linux. */
     private static final int MAX_HOSTNAME_LENGTH = 64;
@@ -36,7 +41,11 @@ record ProgramSandbox(List<Mount> mounts, Optional<String> hostname, List<Ulimit
         if (!spec.all(TaskOption.CONFIG).isEmpty()) {
             mounts.add(new Mount(new SecretFiles(task).configs(), TaskConfig.PROGRAM_DIRECTORY));
         }
-        return new ProgramSandbox(mounts, spec.get(TaskOption.HOSTNAME), spec.all(TaskOption.ULIMIT));
+        return new ProgramSandbox(
+                mounts,
+                spec.get(TaskOption.HOSTNAME),
+                spec.all(TaskOption.ULIMIT),
+                spec.user().isEmpty());
     }
 
     /** Throws if the specification has an option that a program cannot have, so that none is silently ignored. */
@@ -63,10 +72,8 @@ record ProgramSandbox(List<Mount> mounts, Optional<String> hostname, List<Ulimit
     /** Sets the task's kernel parameters in its network namespace. */
     static void setSysctls(TaskSpec spec, String namespace) throws IOException {
         for (Map.Entry<String, String> sysctl : spec.all(TaskOption.SYSCTL)) {
-            String file = "/proc/sys/" + sysctl.getKey().replace('.', '/');
             try {
-                String script = "printf '%s\\n' \"$2\" > \"$1\"";
-                HostCommand.run("ip", "netns", "exec", namespace, "sh", "-c", script, "sh", file, sysctl.getValue());
+                setSysctl(namespace, sysctl.getKey(), sysctl.getValue());
             } catch (IOException e) {
                 throw new IOException(
                         "cannot set sysctl " + sysctl.getKey() + " to " + sysctl.getValue()
@@ -74,6 +81,28 @@ record ProgramSandbox(List<Mount> mounts, Optional<String> hostname, List<Ulimit
                         e);
             }
         }
+    }
+
+    /** Lets an unprivileged user bind low ports and send pings in a network namespace, as Docker does. */
+    static void permitNetworking(HostUser user, String namespace) throws InterruptedIOException {
+        try {
+            setSysctl(namespace, "net.ipv4.ip_unprivileged_port_start", "0"); // It also covers IPv6.
+            setSysctl(namespace, "net.ipv4.ping_group_range", user.group() + " " + user.group());
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot let user {} bind ports below 1024 and send pings in {}: {}",
+                    user.id(),
+                    namespace,
+                    e.getMessage());
+        }
+    }
+
+    private static void setSysctl(String namespace, String name, String value) throws IOException {
+        String file = "/proc/sys/" + name.replace('.', '/');
+        String script = "printf '%s\\n' \"$2\" > \"$1\"";
+        HostCommand.run("ip", "netns", "exec", namespace, "sh", "-c", script, "sh", file, value);
     }
 
     /** Returns the prlimit(1) command prefix that sets the resource limits, or an empty list if there are none. */

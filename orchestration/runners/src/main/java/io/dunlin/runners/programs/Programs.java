@@ -12,6 +12,7 @@ import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.spec.ProgramUsers;
 import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Runs tasks as host programs, each in its own network namespace and session, with a clean environment. Programs keep
+ * Runs tasks as host programs, each in its own network namespace and session, with a clean environment, and as the
+ * {@link DefaultUser} unless they name one. Programs keep
  * running while the node is down, and the restarted node adopts them. Requires Linux, root, {@code ip} (iproute2) and
  * {@code setsid} (util-linux).
  *
@@ -168,6 +170,14 @@ public record Programs(Path directory) implements TaskRunner {
         TaskSpec spec = task.spec();
         ProgramLauncher launcher = launcher(task, LIMITS.create(task.id(), spec));
         launcher.sandbox().checkUlimits();
+        Map<String, String> environment = environment(task, launcher);
+        if (launcher.user().isPresent()) {
+            HostUser user = launcher.user().get();
+            if (launcher.sandbox().hasDefaultUser()) {
+                DefaultUser.check(user, spec.command(), workingDirectory(task), environment.getOrDefault("PATH", ""));
+            }
+            ProgramSandbox.permitNetworking(user, launcher.namespace());
+        }
         ProgramSandbox.setSysctls(spec, launcher.namespace());
         new SecretFiles(task.id()).write(task);
         new NameFiles(spec, launcher.files())
@@ -176,17 +186,24 @@ public record Programs(Path directory) implements TaskRunner {
                         WorkloadEndpoints.nameservers(task.networks()),
                         NAMESPACE_FILES.resolve(launcher.namespace()));
         OutputBudget.DEFAULT.enforce(directory);
-        Process process = launcher.start(spec.command(), environment(task, launcher), workingDirectory(task));
+        Process process = launcher.start(spec.command(), environment, workingDirectory(task));
         return SessionLeader.of(process, launcher.files());
     }
 
     private ProgramLauncher launcher(TaskOrder task, List<Path> groups) throws IOException {
         TaskSpec spec = task.spec();
         TaskFiles files = files(task.id());
-        Optional<HostUser> user =
-                spec.user().isPresent() ? Optional.of(HostUser.find(spec.user().get())) : Optional.empty();
         return new ProgramLauncher(
-                task.id(), files, NAMESPACE + task.id(), groups, ProgramSandbox.of(task.id(), spec, files), user);
+                task.id(), files, NAMESPACE + task.id(), groups, ProgramSandbox.of(task.id(), spec, files), user(spec));
+    }
+
+    /** Returns the user to switch to. Root needs no switch, which a user namespace may forbid. */
+    private static Optional<HostUser> user(TaskSpec spec) throws IOException {
+        if (spec.user().isEmpty()) {
+            return Optional.of(DefaultUser.find());
+        }
+        String name = spec.user().get();
+        return name.equals(ProgramUsers.ROOT) ? Optional.empty() : Optional.of(HostUser.find(name));
     }
 
     private static Path workingDirectory(TaskOrder task) {

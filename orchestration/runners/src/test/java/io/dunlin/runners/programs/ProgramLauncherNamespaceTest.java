@@ -213,7 +213,7 @@ class ProgramLauncherNamespaceTest {
                 Files.createDirectory(directory.resolve("run")).resolve("stub"), "host");
         Path target = isLink ? Files.createSymbolicLink(directory.resolve("link"), hostFile) : hostFile;
         var mounts = List.of(new ProgramSandbox.Mount(Files.writeString(files.resolver(), "own"), target.toString()));
-        var sandbox = new ProgramSandbox(mounts, Optional.empty(), List.of());
+        var sandbox = new ProgramSandbox(mounts, Optional.empty(), List.of(), false);
         Process process = new ProgramLauncher(id, files, id, groups, sandbox, Optional.of(HostUser.find("nobody")))
                 .start(List.of("/bin/sleep", "600"), Map.of(), directory);
         SessionLeader leader = SessionLeader.of(process, files);

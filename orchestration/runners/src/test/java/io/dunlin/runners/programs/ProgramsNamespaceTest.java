@@ -63,7 +63,7 @@ class ProgramsNamespaceTest {
     private record Order(String id, TaskSpec spec, List<OverlayNetwork> networks) implements TaskOrder {
         @Override
         public String name() {
-            return "web.1";
+            return id.endsWith("2") ? "web.2" : "web.1";
         }
 
         @Override
@@ -207,7 +207,8 @@ class ProgramsNamespaceTest {
 
     @Test
     void aHealthCommandFailsWithBoundedOutputAndLeavesNoProcess() throws Exception {
-        RunningTask task = programs.start(order(shell("exec sleep 600").environment("PASSWORD", "hunter2")));
+        RunningTask task =
+                programs.start(order(shell("exec sleep 600").user("root").environment("PASSWORD", "hunter2")));
         assertThat(probe(task, "exit 3")).isEqualTo(new ProbeResult(false, "exit code 3"));
         assertThat(probe(task, "echo broken >&2; false")).isEqualTo(new ProbeResult(false, "broken\n"));
         assertThat(task.probe(List.of("/no/such/program"), TIMEOUT).isHealthy()).isFalse();
@@ -427,6 +428,46 @@ class ProgramsNamespaceTest {
         assertThat(log()).isEmpty();
         assertThat(networks.getFirst().endpoints()).isEmpty();
         assertThat(Path.of("/run/netns/dunlin-" + id)).doesNotExist();
+    }
+
+    @Test
+    void programsOfTheDefaultUserBindLowPortsAndCannotReachEachOthersFiles() throws Exception {
+        RunningTask owner = programs.start(
+                order(shell("echo end; exec sleep 600").set(TaskOption.CONFIG, TaskConfig.parse("word"))));
+        await(this::log, () -> log().equals("end\n"));
+        RunningTask other = programs.start(new Order(id + "2", shell("exec sleep 600"), networks));
+
+        String read = "cat /proc/[0-9]*/root/run/configs/word 2>&-; true";
+        assertThat(probe(owner, read).output().lines()).containsOnly("content of word");
+        assertThat(probe(other, read).output()).isEmpty();
+        assertThat(probe(other, "id -un; cat /proc/sys/net/ipv4/ip_unprivileged_port_start")
+                        .output())
+                .isEqualTo("nobody\n0\n");
+        owner.end(TIMEOUT);
+        assertThat(exitCode(owner)).isEqualTo(143);
+    }
+
+    @Test
+    void aFileThatTheDefaultUserMayNotUseIsNamedAndRootRunsIt() throws Exception {
+        Path closed = Files.createDirectory(directory.resolve("closed"));
+        Path script = Files.writeString(closed.resolve("run"), "#!/bin/sh\nid -un");
+        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("rwx------"));
+        Map.of(
+                        TaskSpec.program(script.toString()), "execute " + script,
+                        TaskSpec.program("run").environment("PATH", closed.toString()), "execute " + script,
+                        TaskSpec.program("./run").directory(closed.toString()), "execute ./run",
+                        TaskSpec.program("sh", script.toString()), "read " + script)
+                .forEach((spec, cause) -> assertThatIOException()
+                        .isThrownBy(() -> programs.start(order(spec)))
+                        .withMessageStartingWith("the default user nobody may not " + cause + ":")
+                        .withMessageEndingWith("(upgrade step \"Name the user\")"));
+
+        RunningTask task =
+                programs.start(order(TaskSpec.program(script.toString()).user("root")));
+        assertThat(exitCode(task)).isZero();
+        task.end(TIMEOUT);
+        assertThat(log()).isEqualTo("root\n");
     }
 
     @Test

@@ -60,7 +60,8 @@ record ServiceChanges(ClusterMember member, Host host) {
     }
 
     /** Creates a service, and returns its ID. */
-    String create(ServiceDefinition service) throws IOException {
+    String create(ServiceDefinition requested) throws IOException {
+        ServiceDefinition service = ServiceNetworks.isolatedByDefault(requested);
         PublishedPort.check(service.spec(), service.published());
         ClusterStore manager = member.requireManager();
         ServiceNetworks networks = networks();
@@ -105,7 +106,10 @@ record ServiceChanges(ClusterMember member, Host host) {
                 return ServiceCodec.withMode(updated, after.spec().mode(), true);
             }
             TaskSpec old = before.tasks().get();
-            TaskSpec spec = networks.stored(after.tasks().orElse(old), entry.network(), old.all(TaskOption.NETWORK));
+            TaskSpec spec = networks.stored(
+                    ServiceNetworks.keepingIsolation(old, after.tasks().orElse(old)),
+                    entry.network(),
+                    old.all(TaskOption.NETWORK));
             TaskRules.check(parsed.desired(), TaskCodec.of(spec, after.replicas()));
             // A service keeps its virtual IP once it has one, so that removing a port does not reconfigure every node.
             boolean needsVip = entry.hasVip() || networks.isReachable(after.tasks(spec), entry.network());
@@ -124,6 +128,11 @@ record ServiceChanges(ClusterMember member, Host host) {
         if (after.network().isPresent() && !after.network().equals(before.network())) {
             throw new IllegalArgumentException(
                     "to move " + service + " to another network, change the network option of its tasks");
+        }
+        if (!before.policy().isOpen() && !after.hasPolicy()) {
+            throw new IllegalArgumentException(
+                    service + " has access rules, but its new definition has no policy: set one,"
+                            + " or AccessPolicy.OPEN to admit everyone (upgrade step \"Open services explicitly\")");
         }
         if (before.tasks().isEmpty() && after.tasks().isPresent()) {
             throw ManagedServices.noTasks(old.name());
@@ -207,11 +216,15 @@ record ServiceChanges(ClusterMember member, Host host) {
 
     /** Restores the whole previous definition. As in Docker, doing so again returns to the current one. */
     void revert(String id, RevisionCheck check) throws IOException {
-        commit(
-                id,
-                Optional.of(check),
-                Rollback.DEFINITION,
-                before -> Rollouts.revert(before, rollbackStarted()).orElseThrow(() -> noPrevious(before)));
+        commit(id, Optional.of(check), Rollback.DEFINITION, before -> {
+            ServiceEntry after = Rollouts.revert(before, rollbackStarted()).orElseThrow(() -> noPrevious(before));
+            if (Rollouts.onlyAddedRules(before)) {
+                throw Rejections.invalid("a rollback does not remove the first access rules of service " + before.name()
+                        + ": admit everyone with \"overlay-node service update --allow-all " + before.name()
+                        + "\", or with the label io.dunlin.allow-from=* (upgrade step \"Open services explicitly\")");
+            }
+            return after;
+        });
     }
 
     private UpdateProgress rollbackStarted() {

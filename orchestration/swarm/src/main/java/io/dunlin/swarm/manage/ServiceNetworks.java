@@ -19,6 +19,23 @@ import java.util.Optional;
 record ServiceNetworks(List<NetworkEntry> all) {
     private static final int MAX_NETWORKS = 16;
 
+    /** Returns the definition of a new service, whose tasks are isolated if it names no network. */
+    static ServiceDefinition isolatedByDefault(ServiceDefinition service) {
+        return service.tasks()
+                .filter(tasks -> service.network().isEmpty()
+                        && tasks.get(TaskOption.NETWORK).isEmpty())
+                .map(tasks -> service.tasks(tasks.set(TaskOption.ISOLATED, true)))
+                .orElse(service);
+    }
+
+    /** Returns an updated specification. One that names no network stays where it is, and so stays isolated. */
+    static TaskSpec keepingIsolation(TaskSpec before, TaskSpec after) {
+        return before.isSet(TaskOption.ISOLATED)
+                        && after.get(TaskOption.NETWORK).isEmpty()
+                ? after.set(TaskOption.ISOLATED, true)
+                : after;
+    }
+
     /** Returns a new service's own network. */
     NetworkEntry own(ServiceDefinition service) {
         Optional<String> name = service.tasks()
@@ -28,14 +45,22 @@ record ServiceNetworks(List<NetworkEntry> all) {
         if (name.isPresent()) {
             return named(name.get());
         }
+        if (service.tasks().isPresent()) {
+            return all.stream()
+                    .filter(NetworkEntry::isIngress)
+                    .findFirst()
+                    .orElseThrow(
+                            () -> Rejections.invalid("service " + service.spec().name()
+                                    + " names no network, and the swarm has no ingress network to isolate it in: choose one with"
+                                    + " --network (upgrade step \"Name the network\")"));
+        }
         List<NetworkEntry> created =
                 all.stream().filter(network -> !network.isIngress()).toList();
         if (created.size() > 1) {
             throw Rejections.invalid("the swarm has several networks, choose one with --network: "
                     + String.join(", ", created.stream().map(NetworkEntry::name).toList()));
         }
-        return (created.isEmpty() && service.tasks().isPresent() ? all : created)
-                .stream().findFirst().orElseThrow(() -> notFound("network"));
+        return created.stream().findFirst().orElseThrow(() -> notFound("network"));
     }
 
     /** Returns the name of the network with the given ID. */

@@ -64,7 +64,7 @@ public record ServiceSetting(
             REPLICAS,
             DIRECTORY,
             text("user", "--user -u USER")
-                    .help("Set the user that the tasks run as. Default: root, or the image's user.")
+                    .help("Set the user that the tasks run as. Default: nobody for a program, or the image's user.")
                     .inSpec(TaskSpec::user, TaskSpec::user),
             text("cpus", "--limit-cpu COUNT")
                     .help("Set the CPU limit per task, such as 0.5.")

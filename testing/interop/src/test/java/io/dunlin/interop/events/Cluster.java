@@ -127,7 +127,9 @@ final class Cluster {
                         LibraryProgram.class, entrance.name(), host.name(), service, target, host.address(), join);
             case AGENT ->
                 host.java(Workload.class, target)
-                        .agent("name=" + host.name() + ",network=backend,service=" + service + (hasKey ? ",key-file=" + Member.KEY_FILE : ",plaintext,private=false") + ",state=" + Member.DISK + ",join=" + String.join(",join=", seeds));
+                        .agent("name=" + host.name() + ",network=backend,service=" + service
+                                + (hasKey ? ",key-file=" + Member.KEY_FILE : ",plaintext,private=false") + ",state="
+                                + Member.DISK + ",join=" + String.join(",join=", seeds));
             case POD -> Objects.requireNonNull(kubernetes).createPod(host, service, target);
             case DAEMON ->
                 host.javaWithDunlin(DaemonProgram.class, "run", "--config", "node.yaml")

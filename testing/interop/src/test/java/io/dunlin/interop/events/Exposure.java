@@ -29,12 +29,15 @@ enum Exposure {
         cluster.start();
         new Observer(cluster).awaitHealth();
         Host member = cluster.first().host();
-        // Pods have no cluster that a command could join. Event.WRONG_KEY shows that they refuse a pod with another key.
+        // Pods have no cluster that a command could join. Event.WRONG_KEY shows that they refuse a pod with another
+        // key.
         boolean hasGossip = cluster.entrance() != Entrance.POD;
         if (hasGossip && cluster.hasKey()) {
             Host guest = lab.namespaceHost("guest");
             String key = guest.write(Member.KEY_FILE, Cluster.KEY).toString();
-            assertThat(connect(guest, member, "--key-file=" + key)).as("a guest with the key").contains(MARKER);
+            assertThat(connect(guest, member, "--key-file=" + key))
+                    .as("a guest with the key")
+                    .contains(MARKER);
         }
 
         Set<Exposure> found = EnumSet.noneOf(Exposure.class);
@@ -50,7 +53,8 @@ enum Exposure {
             }
         }
         String read = "cat </dev/tcp/" + member.address() + "/" + Workload.PORT;
-        if (outputOf(lab.startIn(stranger.name(), "a direct call", List.of("timeout", "10", "bash", "-c", read))).contains(MARKER)) {
+        if (outputOf(lab.startIn(stranger.name(), "a direct call", List.of("timeout", "10", "bash", "-c", read)))
+                .contains(MARKER)) {
             found.add(HOST_PORT);
         }
         return found;
@@ -58,7 +62,8 @@ enum Exposure {
 
     private static String connect(Host from, Host member, String flag) {
         String target = Cluster.FIRST_SERVICE + ":" + Workload.PORT;
-        return outputOf(from.overlayNode("connect", "--join", member.address(), flag, target).start());
+        return outputOf(from.overlayNode("connect", "--join", member.address(), flag, target)
+                .start());
     }
 
     private static String outputOf(Child command) {

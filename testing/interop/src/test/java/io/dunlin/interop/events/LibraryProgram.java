@@ -94,8 +94,8 @@ public final class LibraryProgram {
                 .pools(PoolsConfig.DEFAULT.stateFile(DISK.resolve("pools"))));
         closeAtExit(node);
         health = node.health()::problems;
-        OverlayNetwork network = node.network(
-                NetworkSpec.named("backend").vni(4096).subnet("10.1.0.0/24"));
+        OverlayNetwork network =
+                node.network(NetworkSpec.named("backend").vni(4096).subnet("10.1.0.0/24"));
         var _ = retry(() -> network.service(ServiceSpec.named(service)));
         Endpoint endpoint =
                 retry(() -> network.attach(EndpointSpec.named(name).sockets().service(service)));

@@ -62,7 +62,8 @@ class HostFirewallNamespaceTest {
         each("listen", server, ANY, OPEN_PORTS);
 
         assertThat(server.output().lines().filter(line -> line.contains("host-port")))
-                .containsExactly("dunlin: port 7000 is private: probes and clients outside the overlay need host-port=7000");
+                .containsExactly(
+                        "dunlin: port 7000 is private: probes and clients outside the overlay need host-port=7000");
         assertServed(client, "server", WILDCARD_PORTS);
         assertServed(neighbor, "127.0.0.1", WILDCARD_PORTS);
         assertServed(server, "127.0.0.1", WILDCARD_PORTS);
@@ -143,8 +144,7 @@ class HostFirewallNamespaceTest {
                 .run("h1", "sh", "-c", "echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet")
                 .orFail();
         Child server = member(
-                first,
-                "name=server,service=db,allow-from=outside:7020,host-port=7020,host-port=7021,host-port=7022");
+                first, "name=server,service=db,allow-from=outside:7020,host-port=7020,host-port=7021,host-port=7022");
         each("listen", server, first.address(), BOUND_PORTS);
         each("listen", server, ANY, OPEN_PORTS);
 
@@ -161,8 +161,7 @@ class HostFirewallNamespaceTest {
                 .awaitLine("no node runs here yet");
         String init = second.overlayNode("swarm", "init", "--advertise-addr", second.address())
                 .run();
-        second.overlayNode("network", "create", "--attachable", "backend")
-                .run();
+        second.overlayNode("network", "create", "--attachable", "backend").run();
         second.overlayNode("service", "create", "--network", "backend", "db").run();
         Child server = first.java(EchoPeer.class)
                 .agent("name=server,service=db,network=backend,host-port=7020,wait=90s,join=" + second.address()
@@ -232,7 +231,8 @@ class HostFirewallNamespaceTest {
                 .start();
 
         assertThat(server.awaitExit()).isEqualTo(2);
-        assertThat(server.awaitLine("dunlin: error")).contains("keys create", "plaintext", "(upgrade step \"Add a key\")");
+        assertThat(server.awaitLine("dunlin: error"))
+                .contains("keys create", "plaintext", "(upgrade step \"Add a key\")");
         assertThat(warnings(server))
                 .satisfiesExactly(
                         line -> assertThat(line).contains("DUNLIN_KEY_FILE is empty"),

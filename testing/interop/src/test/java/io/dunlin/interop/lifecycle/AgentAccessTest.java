@@ -40,7 +40,8 @@ class AgentAccessTest {
         assertThat(call(second, "first")).as("allowed by its label").isEqualTo("first");
         assertThat(call(first, "second")).as("a replica without rules").isEqualTo("second");
 
-        host.overlayNode("service", "update", "db", "--allow-from", "batch", "--node", "second").run();
+        host.overlayNode("service", "update", "db", "--allow-from", "batch", "--node", "second")
+                .run();
         assertThat(call(api, "second")).contains("ConnectException");
         assertThat(call(api, "first")).as("a replica with its own rules").isEqualTo("first");
         assertThat(host.overlayNode("endpoint", "ls", "--json", "--node", "second")

@@ -97,7 +97,9 @@ class FleetNamespaceTest {
         release = jars;
         var capture = UnderlayCapture.betweenHosts(lab, hosts.getFirst(), Set.of(Replica.PORT));
         for (String service : SERVICES) {
-            start(service, mixed() == Kind.AGENT ? Kind.RELEASED_AGENT : Kind.RELEASED_LIBRARY).process().awaitLine("ready");
+            start(service, mixed() == Kind.AGENT ? Kind.RELEASED_AGENT : Kind.RELEASED_LIBRARY)
+                    .process()
+                    .awaitLine("ready");
         }
         awaitAllCalls("the start");
         List<String> beforeAllServicesExisted = failedCalls();
@@ -160,10 +162,15 @@ class FleetNamespaceTest {
                 + (subnet.isEmpty() ? "" : ",subnet=" + subnet)
                 + (service.equals("db") ? ",allow-from=api" : "");
         Jvm jvm = switch (kind) {
-            case AGENT -> host.java(classPath(kind), Replica.class.getName(), name).agent(options);
-            case RELEASED_AGENT -> host.java(classPath(kind), Replica.class.getName(), name)
-                    .options("-javaagent:" + lab.readableCopy(Objects.requireNonNull(release).agent()) + "=encrypted," + options);
-            case LIBRARY, RELEASED_LIBRARY -> host.java(
+            case AGENT ->
+                host.java(classPath(kind), Replica.class.getName(), name).agent(options);
+            case RELEASED_AGENT ->
+                host.java(classPath(kind), Replica.class.getName(), name)
+                        .options("-javaagent:"
+                                + lab.readableCopy(
+                                        Objects.requireNonNull(release).agent()) + "=encrypted," + options);
+            case LIBRARY, RELEASED_LIBRARY ->
+                host.java(
                                 classPath(kind),
                                 Replica.class.getName(),
                                 Stream.concat(Stream.of(name, key, subnet), seeds.stream())

@@ -17,8 +17,7 @@ final class EncryptedNetwork {
 
     /** Returns the agent's options for a private JVM on the host. Without seeds, it is the first node. */
     String options(String name, Host host, Host... seeds) {
-        var options =
-                new StringBuilder("name=" + name + ",network=backend,key-file=" + keyFile(host) + ",wait=90s");
+        var options = new StringBuilder("name=" + name + ",network=backend,key-file=" + keyFile(host) + ",wait=90s");
         for (Host seed : seeds) {
             options.append(",join=").append(seed.address());
         }

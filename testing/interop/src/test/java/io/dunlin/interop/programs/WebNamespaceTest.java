@@ -90,7 +90,10 @@ class WebNamespaceTest {
         Host second = lab.namespaceHost("h2");
         var capture = UnderlayCapture.betweenHosts(lab, first, PORTS);
 
-        servers(first, "jdk").agent("name=web,network=backend,plaintext").start().awaitLine("listening");
+        servers(first, "jdk")
+                .agent("name=web,network=backend,plaintext")
+                .start()
+                .awaitLine("listening");
         String output = clients(second, "web", "url-connection")
                 .agent("name=client,network=backend,plaintext,wait=90s,join=" + first.address())
                 .run();

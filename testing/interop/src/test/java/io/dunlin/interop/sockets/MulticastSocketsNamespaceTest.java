@@ -20,7 +20,8 @@ class MulticastSocketsNamespaceTest {
         Host first = lab.namespaceHost("first");
         Host second = lab.namespaceHost("second");
         first.java(MulticastPeer.class, "responder")
-                .agent("name=responder,network=backend,multicast,subnet=10.6.0.0/23,subnet=fd06::/64," + first.keyOption())
+                .agent("name=responder,network=backend,multicast,subnet=10.6.0.0/23,subnet=fd06::/64,"
+                        + first.keyOption())
                 .start()
                 .awaitLine("responding");
 

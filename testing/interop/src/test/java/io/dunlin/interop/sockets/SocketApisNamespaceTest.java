@@ -36,7 +36,8 @@ class SocketApisNamespaceTest {
     void allApisChooseTheSameNetwork(String mode, String sharedPort) {
         Host host = lab.namespaceHost("host");
 
-        String output = host.java(ApiTable.class).agent(host.keyOption() + "," + mode).run();
+        String output =
+                host.java(ApiTable.class).agent(host.keyOption() + "," + mode).run();
 
         for (ApiTable.Api api : ApiTable.Api.values()) {
             assertThat(output.lines().filter(line -> line.startsWith(api + " ")))

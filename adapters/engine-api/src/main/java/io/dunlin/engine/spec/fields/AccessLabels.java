@@ -23,6 +23,9 @@ final class AccessLabels {
     private static final String STACK = "com.docker.stack.namespace";
     private static final String EXPLICIT = "service=";
 
+    /** The value that opens a service. Omitting the label does not, because that is also how its last rule is revoked. */
+    private static final String EVERYONE = "*";
+
     /** The prefix of the names of the stack's services; empty for a service outside a stack. */
     private final String stackPrefix;
 
@@ -56,9 +59,16 @@ final class AccessLabels {
      * Returns the policy that the labels set.
      *
      * @param settings the labels by their name after the prefix
+     * @param before the service's current policy
      */
-    AccessPolicy read(Map<String, String> settings) {
-        Optional<AccessPolicy> policy = LabelFields.value(settings, FROM, text -> AccessPolicy.of(rules(text)));
+    AccessPolicy read(Map<String, String> settings, AccessPolicy before) {
+        Optional<AccessPolicy> policy = LabelFields.value(
+                settings, FROM, text -> text.equals(EVERYONE) ? AccessPolicy.OPEN : AccessPolicy.of(rules(text)));
+        if (policy.isEmpty() && !before.isOpen()) {
+            throw new IllegalArgumentException(
+                    "the service has access rules, so it needs the label " + LabelFields.PREFIX + FROM
+                            + ": list its callers, or set it to \"nobody\", or to \"*\" to admit everyone (upgrade step \"Open services explicitly\")");
+        }
         boolean isAudit =
                 LabelFields.value(settings, MODE, AccessLabels::isAudit).orElse(false);
         return policy.map(each -> isAudit ? each.audit() : each).orElse(AccessPolicy.OPEN);
@@ -72,7 +82,7 @@ final class AccessLabels {
                 .toList();
         if (rules.isEmpty()) { // This is usually an unset variable, which must not open the service.
             throw new IllegalArgumentException(
-                    "it has no rules: expected a list such as api:5432,outside; remove the label to allow all clients");
+                    "it has no rules: expected a list such as api:5432,outside, or \"nobody\", or \"*\" to admit everyone");
         }
         return rules;
     }

@@ -126,7 +126,8 @@ public final class LabelFields implements Subject {
             }
         });
         boolean isDns = draft.written("/EndpointSpec/Mode").asText().equals("dnsrr");
-        AccessPolicy policy = new AccessLabels(labels).read(settings);
+        AccessPolicy policy =
+                new AccessLabels(labels).read(settings, draft.service().policy());
         draft.change(service -> service.labels(labels).policy(policy).spec(spec(service.spec(), isDns, settings)));
     }
 

@@ -4,6 +4,7 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
+import io.dunlin.node.syntax.StoredRule;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -16,15 +17,12 @@ import java.util.stream.Stream;
 public final class PolicyCodec {
     private static final String AUDIT = "audit";
 
-    /** A policy needs at least one rule to deny anything. No packet of an endpoint has this source. */
-    private static final AccessPolicy CLOSED = AccessPolicy.allowFrom("0.0.0.0/32");
-
     private PolicyCodec() {}
 
     /** Returns a copy of a service with the policy replaced. An open policy leaves no trace. */
     public static ServiceEntry with(ServiceEntry service, AccessPolicy policy) {
         var after = new TreeMap<>(service.settings());
-        String rules = policy.rules().stream().map(AccessRule::toString).collect(Collectors.joining(","));
+        String rules = policy.rules().stream().map(StoredRule::format).collect(Collectors.joining(","));
         after.compute(ServiceKeys.ALLOW_FROM, (_, _) -> policy.isOpen() ? null : rules);
         after.compute(ServiceKeys.ALLOW_MODE, (_, _) -> policy.isAudit() ? AUDIT : null);
         return service.settings(after);
@@ -46,7 +44,7 @@ public final class PolicyCodec {
             }
             return inMode(
                     service,
-                    AccessPolicy.of(rules(service).map(AccessRule::parse).toList()));
+                    AccessPolicy.of(rules(service).map(StoredRule::parse).toList()));
         } catch (IllegalArgumentException e) {
             throw new IllegalStateException(
                     "cannot read the access rules of service " + service.name()
@@ -64,12 +62,12 @@ public final class PolicyCodec {
                 .flatMap(PolicyCodec::parseIfReadable)
                 .limit(AccessPolicy.MAX_RULES)
                 .toList();
-        return inMode(service, rules.isEmpty() ? CLOSED : AccessPolicy.of(rules));
+        return inMode(service, AccessPolicy.of(rules));
     }
 
     private static Stream<AccessRule> parseIfReadable(String rule) {
         try {
-            return Stream.of(AccessRule.parse(rule));
+            return Stream.of(StoredRule.parse(rule));
         } catch (IllegalArgumentException _) {
             return Stream.empty(); // The caller reports the error that read() has thrown.
         }

@@ -1,5 +1,7 @@
 package io.dunlin.swarm.service.stored;
 
+import static io.dunlin.cluster.state.ServiceKeys.ALLOW_FROM;
+import static io.dunlin.cluster.state.ServiceKeys.ALLOW_MODE;
 import static io.dunlin.cluster.state.ServiceKeys.CREDENTIALS;
 import static io.dunlin.cluster.state.ServiceKeys.PREVIOUS_CREDENTIALS;
 import static io.dunlin.cluster.state.ServiceKeys.PREVIOUS_RUN;
@@ -9,6 +11,7 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceVersions;
 import io.dunlin.swarm.service.DesiredTasks;
 import io.dunlin.swarm.service.UpdateProgress;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -59,25 +62,48 @@ public final class Rollouts {
 
     /**
      * Restores the whole {@linkplain ServiceVersions#previous previous definition}; empty if there is none. Tasks are
-     * replaced only if their specification differs.
+     * replaced only if their specification differs. A service keeps its access rules if it had none before, because a
+     * rollback must not open it.
      */
     public static Optional<ServiceEntry> revert(ServiceEntry service, UpdateProgress progress) {
-        return ServiceVersions.previous(service).flatMap(previous -> {
-            if (!service.hasTasks()) {
-                return Optional.of(previous);
-            }
-            var settings = new TreeMap<>(previous.settings());
-            settings.put(RUN, service.run()); // The progress is valid only together with this specification.
-            if (ReplicasCodec.read(service).isGlobal()
-                    != ReplicasCodec.read(previous).isGlobal()) {
-                ProgressCodec.forgetSlots(settings);
-            }
-            if (!service.run().equals(previous.run())) {
-                return rollBack(previous.settings(settings), progress);
-            }
-            ProgressCodec.begin(settings, progress);
-            return Optional.of(previous.settings(settings));
-        });
+        return ServiceVersions.previous(service)
+                .map(previous -> keepingRules(service, previous))
+                .flatMap(previous -> {
+                    if (!service.hasTasks()) {
+                        return Optional.of(previous);
+                    }
+                    var settings = new TreeMap<>(previous.settings());
+                    settings.put(RUN, service.run()); // The progress is valid only together with this specification.
+                    if (ReplicasCodec.read(service).isGlobal()
+                            != ReplicasCodec.read(previous).isGlobal()) {
+                        ProgressCodec.forgetSlots(settings);
+                    }
+                    if (!service.run().equals(previous.run())) {
+                        return rollBack(previous.settings(settings), progress);
+                    }
+                    ProgressCodec.begin(settings, progress);
+                    return Optional.of(previous.settings(settings));
+                });
+    }
+
+    /** Returns whether the last update gave a service its first access rules, and left nothing for a rollback to undo. */
+    public static boolean onlyAddedRules(ServiceEntry service) {
+        return service.hasRules()
+                && ServiceVersions.previous(service)
+                        .filter(previous -> !previous.hasRules())
+                        .filter(previous -> !ServiceVersions.differ(service, keepingRules(service, previous)))
+                        .isPresent();
+    }
+
+    private static ServiceEntry keepingRules(ServiceEntry service, ServiceEntry previous) {
+        if (previous.hasRules() || !service.hasRules()) {
+            return previous;
+        }
+        var settings = new TreeMap<>(previous.settings());
+        for (String key : List.of(ALLOW_FROM, ALLOW_MODE)) {
+            settings.compute(key, (_, _) -> service.settings().get(key));
+        }
+        return previous.settings(settings);
     }
 
     /**

@@ -14,6 +14,7 @@ import io.dunlin.swarm.TaskSecret;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.service.DesiredTasks;
 import io.dunlin.swarm.spec.OptionKeys;
+import io.dunlin.swarm.spec.ProgramUsers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,15 @@ public final class TaskCodec {
      * next rolling update, which pauses if the check fails. Version 0.2.0 preserves the key and ignores it.
      */
     private static final String IMAGE_HEALTH = "imageHealth";
+
+    /**
+     * The key that marks a program's specification as having the default user. The text also names that user, so that a
+     * node of version 0.7.0, which preserves the key and ignores it, does not run the program as root. A program that was
+     * stored without any user keeps running as root.
+     */
+    private static final String DEFAULT_USER = "defaultUser";
+
+    private static final String USER = "user";
 
     private TaskCodec() {}
 
@@ -72,6 +82,10 @@ public final class TaskCodec {
         if (spec.kind().equals(TaskSpec.IMAGE)) {
             values.put(IMAGE_HEALTH, List.of());
         }
+        if (isProgramWithoutUser(spec)) {
+            values.put(USER, List.of(ProgramUsers.DEFAULT));
+            values.put(DEFAULT_USER, List.of());
+        }
         try {
             return new EncodedTaskSpec(secrets, networks, level, JSON.writeValueAsString(values)).text();
         } catch (JacksonException e) {
@@ -92,9 +106,17 @@ public final class TaskCodec {
      * @throws IllegalArgumentException if any part is invalid; the message does not quote the input
      */
     public static TaskSpec read(String run) {
-        var values = new TreeMap<>(parse(run).toMap());
+        TaskSpec stored = parse(run);
+        var values = new TreeMap<>((isProgramWithoutUser(stored) ? stored.user(ProgramUsers.ROOT) : stored).toMap());
         values.remove(IMAGE_HEALTH);
+        if (values.remove(DEFAULT_USER) != null) {
+            values.remove(USER, List.of(ProgramUsers.DEFAULT));
+        }
         return TaskSpec.of(values);
+    }
+
+    private static boolean isProgramWithoutUser(TaskSpec spec) {
+        return spec.kind().equals(TaskSpec.PROGRAM) && spec.user().isEmpty();
     }
 
     /** Works like {@link #read}, but returns empty if the specification is unreadable. The task's node reports that. */

@@ -40,4 +40,14 @@ class PolicyCodecTest {
         assertThat(PolicyCodec.readablePart(mode)).isEqualTo(AccessPolicy.allowFrom("api"));
         assertThat(PolicyCodec.readablePart(wholly).isOpen()).isFalse();
     }
+
+    @Test
+    void nobodyIsStoredAsASubnetAndAStoredNobodyIsAService() {
+        ServiceEntry closed = PolicyCodec.with(service(Map.of()), AccessPolicy.CLOSED);
+
+        assertThat(closed.settings()).isEqualTo(Map.of("policy.allowFrom", "0.0.0.0/32"));
+        assertThat(PolicyCodec.read(closed)).isEqualTo(AccessPolicy.CLOSED);
+        assertThat(PolicyCodec.read(service(Map.of(ServiceKeys.ALLOW_FROM, "nobody,nobody:80"))))
+                .isEqualTo(AccessPolicy.allowFrom("service=nobody", "service=nobody:80"));
+    }
 }
