@@ -96,7 +96,7 @@ class PolicyEnforcementTest {
 
     @AfterEach
     void detach() throws IOException {
-        allow();
+        set(AccessPolicy.OPEN);
         db.close();
         await(() -> backends(there, "db") == 0);
     }

@@ -121,13 +121,6 @@ class HealthyLogTest {
     }
 
     @Test
-    void aKeyOfZerosStillStartsButWarns() throws IOException {
-        Overlay.named("web1").key(new byte[32]).address(address(1)).start().close();
-        assertThat(lines.removeIf(line -> line.matches("WARNING .*the key is all zeros.*")))
-                .isTrue();
-    }
-
-    @Test
     void anOverlayInASwarmLogsOnlyItsStartAndItsPeers() throws IOException {
         assumePackaged();
         try (var manager = SwarmNode.init(config(1))) {

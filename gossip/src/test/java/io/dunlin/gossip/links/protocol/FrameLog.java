@@ -6,6 +6,7 @@ import io.dunlin.gossip.wire.KeyRing;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,7 +21,7 @@ final class FrameLog implements FrameReader.Receiver {
     static Handshake.Session session(boolean isAuthenticated) {
         byte[] key = new byte[32];
         try {
-            var proofs = new KeyProofs(isAuthenticated ? KeyRing.of(key) : null, key, key, key);
+            var proofs = new KeyProofs(isAuthenticated ? KeyRing.of("k".repeat(32).getBytes(StandardCharsets.US_ASCII)) : null, key, key, key);
             return new Handshake.Session("peer", 0, new SessionCipher(key), new SessionCipher(key), proofs);
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);

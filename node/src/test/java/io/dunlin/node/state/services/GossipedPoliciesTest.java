@@ -226,7 +226,7 @@ class GossipedPoliciesTest {
     void unknownRulesAllowNothingAndArePassedOnUnchanged() {
         Bytes future = new PolicyRecord(new Revision(1, "n9"), false, 0, 1, List.of("country=is")).encode();
         write("n9", "4096/db/0", future);
-        assertThat(learn(one).get("db")).hasToString("allow from 255.255.255.255/32");
+        assertThat(learn(one).get("db")).hasToString("allow from nobody");
         assertThat(one.faults()).singleElement().asString().contains("service db", "upgrade this node");
         assertThat(table).extracting(Row::value).containsExactly(future, future);
     }

@@ -35,6 +35,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,7 @@ final class ExampleNode implements AutoCloseable {
         var gossip = GossipConfig.named("host1")
                 .listen(address)
                 .profile(Profile.local())
-                .encrypted(KeyRing.of(new byte[32]));
+                .encrypted(KeyRing.of("k".repeat(32).getBytes(StandardCharsets.US_ASCII)));
         OverlayNode node = OverlayNode.start(NodeConfig.named("host1")
                 .dataPath(address)
                 .underlayMtu(1500)

@@ -12,6 +12,7 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -44,7 +45,7 @@ final class GossipLines {
     }
 
     static Set<String> current(Path directory) throws IOException, InterruptedException {
-        var key = new byte[32];
+        var key = "k".repeat(32).getBytes(StandardCharsets.US_ASCII);
         Path keyFile = Files.createFile(
                 directory.resolve("key"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
