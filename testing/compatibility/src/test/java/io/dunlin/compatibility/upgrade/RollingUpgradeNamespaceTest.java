@@ -14,6 +14,8 @@ import io.dunlin.compatibility.ClassPath;
 import io.dunlin.testkit.Await;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
+import io.dunlin.cluster.state.NetworkEntry;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,12 +35,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Upgrades a three-node swarm of a released version one node at a time, while a client requests a published port on the
- * nodes that are up. No request may fail, and the stored services must not change.
+ * nodes that are up. No request may fail, and the stored services must not change. The service's network starts out
+ * unencrypted, and must end up encrypted.
  */
 @Tag("slow")
 class RollingUpgradeNamespaceTest {
     private static final int PORT = 8080;
     private static final String SERVER = " -- /usr/bin/python3 -m http.server 80";
+
+    private static final String MARKER = "a confidential line\n";
 
     /** Reading the state writes a backup, so polling it continuously would slow down the nodes. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
@@ -56,7 +61,7 @@ class RollingUpgradeNamespaceTest {
 
     @BeforeEach
     void createHosts() throws IOException {
-        Optional<String> obstacle = NamespaceLab.obstacle("bash", "curl", "python3", "nsenter", "unshare", "pgrep");
+        Optional<String> obstacle = NamespaceLab.obstacle("bash", "curl", "python3", "nsenter", "unshare", "pgrep", "tcpdump");
         assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         lab = new NamespaceLab(1500);
         for (int i = 1; i <= 3; i++) {
@@ -65,6 +70,7 @@ class RollingUpgradeNamespaceTest {
         h1 = hosts.get(0);
         h2 = hosts.get(1);
         h3 = hosts.get(2);
+        Files.writeString(directory.resolve("index.html"), MARKER.repeat(1000)); // This fills packets of either MTU.
         client = new SteadyClient(lab, directory, PORT);
     }
 
@@ -85,16 +91,24 @@ class RollingUpgradeNamespaceTest {
 
     @ParameterizedTest
     @ValueSource(strings = BuiltRelease.NEWEST)
-    void aSwarmInFormatSevenIsUpgradedAndKeepsItsTasks(BuiltRelease release) throws IOException {
+    void aSwarmKeepsItsTasksAndBecomesEncrypted(BuiltRelease release) throws IOException {
         startNodes(release);
         List<ServiceEntry> stored = createSwarm("manager", "--mode global --constraint node.hostname!=h3", 2);
         awaitState(ClusterState::isExtended);
         String keeper = keeperProcess();
 
+        assertThat(capture(h3)).contains(MARKER);
+
         upgrade(h3, "KILL");
         upgrade(h1, "TERM");
+        await(() -> h1.overlayNode("status").contains("upgrade or remove h2"));
         upgrade(h2, "TERM");
 
+        awaitState(state -> state.networks().stream().allMatch(NetworkEntry::isEncrypted));
+        for (SwarmHost host : hosts) {
+            await(() -> !host.overlayNode("status").contains("clear text"));
+            assertThat(capture(host).contains(MARKER)).as("clear text at " + host.name()).isFalse();
+        }
         finish(stored);
         assertThat(keeperProcess()).isEqualTo(keeper);
     }
@@ -109,11 +123,12 @@ class RollingUpgradeNamespaceTest {
                     "swarm join --token-file " + token + " --advertise-addr " + host.address() + " " + h1.address());
         }
         h1.overlayNode("network create --opt encrypted shop");
+        h1.overlayNode("network create front");
         h1.overlayNode("secret create password " + Files.writeString(directory.resolve("password"), "42 ducks"));
         h1.overlayNode(
                 "service create --name keeper --network shop --constraint node.hostname==h3 --secret password -- sleep 1001");
         awaitState(state -> state.capacities().size() == 3);
-        h1.overlayNode("service create --name web --network shop " + placement + " --publish " + PORT + ":80 --workdir "
+        h1.overlayNode("service create --name web --network front " + placement + " --publish " + PORT + ":80 --workdir "
                 + directory + SERVER);
         awaitState(this::hasConverged);
         assertThat(running(h1.state(), "web")).doesNotHaveDuplicates();
@@ -146,6 +161,15 @@ class RollingUpgradeNamespaceTest {
                 .isEqualTo("42 ducks");
         assertThat(client.lost()).as(this::logs).isEmpty();
         System.out.println("rolling upgrade: " + client.results().size() + " requests, none lost");
+    }
+
+    /** Returns the next large packets between a host and the other nodes. */
+    private String capture(SwarmHost host) throws IOException {
+        Path file = directory.resolve(host.name() + ".pcap");
+        String filter = "greater 1000 and not port " + PORT + " and not port 2377";
+        lab.run(host.name(), SwarmHost.TIMEOUT, "tcpdump", "-Z", "root", "-i", NamespaceLab.UNDERLAY, "-c", "100", "-w", file.toString(), filter)
+                .orFail();
+        return Files.readString(file, StandardCharsets.ISO_8859_1);
     }
 
     private String keeperProcess() {
