@@ -223,6 +223,7 @@ final class NodeCluster {
                 node,
                 env.nanoClock(),
                 env.wallClock(),
+                env.platform().vmGeneration(),
                 entropy,
                 env.errors(),
                 env.supervisor().timer("dunlin-key-rotation-" + config.name()));

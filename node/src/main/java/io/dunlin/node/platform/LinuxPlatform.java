@@ -16,7 +16,9 @@ import io.dunlin.vxlan.io.linux.TunBuilder;
 import io.dunlin.vxlan.io.linux.TunDevice;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.io.linux.VmClock;
 import java.io.IOException;
+import java.util.function.LongSupplier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +37,22 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
 
     private static final List<Cidr> MULTICAST_ROUTES =
             List.of(Cidr.parse("224.0.0.0/4"), Cidr.parse("255.255.255.255/32"));
+
+    private final LongSupplier vmGeneration = mapVmClock();
+
+    private static LongSupplier mapVmClock() {
+        try {
+            return VmClock.map(VmClock.DEVICE).map(LongSupplier.class::cast).orElse(NO_GENERATION);
+        } catch (IOException e) {
+            LOG.warn("a restore from a snapshot may go unnoticed: {}", e.getMessage());
+            return NO_GENERATION;
+        }
+    }
+
+    @Override
+    public LongSupplier vmGeneration() {
+        return vmGeneration;
+    }
 
     @Override
     public int workers() {

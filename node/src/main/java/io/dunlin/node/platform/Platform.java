@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * interface to the operating system.
  */
 public interface Platform {
+    /** The {@link #vmGeneration} of a host that does not report restores. */
+    LongSupplier NO_GENERATION = () -> 0;
+
     /**
      * Returns the platform implementation selected by the node's configuration.
      *
@@ -64,6 +68,14 @@ public interface Platform {
     }
 
     Poller openPoller() throws IOException;
+
+    /**
+     * Returns a number that changes when this virtual machine is restored from a snapshot. The data path reads it for each
+     * packet, on any thread.
+     */
+    default LongSupplier vmGeneration() {
+        return NO_GENERATION;
+    }
 
     /** Returns the default number of workers. */
     int workers();

@@ -7,7 +7,10 @@ import io.dunlin.ipsec.OutboundSa;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
 import java.util.HashMap;
+import io.dunlin.node.platform.Platform;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +47,23 @@ public final class EspContexts implements AutoCloseable {
 
     private final HeldPackets held = new HeldPackets();
 
+    private final LongSupplier vmGeneration;
+    private long knownGeneration;
+
+    /** The outbound SAs that were in a snapshot. Any of their sequence numbers may have been used since it was taken. */
+    private Set<OutboundSa> restored = Set.of();
+
+    /** Creates the contexts of a path whose packets never leave the host. */
+    public EspContexts() {
+        this(Platform.NO_GENERATION);
+    }
+
+    /** @param vmGeneration see {@link Platform#vmGeneration} */
+    public EspContexts(LongSupplier vmGeneration) {
+        this.vmGeneration = vmGeneration;
+        this.knownGeneration = vmGeneration.getAsLong();
+    }
+
     /**
      * Returns the packets that could not be encrypted yet. After {@link #adopt}, the caller must retry them with
      * {@link OutboundPath#sendHeld}.
@@ -54,6 +74,7 @@ public final class EspContexts implements AutoCloseable {
 
     /** Replaces all security associations, and zeroes the expanded keys of the removed ones. */
     public void adopt(SecurityAssociations associations, AeadEngine engine) {
+        detectRestore();
         var newOutbound = new Outbound[tableSize(associations.outbound().size())];
         var newInbound = new Inbound[tableSize(associations.inbound().size())];
         var sending = new HashMap<OutboundSa, EspSeal>();
@@ -61,6 +82,9 @@ public final class EspContexts implements AutoCloseable {
         for (var each : associations.outbound()) {
             EspSeal seal = encryptors.computeIfAbsent(each.sa(), sa -> new EspSeal(sa, engine));
             sending.put(each.sa(), seal);
+            if (restored.contains(each.sa())) {
+                continue;
+            }
             long high = each.vtep().high();
             long low = each.vtep().low();
             int slot = hash(high ^ low) & newOutbound.length - 1;
@@ -95,6 +119,16 @@ public final class EspContexts implements AutoCloseable {
         decryptors.keySet().retainAll(receiving.keySet());
     }
 
+    /** Stops sending with the current SAs if the machine has been restored from a snapshot, so that no nonce repeats. */
+    private void detectRestore() {
+        long generation = vmGeneration.getAsLong();
+        if (generation != knownGeneration) {
+            restored = Set.copyOf(encryptors.keySet());
+            outbound = new Outbound[1];
+            knownGeneration = generation;
+        }
+    }
+
     private static int tableSize(int entries) {
         return Integer.highestOneBit(Math.max(entries, 1)) << 2;
     }
@@ -106,6 +140,7 @@ public final class EspContexts implements AutoCloseable {
     /** Returns the outbound security association for the VTEP, or null if there is none. */
     @Nullable
     Outbound outbound(long high, long low) {
+        detectRestore();
         int mask = outbound.length - 1;
         int slot = hash(high ^ low) & mask;
         for (Outbound found = outbound[slot]; found != null; found = outbound[slot]) {

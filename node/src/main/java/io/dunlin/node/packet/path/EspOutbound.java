@@ -76,9 +76,13 @@ final class EspOutbound {
         return contexts.outbound(vtep.high(), vtep.low()) != null;
     }
 
-    /** Encrypts a VXLAN packet that stands for the given number of segments. Its VTEP must {@linkplain #hasKey have a key}. */
+    /** Encrypts a VXLAN packet that stands for the given number of segments. It is dropped if its VTEP has lost its key. */
     void sealWhole(PacketBatch batch, int index, int segments) {
-        EspContexts.Outbound to = Objects.requireNonNull(keyFor(batch, index));
+        EspContexts.Outbound to = keyFor(batch, index);
+        if (to == null) {
+            batch.drop(index, DropReason.NO_SECURITY_ASSOCIATION);
+            return;
+        }
         long sequence = to.seal().takeForLarge(segments);
         if (sequence == 0) {
             batch.drop(index, DropReason.SECURITY_ASSOCIATION_USED_UP);

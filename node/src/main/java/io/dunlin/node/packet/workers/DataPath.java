@@ -113,7 +113,7 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
     private final @Nullable CallerPaths callers;
     private final PacketBatch outboundBatch;
     private final PacketBatch inboundBatch = new PacketBatch(SLOTS, SLOT_SIZE, BATCH, FULL_BATCH_BYTES);
-    private final EspContexts esp = new EspContexts();
+    private final EspContexts esp;
     private final OutboundPath outbound;
     private final InboundPath inbound;
     private final Counters counters = new Counters();
@@ -155,8 +155,10 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
             NodeDns names,
             ProbeStage.Prober prober,
             LongSupplier nanoClock,
+            LongSupplier vmGeneration,
             ErrorLog errors)
             throws IOException {
+        this.esp = new EspContexts(vmGeneration);
         this.number = number;
         this.underlay = underlay;
         this.callers = callers;

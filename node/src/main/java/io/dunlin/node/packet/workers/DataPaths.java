@@ -126,6 +126,7 @@ public final class DataPaths implements RouteReaders, AutoCloseable {
                         names,
                         prober,
                         env.nanoClock(),
+                        platform.vmGeneration(),
                         env.errors()));
                 sockets.removeFirst(); // the data path now owns the socket
             }

@@ -58,8 +58,6 @@ public final class ClusterKeys {
      */
     private static final Duration CLOCK_STEP = Duration.ofSeconds(5);
 
-    private static final long NO_GENERATION = 0;
-
     /** How many peers a node without any keys puts first, because a program does not start before it has some. */
     private static final int FIRST_PEERS = 2;
 
@@ -128,6 +126,7 @@ public final class ClusterKeys {
     private final Node node;
     private final LongSupplier nanoClock;
     private final LongSupplier wallClock;
+    private final LongSupplier vmGeneration;
     private final SecureRandom random;
     private final ErrorLog errors;
     private final Agent<KeyMessage> agent;
@@ -183,6 +182,7 @@ public final class ClusterKeys {
             Node node,
             LongSupplier nanoClock,
             LongSupplier wallClock,
+            LongSupplier vmGeneration,
             SecureRandom random,
             ErrorLog errors,
             ScheduledThreadPoolExecutor thread)
@@ -191,6 +191,7 @@ public final class ClusterKeys {
         this.node = node;
         this.nanoClock = nanoClock;
         this.wallClock = wallClock;
+        this.vmGeneration = vmGeneration;
         this.random = random;
         this.errors = errors;
         this.signer = node.authenticator().identity(name).signer();
@@ -371,10 +372,10 @@ public final class ClusterKeys {
 
     /** Describes the keys that are still missing for encrypted traffic, or returns empty if none are. Thread-safe. */
     public Optional<String> missing() {
-        if (status.epoch() == 0) {
+        List<String> peers = peersWithoutKeys;
+        if (status.epoch() == 0 && (peers.isEmpty() || !refusals.exist())) {
             return Optional.of("the first keys of encrypted networks");
         }
-        List<String> peers = peersWithoutKeys;
         return peers.isEmpty() ? Optional.empty() : Optional.of("key agreement with " + refusals.describe(peers));
     }
 
@@ -419,13 +420,13 @@ public final class ClusterKeys {
     }
 
     /**
-     * Detects whether the machine was restored from a snapshot, and if so renegotiates the security associations. The
-     * hypervisor's VM generation ID is not used. Instead, a restore is inferred from a clock jump, or when a peer
-     * reports key exchange state that this node has lost.
+     * Detects whether the machine was restored from a snapshot, and if so renegotiates the security associations.
+     * Unless the hypervisor reports a restore, it is inferred from a clock jump, or when a peer reports key exchange
+     * state that this node has lost.
      */
     private void detectRollback() {
         long now = nanoClock.getAsLong();
-        needsBootId |= generation.isSetBack(now, wallClock.getAsLong(), NO_GENERATION) || rotation.isSetBack();
+        needsBootId |= generation.isSetBack(now, wallClock.getAsLong(), vmGeneration.getAsLong()) || rotation.isSetBack();
         if (needsBootId) {
             LOG.info(
                     "node {}: the clock jumped, or the machine was restored from a snapshot: negotiating new security associations",

@@ -45,6 +45,11 @@ final class RefusedPeers {
         refused = lasting;
     }
 
+    /** Returns whether any refusal has lasted. Thread-safe. */
+    boolean exist() {
+        return !refused.isEmpty();
+    }
+
     /** Lists the given peers for a message, and marks those that are refused. Thread-safe. */
     String describe(List<String> peers) {
         List<String> current = refused;

@@ -10,6 +10,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Tests the lookup of a path's security associations, and the rejection of conflicting ones. */
@@ -34,6 +35,26 @@ class EspContextsTest {
                 assertThat(contexts.inbound(0x8003_0000 + i)).isNull();
                 assertThat(contexts.outbound(1, vtep.low())).isNull();
             }
+        }
+    }
+
+    @Test
+    void anAssociationFromBeforeARestoreNeverSendsAgain() {
+        var generation = new AtomicLong(3);
+        var vtep = IpAddress.parse("192.0.2.2");
+        var before = new SecurityAssociations(List.of(new Outbound(vtep, 0, Associations.outbound(0x8000_0011))), List.of());
+        var after = new SecurityAssociations(List.of(new Outbound(vtep, 0, Associations.outbound(0x8000_0012))), List.of());
+        try (var contexts = new EspContexts(generation::get)) {
+            contexts.adopt(before, Associations.jdk());
+            assertThat(contexts.outbound(vtep.high(), vtep.low())).isNotNull();
+
+            generation.incrementAndGet();
+            assertThat(contexts.outbound(vtep.high(), vtep.low())).isNull();
+            contexts.adopt(before, Associations.jdk());
+            assertThat(contexts.outbound(vtep.high(), vtep.low())).isNull();
+
+            contexts.adopt(after, Associations.jdk());
+            assertThat(contexts.outbound(vtep.high(), vtep.low())).isNotNull();
         }
     }
 

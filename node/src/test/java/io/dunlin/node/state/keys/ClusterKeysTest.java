@@ -95,13 +95,14 @@ class ClusterKeysTest {
         List<String> gossipKeys = List.of();
         List<SecretKey> joinKeys = List.of();
         long sealedByGossipKey;
+        long vmGeneration;
         boolean refuses;
 
         TestNode(String name, KeysConfig config) throws IOException {
             this.name = name;
             this.errors = new ErrorLog(name);
             this.keys = new ClusterKeys(
-                    name, config, this, () -> nowNanos, () -> wallMillis, new SecureRandom(), errors, thread);
+                    name, config, this, () -> nowNanos, () -> wallMillis, () -> vmGeneration, new SecureRandom(), errors, thread);
             keys.start();
         }
 
@@ -494,6 +495,16 @@ class ClusterKeysTest {
         pass(Duration.ofSeconds(5));
         assertThat(node("a").receivesBy()).hasSize(1).doesNotContainAnyElementsOf(before);
         assertThat(node("a").sendsTo()).containsExactly(vtep("b"));
+        assertThat(node("b").sendsTo()).containsExactly(vtep("a"));
+    }
+
+    @Test
+    void aRestoreThatTheHypervisorReportsRestartsKeyAgreement() throws IOException {
+        start("a", "b");
+        var before = node("a").given.outbound();
+        node("a").vmGeneration++;
+        pass(Duration.ofSeconds(5));
+        assertThat(node("a").given.outbound()).hasSize(1).doesNotContainAnyElementsOf(before);
         assertThat(node("b").sendsTo()).containsExactly(vtep("a"));
     }
 

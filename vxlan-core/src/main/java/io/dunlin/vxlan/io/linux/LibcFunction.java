@@ -3,6 +3,7 @@ package io.dunlin.vxlan.io.linux;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
@@ -93,6 +94,37 @@ record LibcFunction(MethodHandle plain, MethodHandle capturing) {
             throw full; // The JVM allocates when it links or recompiles a call.
         }
         return new AssertionError("unexpected exception from a native call", thrown);
+    }
+
+    /** mmap(2), which takes a sixth argument and returns an address. It is linked on first use. */
+    static final class Mapping {
+        private static final long PROT_READ = 1;
+        private static final long MAP_SHARED = 1;
+        private static final long MAP_FAILED = -1;
+
+        private static final LibcFunction MUNMAP = named("munmap");
+
+        @SuppressWarnings("restricted")
+        private static final MethodHandle MMAP = Linker.nativeLinker()
+                .downcallHandle(find("mmap"), SIGNATURE.appendArgumentLayouts(JAVA_LONG).changeReturnLayout(JAVA_LONG), ERRNO);
+
+        private Mapping() {}
+
+        /** Maps the beginning of a file until the result is garbage collected. Unlike the JDK, this accepts a device. */
+        @SuppressWarnings("restricted")
+        static MemorySegment readOnly(CallState state, int descriptor, long bytes, String path) throws LinuxException {
+            long address;
+            try {
+                address = (long) MMAP.invokeExact(state.memory(), 0L, bytes, PROT_READ, MAP_SHARED, (long) descriptor, 0L);
+            } catch (Throwable t) {
+                throw unexpected(t);
+            }
+            if (address == MAP_FAILED) {
+                throw new LinuxException("mmap", path, -state.orError(-1));
+            }
+            return MemorySegment.ofAddress(address)
+                    .reinterpret(bytes, Arena.ofAuto(), _ -> MUNMAP.callUnchecked(address, bytes, 0, 0, 0));
+        }
     }
 
     /** syscall(2), which takes a sixth argument. It is linked on first use, because few nodes need it. */
