@@ -8,10 +8,10 @@ void main() throws Exception {
     var backends = List.of("web1", "web2", "web3"); // examples/with-namespaces runs a server in each.
     byte[] key = SecureRandom.getSeed(32);
     try (var a = node("a", "127.0.0.1", key); var b = node("b", "127.0.0.2", key)) {
-        var servers = a.network(NetworkSpec.named("shop").encrypted());
+        var servers = a.network(NetworkSpec.named("shop"));
         var vip = servers.service(ServiceSpec.named("web").port(80)).vips().getFirst();
         for (String name : backends) servers.attach(EndpointSpec.named(name).service("web").namespace("/run/netns/" + name));
-        var clients = b.network(NetworkSpec.named("shop").encrypted());
+        var clients = b.network(NetworkSpec.named("shop"));
         clients.attach(EndpointSpec.named("client").namespace("/run/netns/client"));
         for (String name : backends) clients.peers().await(name, Duration.ofSeconds(30)).orElseThrow();
         IO.println("calling " + vip + " in " + clients.spec().subnets() + " for about 30 s, until the keys have rotated");

@@ -39,7 +39,7 @@ class SandboxRuntime {
     SandboxRuntime(OverlayNode node, Path sandboxes) {
         this.node = node;
         this.sandboxes = sandboxes;
-        this.network = node.network(NetworkSpec.named("sandboxes").encrypted());
+        this.network = node.network(NetworkSpec.named("sandboxes"));
         node.peers().subscribe(new ClusterListener() {
             @Override public void nodeJoined(String name) { IO.println("event: " + name + " has joined"); }
             @Override public void nodeLeft(String name) { IO.println("event: " + name + " has left"); }

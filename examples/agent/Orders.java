@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * <pre>{@code
  * AGENT=$(overlay-node agent --path)
- * java -javaagent:$AGENT=name=orders,private,key-file=cluster.key -cp $AGENT Orders.java
+ * java -javaagent:$AGENT=name=orders,key-file=cluster.key -cp $AGENT Orders.java
  * }</pre>
  */
 public class Orders {

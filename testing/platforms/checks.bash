@@ -34,7 +34,7 @@ agent() { # OPTIONS JAVA...
         kill -0 $server || { cat server && exit 1; }
         sleep 0.2
     done
-    (exits 0 "${@:2}" "${QUICK[@]}" "-javaagent:dunlin-agent.jar=key-file=cluster.key,join=$(cat seed),encrypted,wait=180s,log=info${1:+,$1}" \
+    (exits 0 "${@:2}" "${QUICK[@]}" "-javaagent:dunlin-agent.jar=key-file=cluster.key,join=$(cat seed),wait=180s,log=info${1:+,$1}" \
         -cp classes Client) || { kill $server && exit 1; }
     wait $server || { cat server && exit 1; }
     printed echoed

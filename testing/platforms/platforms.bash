@@ -123,7 +123,7 @@ check_wine() {
     library 'store call' "${java[@]}" "$NATIVE"
     printed '^uses portable.*Windows'
     never_printed resolv.conf
-    agent private,state=agent "${java[@]}"
+    agent state=agent "${java[@]}"
     tutorial "${java[@]}"
 }
 

@@ -160,7 +160,7 @@ class Dunlin(Overlay):
                 "node": f"lab-{host.lower()}",
                 "dataPath": {"address": self.addresses[host], "mtu": 1500, **self.settings.data_path},
                 "control": str(directory / f"{host}.sock"),
-                "networks": [{"name": "lab", "vni": 4096, "encrypted": self.is_encrypted, "subnets": ["10.78.0.0/24"],
+                "networks": [{"name": "lab", "vni": 4096, "encrypted" if self.is_encrypted else "plaintext": True, "subnets": ["10.78.0.0/24"],
                               "endpoints": [{"name": host.lower(), "addresses": [OVERLAY[host]], "device": DUNLIN_DEVICE}],
                               "remotes": [{"name": other.lower(), "addresses": [OVERLAY[other]], "vtep": self.addresses[other]}]}],
             }

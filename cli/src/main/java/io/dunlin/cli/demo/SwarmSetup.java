@@ -50,7 +50,7 @@ record SwarmSetup(Lab lab, Topology topology, HostNodes nodes, Console console) 
         String first = topology.onNodes().getFirst().host();
         console.type(
                 first,
-                "network create --attachable --opt encrypted --subnet 10.78.0.0/24 --subnet fd78::/64 "
+                "network create --attachable --subnet 10.78.0.0/24 --subnet fd78::/64 "
                         + Topology.BACKEND);
         console.type(
                 first,
