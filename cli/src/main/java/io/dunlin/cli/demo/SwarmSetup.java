@@ -48,10 +48,7 @@ record SwarmSetup(Lab lab, Topology topology, HostNodes nodes, Console console) 
      */
     List<Endpoint> connect() throws IOException {
         String first = topology.onNodes().getFirst().host();
-        console.type(
-                first,
-                "network create --attachable --subnet 10.78.0.0/24 --subnet fd78::/64 "
-                        + Topology.BACKEND);
+        console.type(first, "network create --attachable --subnet 10.78.0.0/24 --subnet fd78::/64 " + Topology.BACKEND);
         console.type(
                 first,
                 "service create --network " + Topology.BACKEND + " --port " + ServiceCheck.HTTP_PORT + " --publish "

@@ -14,15 +14,15 @@ import io.dunlin.vxlan.io.linux.NetworkNamespace;
 import io.dunlin.vxlan.io.linux.ReplyRoutes;
 import io.dunlin.vxlan.io.linux.TunBuilder;
 import io.dunlin.vxlan.io.linux.TunDevice;
+import io.dunlin.vxlan.io.linux.VmClock;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.io.linux.VmClock;
 import java.io.IOException;
-import java.util.function.LongSupplier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
 
 /** The Linux platform, with TUN devices, batched socket calls and epoll. */
 final class LinuxPlatform extends NativeUnderlayPlatform {

@@ -21,7 +21,11 @@ final class FrameLog implements FrameReader.Receiver {
     static Handshake.Session session(boolean isAuthenticated) {
         byte[] key = new byte[32];
         try {
-            var proofs = new KeyProofs(isAuthenticated ? KeyRing.of("k".repeat(32).getBytes(StandardCharsets.US_ASCII)) : null, key, key, key);
+            var proofs = new KeyProofs(
+                    isAuthenticated ? KeyRing.of("k".repeat(32).getBytes(StandardCharsets.US_ASCII)) : null,
+                    key,
+                    key,
+                    key);
             return new Handshake.Session("peer", 0, new SessionCipher(key), new SessionCipher(key), proofs);
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);

@@ -13,7 +13,6 @@ import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.UdpHeader;
 import io.dunlin.vxlan.wire.VxlanHeader;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -426,7 +426,8 @@ public final class ClusterKeys {
      */
     private void detectRollback() {
         long now = nanoClock.getAsLong();
-        needsBootId |= generation.isSetBack(now, wallClock.getAsLong(), vmGeneration.getAsLong()) || rotation.isSetBack();
+        needsBootId |=
+                generation.isSetBack(now, wallClock.getAsLong(), vmGeneration.getAsLong()) || rotation.isSetBack();
         if (needsBootId) {
             LOG.info(
                     "node {}: the clock jumped, or the machine was restored from a snapshot: negotiating new security associations",

@@ -42,8 +42,10 @@ class EspContextsTest {
     void anAssociationFromBeforeARestoreNeverSendsAgain() {
         var generation = new AtomicLong(3);
         var vtep = IpAddress.parse("192.0.2.2");
-        var before = new SecurityAssociations(List.of(new Outbound(vtep, 0, Associations.outbound(0x8000_0011))), List.of());
-        var after = new SecurityAssociations(List.of(new Outbound(vtep, 0, Associations.outbound(0x8000_0012))), List.of());
+        var before =
+                new SecurityAssociations(List.of(new Outbound(vtep, 0, Associations.outbound(0x8000_0011))), List.of());
+        var after =
+                new SecurityAssociations(List.of(new Outbound(vtep, 0, Associations.outbound(0x8000_0012))), List.of());
         try (var contexts = new EspContexts(generation::get)) {
             contexts.adopt(before, Associations.jdk());
             assertThat(contexts.outbound(vtep.high(), vtep.low())).isNotNull();

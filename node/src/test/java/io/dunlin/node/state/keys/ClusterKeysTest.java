@@ -102,7 +102,15 @@ class ClusterKeysTest {
             this.name = name;
             this.errors = new ErrorLog(name);
             this.keys = new ClusterKeys(
-                    name, config, this, () -> nowNanos, () -> wallMillis, () -> vmGeneration, new SecureRandom(), errors, thread);
+                    name,
+                    config,
+                    this,
+                    () -> nowNanos,
+                    () -> wallMillis,
+                    () -> vmGeneration,
+                    new SecureRandom(),
+                    errors,
+                    thread);
             keys.start();
         }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
@@ -14,7 +15,6 @@ import io.dunlin.compatibility.ClassPath;
 import io.dunlin.testkit.Await;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
-import io.dunlin.cluster.state.NetworkEntry;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +61,8 @@ class RollingUpgradeNamespaceTest {
 
     @BeforeEach
     void createHosts() throws IOException {
-        Optional<String> obstacle = NamespaceLab.obstacle("bash", "curl", "python3", "nsenter", "unshare", "pgrep", "tcpdump");
+        Optional<String> obstacle =
+                NamespaceLab.obstacle("bash", "curl", "python3", "nsenter", "unshare", "pgrep", "tcpdump");
         assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         lab = new NamespaceLab(1500);
         for (int i = 1; i <= 3; i++) {
@@ -107,7 +108,9 @@ class RollingUpgradeNamespaceTest {
         awaitState(state -> state.networks().stream().allMatch(NetworkEntry::isEncrypted));
         for (SwarmHost host : hosts) {
             await(() -> !host.overlayNode("status").contains("clear text"));
-            assertThat(capture(host).contains(MARKER)).as("clear text at " + host.name()).isFalse();
+            assertThat(capture(host).contains(MARKER))
+                    .as("clear text at " + host.name())
+                    .isFalse();
         }
         finish(stored);
         assertThat(keeperProcess()).isEqualTo(keeper);
@@ -128,8 +131,8 @@ class RollingUpgradeNamespaceTest {
         h1.overlayNode(
                 "service create --name keeper --network shop --constraint node.hostname==h3 --secret password -- sleep 1001");
         awaitState(state -> state.capacities().size() == 3);
-        h1.overlayNode("service create --name web --network front " + placement + " --publish " + PORT + ":80 --workdir "
-                + directory + SERVER);
+        h1.overlayNode("service create --name web --network front " + placement + " --publish " + PORT
+                + ":80 --workdir " + directory + SERVER);
         awaitState(this::hasConverged);
         assertThat(running(h1.state(), "web")).doesNotHaveDuplicates();
         client.use(hosts);
@@ -167,7 +170,19 @@ class RollingUpgradeNamespaceTest {
     private String capture(SwarmHost host) throws IOException {
         Path file = directory.resolve(host.name() + ".pcap");
         String filter = "greater 1000 and not port " + PORT + " and not port 2377";
-        lab.run(host.name(), SwarmHost.TIMEOUT, "tcpdump", "-Z", "root", "-i", NamespaceLab.UNDERLAY, "-c", "100", "-w", file.toString(), filter)
+        lab.run(
+                        host.name(),
+                        SwarmHost.TIMEOUT,
+                        "tcpdump",
+                        "-Z",
+                        "root",
+                        "-i",
+                        NamespaceLab.UNDERLAY,
+                        "-c",
+                        "100",
+                        "-w",
+                        file.toString(),
+                        filter)
                 .orFail();
         return Files.readString(file, StandardCharsets.ISO_8859_1);
     }

@@ -106,7 +106,8 @@ record LibcFunction(MethodHandle plain, MethodHandle capturing) {
 
         @SuppressWarnings("restricted")
         private static final MethodHandle MMAP = Linker.nativeLinker()
-                .downcallHandle(find("mmap"), SIGNATURE.appendArgumentLayouts(JAVA_LONG).changeReturnLayout(JAVA_LONG), ERRNO);
+                .downcallHandle(
+                        find("mmap"), SIGNATURE.appendArgumentLayouts(JAVA_LONG).changeReturnLayout(JAVA_LONG), ERRNO);
 
         private Mapping() {}
 
@@ -115,7 +116,8 @@ record LibcFunction(MethodHandle plain, MethodHandle capturing) {
         static MemorySegment readOnly(CallState state, int descriptor, long bytes, String path) throws LinuxException {
             long address;
             try {
-                address = (long) MMAP.invokeExact(state.memory(), 0L, bytes, PROT_READ, MAP_SHARED, (long) descriptor, 0L);
+                address = (long)
+                        MMAP.invokeExact(state.memory(), 0L, bytes, PROT_READ, MAP_SHARED, (long) descriptor, 0L);
             } catch (Throwable t) {
                 throw unexpected(t);
             }

@@ -47,7 +47,8 @@ class VmClockTest {
     @Test
     void aMachineMayLackTheDeviceOrItsCounter() throws IOException {
         assertThat(VmClock.map(directory.resolve("vmclock"))).isEmpty();
-        assertThat(VmClock.map(Files.write(directory.resolve("old"), page(0xff, 7)))).isEmpty();
+        assertThat(VmClock.map(Files.write(directory.resolve("old"), page(0xff, 7))))
+                .isEmpty();
         assertThatIOException().isThrownBy(() -> VmClock.map(directory)).withMessageContaining("mmap");
     }
 }

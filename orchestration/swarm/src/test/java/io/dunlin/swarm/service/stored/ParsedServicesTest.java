@@ -47,7 +47,8 @@ class ParsedServicesTest {
         assertThatThrownBy(unscheduled::desired).hasMessageContaining("rack");
         assertThat(unscheduled.failure().orElseThrow()).hasMessageContaining("rack");
         assertThat(unscheduled.definition().replicas().count()).isEqualTo(2);
-        assertThat(unscheduled.definition().tasks()).contains(TaskSpec.program("api").user("root"));
+        assertThat(unscheduled.definition().tasks())
+                .contains(TaskSpec.program("api").user("root"));
         assertThat(unscheduled.spec(unscheduled.entry().attachments().getFirst()))
                 .isEqualTo(ServiceSpec.named("web"));
 
