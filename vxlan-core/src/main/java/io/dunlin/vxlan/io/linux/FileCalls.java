@@ -20,8 +20,14 @@ final class FileCalls {
     private static final LibcFunction WRITEV = LibcFunction.named("writev");
     private static final LibcFunction IOCTL = LibcFunction.named("ioctl");
     private static final LibcFunction EVENTFD = LibcFunction.named("eventfd");
+    private static final LibcFunction GETEUID = LibcFunction.named("geteuid");
 
     private FileCalls() {}
+
+    /** Returns the effective user ID, as the process's own user namespace maps it. */
+    static long effectiveUser() {
+        return Integer.toUnsignedLong(GETEUID.callUnchecked(0, 0, 0, 0, 0));
+    }
 
     static int open(CallState state, String path, int flags) {
         try (var arena = Arena.ofConfined()) {

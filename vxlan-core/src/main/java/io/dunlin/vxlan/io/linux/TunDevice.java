@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * device is opened inside its namespace, so its owner must call {@link #deleteIfOrphaned} periodically to get the same
  * result.
  *
+ * <p>The process's effective user owns the device, so other users need {@code CAP_NET_ADMIN} to open it.
+ *
  * <p><b>Offloads.</b> If the kernel supports them ({@link Offloads}), TCP and UDP GSO packets and partial checksums are
  * passed in both directions. They occur only if the device reports that it {@linkplain #takesSuperPackets accepts}
  * them.
@@ -45,6 +47,7 @@ public final class TunDevice implements PacketDevice {
     // linux/if_tun.h
     private static final long TUNSETIFF = 0x400454ca; // _IOW('T', 202, int), the same number on x86-64 and aarch64
     private static final long TUNSETPERSIST = 0x400454cb; // _IOW('T', 203, int); the argument is a value
+    private static final long TUNSETOWNER = 0x400454cc; // _IOW('T', 204, int); the argument is a value
     private static final short IFF_TUN = 0x0001;
     /**
      * The flag that creates a multi-queue TUN device, with one descriptor per queue. The kernel steers a flow to the
@@ -231,6 +234,9 @@ public final class TunDevice implements PacketDevice {
             request.copyFrom(CValues.ofString(arena, createAs));
             request.set(JAVA_SHORT, IFREQ_FLAGS, (short) (kind | (headers ? IFF_VNET_HDR : 0)));
             LinuxException.check(FileCalls.ioctl(state, descriptor, TUNSETIFF, request), "TUNSETIFF", createAs);
+            // Before Linux commit ffdf678dd166, any user could attach to a device without an owner (tun_not_capable).
+            var user = MemorySegment.ofAddress(FileCalls.effectiveUser());
+            LinuxException.check(FileCalls.ioctl(state, descriptor, TUNSETOWNER, user), "TUNSETOWNER", createAs);
             if (!headers) {
                 var _ = setOffload(state, descriptor, 0); // A persistent device still has its last owner's offloads.
             }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +31,7 @@ class TunDeviceTest {
     private static final IpAddress ADDRESS = IpAddress.parse("10.66.0.2");
     private static final IpAddress ADDRESS_6 = IpAddress.parse("fd66::2");
     private static final IpAddress GATEWAY = IpAddress.parse("10.66.0.1");
+    private static final int NOBODY = 65_534;
 
     private TestNamespace namespace;
     private PacketBatch batch;
@@ -65,6 +67,54 @@ class TunDeviceTest {
                 .hasMessageContaining("TUNSETIFF");
 
         assertThat(namespace.json("link", "show")).doesNotContain("eth0");
+    }
+
+    /** Recent kernels also refuse a device without an owner, so the owner is checked too. */
+    @Test
+    void anotherUserCannotOpenItWhileItIsInUseOrAbandoned() throws Exception {
+        assumeTrue(Files.exists(Path.of("/usr/bin/python3")), "needs python3");
+        try (var device = eth0().persistent("identity", "node").open()) {
+            assertThat(namespace.json("-details", "link", "show", "eth0")).contains("\"user\":\"root\"");
+            assertThat(attachAs(NOBODY)).isEqualTo("EPERM");
+            device.keep();
+        }
+        assertThat(attachAs(NOBODY)).isEqualTo("EPERM");
+        assertThat(attachAs(0)).isEqualTo("attached");
+    }
+
+    @Test
+    void aResumedDeviceGetsTheOwnerAndTheMtuOfItsNewProcess() throws Exception {
+        assumeTrue(Files.exists(Path.of("/usr/bin/python3")), "needs python3");
+        try (var device = eth0().mtu(1450).persistent("identity", "node").open()) {
+            device.keep();
+        }
+        assertThat(attachAs(0, NOBODY)).isEqualTo("attached");
+        assertThat(attachAs(NOBODY)).isEqualTo("attached");
+
+        try (var device = eth0().mtu(1408).persistent("identity", "node").open()) {
+            assertThat(device.isResumed()).isTrue();
+            assertThat(attachAs(NOBODY)).isEqualTo("EPERM");
+            assertThat(namespace.json("link", "show", "eth0")).contains("\"mtu\":1408");
+        }
+    }
+
+    /** Attaches a queue to eth0 as a user, and optionally changes the device's owner. Returns the outcome. */
+    private String attachAs(int user, int... newOwner) throws Exception {
+        String script = """
+                import errno, fcntl, os, struct
+                tun = os.open("/dev/net/tun", os.O_RDWR)
+                os.setuid(%d)
+                try:
+                    fcntl.ioctl(tun, 0x400454ca, struct.pack("16sH22x", b"eth0", 0x1101))  # TUNSETIFF
+                    for owner in %s:
+                        fcntl.ioctl(tun, 0x400454cc, owner)  # TUNSETOWNER
+                    print("attached")
+                except OSError as e:
+                    print(errno.errorcode[e.errno])
+                """.formatted(user, Arrays.toString(newOwner));
+        return namespace
+                .ip("netns", "exec", namespace.name(), "/usr/bin/python3", "-c", script)
+                .strip();
     }
 
     @Test
