@@ -127,6 +127,24 @@ class PersistentEndpointsNamespaceTest {
         assertThat(resolvConf("a").getParent()).doesNotExist();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 3, false", "3, 1, true"})
+    void aWorkloadThatOutlivesItsNodeKeepsTheRoutesOfItsVpn(int before, int after, boolean yields) throws Exception {
+        EndpointOptions outliving = EndpointOptions.DEFAULT.outlivingNode();
+        outliving = yields ? outliving.gatewayUnlessRouted() : outliving.gateway();
+        start("host", before).attach(spec("a"), outliving);
+        lab.ip("a", "link", "add", "vpn0", "up", "type", "veth");
+        lab.ip("a", "route", "add", "198.51.100.7", "dev", "dunlin0");
+        lab.ip("a", "route", "replace", "default", "dev", "vpn0");
+        String routes = lab.ip("a", "route").replace("linkdown ", "");
+
+        OverlayNetwork next = restart("host", after);
+        next.attach(spec("a"), outliving);
+
+        assertThat(lab.ip("a", "route").replace("linkdown ", "")).isEqualTo(routes);
+        assertReaches("a", next.attach(spec("b")));
+    }
+
     @Test
     void socketsSeeNoErrorWhileNoNodeRuns() throws Exception {
         OverlayNetwork network = start("host", 1);

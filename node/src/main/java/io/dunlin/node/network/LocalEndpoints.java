@@ -184,7 +184,7 @@ public final class LocalEndpoints {
     }
 
     private Attachment attachAllocated(EndpointRequest request) throws IOException {
-        EndpointSpec routed = egress.setUp(request.spec(), request.options());
+        EndpointSpec routed = egress.setUp(request);
         try {
             return attachRouted(request.with(routed));
         } catch (IOException | RuntimeException e) {
@@ -198,10 +198,11 @@ public final class LocalEndpoints {
         EndpointOptions options = request.options();
         // Create the device outside the lock: system calls are slow, and endpoints need not wait for each other.
         var failure = new CompletableFuture<IOException>();
-        PacketDevice device = devices.open(network.spec(), endpoint, options, network.mtu(), failure::complete);
+        PacketDevice device = devices.open(
+                network.spec(), endpoint, options, request.outlivesNode(), network.mtu(), failure::complete);
         try {
             if (request.outlivesNode()) {
-                multicast.persist(network, endpoint, options, device);
+                devices.persist(network.spec(), endpoint, options, device);
             }
             Attachment attached = register(request, device, multicast.addRoutes(network, endpoint, options));
             // The worker that notices the failure must not take the node's lock.
@@ -209,7 +210,7 @@ public final class LocalEndpoints {
                     .complete("dunlin-device-failure-" + endpoint.name(), () -> onDeviceFailed(attached, cause)));
             return attached;
         } catch (IOException | RuntimeException e) {
-            devices.keepIfAdopted(device, options);
+            devices.keepIfAdopted(device);
             devices.release(device);
             throw e;
         }

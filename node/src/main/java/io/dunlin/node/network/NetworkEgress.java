@@ -8,6 +8,7 @@ import io.dunlin.node.edge.gateway.NetworkGateway;
 import io.dunlin.node.edge.gateway.NextHops;
 import io.dunlin.node.edge.gateway.NodeGateway;
 import io.dunlin.node.edge.mesh.PublishedSenders;
+import io.dunlin.node.network.endpoints.EndpointRequest;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.packet.NodeRoutes;
 import io.dunlin.node.packet.workers.Devices;
@@ -80,11 +81,13 @@ public final class NetworkEgress {
     /**
      * Sets up egress for an endpoint that is about to be attached.
      *
-     * @param endpoint the endpoint specification, with its addresses already allocated
+     * @param request the endpoint, with its addresses already allocated
      * @return the specification with the required default routes added
      * @throws IllegalArgumentException if the network is internal, or the workload shares the node's network namespace
      */
-    EndpointSpec setUp(EndpointSpec endpoint, EndpointOptions options) throws IOException {
+    EndpointSpec setUp(EndpointRequest request) throws IOException {
+        EndpointSpec endpoint = request.spec();
+        EndpointOptions options = request.options();
         String subject = "endpoint \"" + endpoint.name() + "\"";
         if (options.hasGateway() && network.spec().isInternal()) {
             throw new IllegalArgumentException(
@@ -111,12 +114,35 @@ public final class NetworkEgress {
             // With a default route, the workload's DNS queries to any server reach the node.
             return options.isAnsweredAnywhere() ? withDefaultRoutes(endpoint, true, namespaceInfo) : endpoint;
         }
-        if (namespaceInfo.hasIpv4Route() || namespaceInfo.hasIpv6Route()) {
+        boolean hasOtherRoute = namespaceInfo.hasIpv4Route() || namespaceInfo.hasIpv6Route();
+        if (request.outlivesNode()
+                && (hasOtherRoute || options.yieldsToRoutes())
+                && devices.canResume(network.spec(), endpoint)) {
+            EndpointSpec routed = options.yieldsToRoutes() ? endpoint : withEarlierRoutes(endpoint);
+            open(endpoint);
+            return routed;
+        }
+        if (hasOtherRoute) {
             // The route may lead to the device of another network, which an earlier node has left and none may resume.
             namespaceInfo = platform.deleteAbandonedDefaultRoutes(endpoint);
         }
         open(endpoint);
         return withDefaultRoutes(endpoint, options.yieldsToRoutes(), namespaceInfo);
+    }
+
+    /**
+     * Returns the endpoint with the default routes that its device got from an earlier node. To choose them anew would
+     * override a route that the workload has added since, and send the traffic of its VPN through the host.
+     */
+    private EndpointSpec withEarlierRoutes(EndpointSpec endpoint) throws IOException {
+        List<IpAddress> overriding = platform.routes(endpoint.place()).stream()
+                .filter(route -> route.device().equals(endpoint.device())
+                        && route.destination().prefix() == 1)
+                .map(route -> route.destination().base())
+                .toList();
+        boolean hasIpv4 = overriding.stream().anyMatch(IpAddress::isIpv4);
+        boolean hasIpv6 = overriding.stream().anyMatch(base -> !base.isIpv4());
+        return with(endpoint, DefaultRoutes.missing(endpoint, false, hasIpv4, hasIpv6));
     }
 
     private void setOnHost(EndpointSpec endpoint, boolean isOnHost) {
@@ -135,9 +161,14 @@ public final class NetworkEgress {
     }
 
     private static EndpointSpec withDefaultRoutes(EndpointSpec endpoint, boolean yields, NamespaceInfo namespaceInfo) {
+        return with(
+                endpoint,
+                DefaultRoutes.missing(endpoint, yields, namespaceInfo.hasIpv4Route(), namespaceInfo.hasIpv6Route()));
+    }
+
+    private static EndpointSpec with(EndpointSpec endpoint, List<Cidr> routes) {
         EndpointSpec result = endpoint;
-        for (Cidr route :
-                DefaultRoutes.missing(endpoint, yields, namespaceInfo.hasIpv4Route(), namespaceInfo.hasIpv6Route())) {
+        for (Cidr route : routes) {
             result = result.route(route.toString());
         }
         return result;

@@ -75,6 +75,13 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
     }
 
     @Override
+    public PacketDevice openResumableDevice(
+            NetworkSpec network, EndpointSpec endpoint, int mtu, int workers, boolean offloads) throws IOException {
+        TunBuilder tun = tun(endpoint.device(), network, mtu, workers, offloads);
+        return open(tun.multiQueue().resume(identity(network, endpoint)), network, endpoint);
+    }
+
+    @Override
     public PacketDevice openPersistentDevice(
             NetworkSpec network, EndpointSpec endpoint, int mtu, int workers, boolean offloads, String owner)
             throws IOException {
@@ -116,7 +123,7 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
     @Override
     public PacketDevice openLooseDevice(NetworkSpec network, String name, int mtu, int workers, boolean offloads)
             throws IOException {
-        return tun(name, network, mtu, workers, offloads).down().open();
+        return tun(name, network, mtu, workers, offloads).multiQueue().down().open();
     }
 
     private static String identity(NetworkSpec network, EndpointSpec endpoint) {
@@ -135,6 +142,15 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
         if (device instanceof TunDevice tun) {
             tun.keep();
         }
+    }
+
+    @Override
+    public boolean canResume(NetworkSpec network, EndpointSpec endpoint, int workers) throws IOException {
+        return TunDevice.named(endpoint.device())
+                .namespace(namespace(endpoint.place()))
+                .queues(workers)
+                .resume(identity(network, endpoint))
+                .canResume();
     }
 
     @Override

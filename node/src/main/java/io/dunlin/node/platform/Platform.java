@@ -92,6 +92,12 @@ public interface Platform {
     PacketDevice openDevice(NetworkSpec network, EndpointSpec endpoint, int mtu, int workers, boolean offloads)
             throws IOException;
 
+    /** Like {@link #openDevice}, for a device that will be passed to {@link #persist}. Any number of workers can resume it. */
+    default PacketDevice openResumableDevice(
+            NetworkSpec network, EndpointSpec endpoint, int mtu, int workers, boolean offloads) throws IOException {
+        return openDevice(network, endpoint, mtu, workers, offloads);
+    }
+
     /**
      * Like {@link #openDevice}, but the device outlives this process, and needs {@link #deleteIfOrphaned}.
      *
@@ -132,6 +138,11 @@ public interface Platform {
 
     /** Makes a device stay in place when it is closed, if it was passed to {@link #persist}. */
     default void keep(PacketDevice device) {}
+
+    /** Returns whether opening an endpoint's device would take over the one that an earlier node has left. */
+    default boolean canResume(NetworkSpec network, EndpointSpec endpoint, int workers) throws IOException {
+        return false;
+    }
 
     /** Returns whether a device was taken over from an earlier node, and therefore needs {@link #deleteIfOrphaned}. */
     default boolean isResumed(PacketDevice device) {

@@ -55,6 +55,7 @@ public record DesiredNetwork(
     /** Returns the effective attach options for an endpoint in this network. */
     public EndpointOptions options(Endpoint endpoint) {
         EndpointOptions options = EndpointOptions.DEFAULT.labels(endpoint.labels());
+        options = endpoint.outlivesNode() ? options.outlivingNode() : options;
         Boolean hasOwn = endpoint.gateway();
         if (hasOwn != null) {
             return hasOwn ? options.gateway() : options;
@@ -116,11 +117,21 @@ public record DesiredNetwork(
      *
      * @param gateway whether the endpoint uses the node as its egress gateway, or null to use the network's setting
      * @param labels the labels that access rules can match, within the limits of {@link EndpointOptions#label}
+     * @param outlivesNode whether its device {@linkplain EndpointOptions#outlivingNode stays} while the node restarts
      */
     public record Endpoint(
-            Origin origin, EndpointSpec spec, @Nullable Boolean gateway, Map<String, String> labels) implements Part {
+            Origin origin,
+            EndpointSpec spec,
+            @Nullable Boolean gateway,
+            Map<String, String> labels,
+            boolean outlivesNode)
+            implements Part {
         public Endpoint {
             labels = EndpointOptions.DEFAULT.labels(labels).labels();
+        }
+
+        public Endpoint(Origin origin, EndpointSpec spec, @Nullable Boolean gateway, Map<String, String> labels) {
+            this(origin, spec, gateway, labels, false);
         }
 
         public Endpoint(Origin origin, EndpointSpec spec) {

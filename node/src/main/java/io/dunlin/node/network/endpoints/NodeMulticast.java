@@ -115,17 +115,6 @@ public final class NodeMulticast {
         return true;
     }
 
-    /** Makes the new device of a workload that outlives its node persistent, if it can have memberships. */
-    public void persist(NetworkState network, EndpointSpec spec, EndpointOptions options, PacketDevice device)
-            throws IOException {
-        if (!network.options().hasMulticast() || device instanceof MemoryDevice || options.isPersistent()) {
-            return;
-        }
-        if (options.looseDevice().isPresent() || !isInOwnNamespace(spec)) {
-            env.platform().persist(device, network.spec(), spec);
-        }
-    }
-
     private boolean isInOwnNamespace(EndpointSpec spec) throws IOException {
         return devices.isOwnNamespace(env.platform().namespaceInfo(spec.place()).namespace());
     }

@@ -42,23 +42,41 @@ public record Devices(Platform platform, List<DataPath> dataPaths, boolean offlo
             NetworkSpec network,
             EndpointSpec endpoint,
             EndpointOptions options,
+            boolean outlivesNode,
             int mtu,
             Predicate<IOException> onFailure)
             throws IOException {
-        PacketDevice device = create(network, endpoint, options, mtu);
+        PacketDevice device = create(network, endpoint, options, outlivesNode, mtu);
         try {
             serve(device, endpoint.name(), Objects.requireNonNull(network.vni()).value(), onFailure);
             return device;
         } catch (IOException | RuntimeException e) {
-            keepIfAdopted(device, options);
+            keepIfAdopted(device);
             device.close();
             throw e;
         }
     }
 
+    /** Returns whether {@link #open} would take over the device that an earlier node has left for an endpoint. */
+    public boolean canResume(NetworkSpec network, EndpointSpec endpoint) throws IOException {
+        return platform.canResume(network, endpoint, dataPaths.size());
+    }
+
+    /** Makes the new device of a workload that outlives its node stay in place, unless it is in the node's namespace. */
+    public void persist(NetworkSpec network, EndpointSpec endpoint, EndpointOptions options, PacketDevice device)
+            throws IOException {
+        if (device instanceof MemoryDevice || options.isPersistent()) {
+            return;
+        }
+        if (options.looseDevice().isPresent()
+                || !isOwnNamespace(platform.namespaceInfo(endpoint.place()).namespace())) {
+            platform.persist(device, network, endpoint);
+        }
+    }
+
     /** Keeps a failed attach from deleting a device that its workload is still using. */
-    public void keepIfAdopted(PacketDevice device, EndpointOptions options) {
-        if (options.isPersistent() && platform.isResumed(device)) {
+    public void keepIfAdopted(PacketDevice device) {
+        if (platform.isResumed(device)) {
             platform.keep(device);
         }
     }
@@ -73,7 +91,8 @@ public record Devices(Platform platform, List<DataPath> dataPaths, boolean offlo
         return platform.deleteLeftoverDevices(owner);
     }
 
-    private PacketDevice create(NetworkSpec network, EndpointSpec endpoint, EndpointOptions options, int mtu)
+    private PacketDevice create(
+            NetworkSpec network, EndpointSpec endpoint, EndpointOptions options, boolean outlivesNode, int mtu)
             throws IOException {
         if (endpoint.place() instanceof EndpointSpec.Place.InMemory) {
             return new MemoryDevice(endpoint.name(), mtu);
@@ -82,8 +101,11 @@ public record Devices(Platform platform, List<DataPath> dataPaths, boolean offlo
             return platform.openPersistentDevice(network, endpoint, mtu, dataPaths.size(), offloads, owner);
         }
         Optional<String> looseDevice = options.looseDevice();
-        return looseDevice.isPresent()
-                ? platform.openLooseDevice(network, looseDevice.get(), mtu, dataPaths.size(), offloads)
+        if (looseDevice.isPresent()) {
+            return platform.openLooseDevice(network, looseDevice.get(), mtu, dataPaths.size(), offloads);
+        }
+        return outlivesNode
+                ? platform.openResumableDevice(network, endpoint, mtu, dataPaths.size(), offloads)
                 : platform.openDevice(network, endpoint, mtu, dataPaths.size(), offloads);
     }
 

@@ -57,6 +57,7 @@ public final class TunBuilder {
     private int txQueueLength = 1000;
     private int queues = 1;
     private TunDevice.Offloads offloads = TunDevice.Offloads.TCP_AND_UDP;
+    private boolean isMultiQueue;
     private boolean isDown;
     private @Nullable String identity;
     private @Nullable String owner;
@@ -126,6 +127,16 @@ public final class TunBuilder {
             throw new IllegalArgumentException(count + " queues: expected 1 to 256");
         }
         this.queues = count;
+        return this;
+    }
+
+    /**
+     * Creates a multi-queue device even for one queue, so that it can be {@linkplain #resume resumed} with any number.
+     *
+     * @since 0.8.0
+     */
+    public TunBuilder multiQueue() {
+        this.isMultiQueue = true;
         return this;
     }
 
@@ -219,7 +230,8 @@ public final class TunBuilder {
                 throw new IllegalArgumentException("persistent device " + name + ": specify its network namespace");
             }
             return configured(
-                    TunDevice.create(name, name, namespace, offloads, queues), device -> configure(device, false));
+                    TunDevice.create(name, name, namespace, offloads, queues, isMultiQueue),
+                    device -> configure(device, false));
         }
         if (identity != null && owner != null) {
             String ownIdentity = identity;
@@ -241,8 +253,24 @@ public final class TunBuilder {
                 }));
     }
 
+    /**
+     * Returns whether {@link #open} would {@linkplain #resume resume} a device. Like that method, it deletes an unused
+     * device that has the name but cannot be resumed.
+     *
+     * @since 0.8.0
+     */
+    public boolean canResume() throws IOException {
+        return !namespace.equals(NetworkNamespace.current())
+                && namespace.callBriefly(this::claim).isPresent();
+    }
+
+    /** Returns whether the device to resume is a multi-queue device, or empty if there is none. */
+    private Optional<Boolean> claim() throws LinuxException {
+        return identity == null ? Optional.empty() : AbandonedTuns.claim(name, identity, queues);
+    }
+
     private TunDevice createAndMove() throws IOException {
-        return configured(TunDevice.create(TEMPORARY_NAME, name, namespace, offloads, queues), device -> {
+        return configured(TunDevice.create(TEMPORARY_NAME, name, namespace, offloads, queues, isMultiQueue), device -> {
             try (var netlink = NetlinkSocket.open()) {
                 Link.named(netlink, device.createdAs()).moveTo(namespace, name);
             }
@@ -264,12 +292,11 @@ public final class TunBuilder {
     }
 
     private Optional<TunDevice> reopen() throws IOException {
-        Optional<Boolean> isMultiQueue =
-                identity == null ? Optional.empty() : AbandonedTuns.claim(name, identity, queues);
-        if (isMultiQueue.isEmpty()) {
+        Optional<Boolean> hasMultiQueue = claim();
+        if (hasMultiQueue.isEmpty()) {
             return Optional.empty();
         }
-        TunDevice reopened = TunDevice.reopen(name, namespace, offloads, queues, isMultiQueue.get());
+        TunDevice reopened = TunDevice.reopen(name, namespace, offloads, queues, hasMultiQueue.get());
         return Optional.of(configured(reopened, device -> configure(device, true)));
     }
 

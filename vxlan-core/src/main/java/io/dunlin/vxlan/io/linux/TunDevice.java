@@ -167,10 +167,23 @@ public final class TunDevice implements PacketDevice {
      * @param namespace the final namespace
      * @param requested the offloads to request; those that the kernel lacks are omitted
      * @param queues the number of queues, which the returned device owns
+     * @param isMultiQueue whether it is a multi-queue device even if it has one queue
      */
-    static TunDevice create(String createAs, String name, NetworkNamespace namespace, Offloads requested, int queues)
+    static TunDevice create(
+            String createAs,
+            String name,
+            NetworkNamespace namespace,
+            Offloads requested,
+            int queues,
+            boolean isMultiQueue)
             throws LinuxException {
-        return open(createAs, IFF_TUN_EXCL | (queues > 1 ? IFF_MULTI_QUEUE : 0), name, namespace, requested, queues);
+        return open(
+                createAs,
+                IFF_TUN_EXCL | (isMultiQueue || queues > 1 ? IFF_MULTI_QUEUE : 0),
+                name,
+                namespace,
+                requested,
+                queues);
     }
 
     /**

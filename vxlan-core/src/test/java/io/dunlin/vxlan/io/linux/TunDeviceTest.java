@@ -62,7 +62,7 @@ class TunDeviceTest {
 
         assertThatThrownBy(() -> namespace
                         .namespace()
-                        .call(() -> TunDevice.create("eth0", "eth0", here, TunDevice.Offloads.NONE, tooMany)))
+                        .call(() -> TunDevice.create("eth0", "eth0", here, TunDevice.Offloads.NONE, tooMany, false)))
                 .isInstanceOf(LinuxException.class)
                 .hasMessageContaining("TUNSETIFF");
 
