@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,8 @@ class CniNamespaceTest {
     void setUp() throws IOException {
         Optional<String> obstacle = NamespaceLab.obstacle("bash", "curl", "socat");
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
+        Path key = Files.writeString(directory.resolve("cluster.key"), "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=");
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
         lab = new NamespaceLab(1500);
         lab.host("h1", "192.168.39.1/24")
                 .host("h2", "192.168.39.2/24")
@@ -73,7 +76,7 @@ class CniNamespaceTest {
                 node: h%d
                 dataPath: {address: 192.168.39.%d}
                 control: %s
-                gossip: {join: [192.168.39.1, 192.168.39.2]}
+                gossip: {join: [192.168.39.1, 192.168.39.2], keyFile: cluster.key}
                 %s
                 """.formatted(number, number, control(number), more));
         Path output = directory.resolve(log);
@@ -179,6 +182,31 @@ class CniNamespaceTest {
         call(2, "DEL", "db", "", true);
         call(2, "DEL", "db", "", true); // runtimes may repeat DEL
         assertThat(lab.run("db", "ip", "link", "show", "eth0").status()).isNotZero();
+    }
+
+    @Test
+    void aRestartKeepsTheRoutesOfAVpnAndTheChoiceOfEncryption() throws Exception {
+        Process first = startNode(1, "h1.log");
+        startNode(2, "h2.log");
+        call(1, "ADD", "web", "", true);
+        call("clear", 1, "ADD", "db", ",\"plaintext\":true", true);
+        assertThat(call(2, "ADD", "web", ",\"plaintext\":\"yes\"", false)
+                        .path("msg")
+                        .asText())
+                .contains("expected true or false");
+        lab.ip("web", "link", "add", "vpn0", "up", "type", "veth");
+        lab.ip("web", "route", "add", "198.51.100.7", "dev", "eth0");
+        lab.ip("web", "route", "replace", "default", "dev", "vpn0");
+        String routes = lab.ip("web", "route");
+
+        first.destroyForcibly().waitFor();
+        startNode(1, "h1-again.log");
+
+        assertThat(call(1, "CHECK", "web", "", true)).isEmpty();
+        assertThat(call("clear", 1, "CHECK", "db", "", true)).isEmpty();
+        await(() -> lab.ip("web", "route"), () -> lab.ip("web", "route").equals(routes));
+        assertThat(lab.ip("web", "link", "show", "eth0")).contains("mtu 1408");
+        assertThat(lab.ip("db", "link", "show", "eth0")).contains("mtu 1450");
     }
 
     @Test

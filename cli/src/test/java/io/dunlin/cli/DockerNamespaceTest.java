@@ -262,6 +262,34 @@ class DockerNamespaceTest {
     }
 
     @Test
+    void areEncryptedUnlessTheNetworkIsPlaintext() {
+        create("insisting", "--opt", "encrypted=false");
+        create("clear", "--opt", "plaintext");
+
+        String mtu = "/sys/class/net/eth0/mtu";
+        for (String network : List.of("backend", "insisting", "clear")) {
+            assertThat(one().docker("run", "--rm", "--network", network, "busybox", "cat", mtu))
+                    .endsWith(network.equals("clear") ? "1450" : "1408");
+        }
+    }
+
+    @Test
+    void keepTheRoutesOfTheirVpnAfterANodeRestart() throws IOException {
+        one().serve("backend", "tunneled", "--cap-add", "NET_ADMIN");
+        two().serve("backend", "neighbor");
+        awaitAnswer(two(), "neighbor", "http://tunneled/", "tunneled");
+        String vpn = "ip route add 198.51.100.7 dev eth0 && ip route replace default via " + address(two(), "neighbor");
+        String routes = one().exec("tunneled", vpn + " && ip route");
+        assertThat(routes).contains("198.51.100.7");
+
+        one().killNode();
+        one().startNode();
+
+        awaitAnswer(one(), "tunneled", "http://neighbor/", "neighbor");
+        assertThat(one().exec("tunneled", "ip route")).isEqualTo(routes);
+    }
+
+    @Test
     void surviveRestartsOfNodeAndDaemon() throws IOException {
         one().serve("backend", "lasting", "--network-alias", "rock");
         two().serve("backend", "asker");

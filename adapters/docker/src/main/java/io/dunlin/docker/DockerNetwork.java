@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.node.NetworkOptions;
+import io.dunlin.node.NetworkSpec;
+import io.dunlin.vxlan.wire.Cidr;
+import java.util.Optional;
 
 /**
  * A Docker network on this host.
@@ -12,6 +15,7 @@ import io.dunlin.node.NetworkOptions;
  * @param pool the ID of the network's {@link AddressPool}
  * @param name the name of the corresponding overlay network, or empty if not yet known. The name is available from
  *     Docker only after the network has been created
+ * @param encryption what {@code --opt encrypted} or {@code --opt plaintext} asks for
  * @param isMesh whether published container ports are opened on all hosts (routing mesh)
  * @param mtu the overlay MTU in bytes, or 0 to derive it from the underlay
  * @param isStandIn whether the node created the network, as one of its {@link io.dunlin.docker.engine.StandIns}
@@ -21,14 +25,43 @@ record DockerNetwork(
         String id,
         String pool,
         String name,
-        boolean isEncrypted,
+        NetworkSpec.Encryption encryption,
         boolean isInternal,
         boolean isMesh,
         int mtu,
         boolean isStandIn,
         boolean hasMulticast) {
     DockerNetwork named(String overlay) {
-        return new DockerNetwork(id, pool, overlay, isEncrypted, isInternal, isMesh, mtu, isStandIn, hasMulticast);
+        return new DockerNetwork(id, pool, overlay, encryption, isInternal, isMesh, mtu, isStandIn, hasMulticast);
+    }
+
+    /**
+     * Returns the meaning of the two options.
+     *
+     * @throws IllegalArgumentException if both are set
+     */
+    static NetworkSpec.Encryption encryption(boolean isEncrypted, boolean isPlaintext) {
+        if (isEncrypted && isPlaintext) {
+            throw new IllegalArgumentException(
+                    "--opt encrypted, with any value, contradicts --opt plaintext: omit one");
+        }
+        if (isPlaintext) {
+            return NetworkSpec.Encryption.PLAINTEXT;
+        }
+        return isEncrypted ? NetworkSpec.Encryption.REQUIRED : NetworkSpec.Encryption.DEFAULT;
+    }
+
+    /** Returns the overlay network's specification. The name must be known. */
+    NetworkSpec spec() {
+        NetworkSpec spec = NetworkSpec.named(name).mtu(mtu);
+        Optional<Cidr> subnet = new AddressPool(pool).subnet();
+        spec = subnet.isPresent() ? spec.subnet(subnet.get().toString()) : spec;
+        spec = isInternal ? spec.internal() : spec;
+        return switch (encryption) {
+            case DEFAULT, LOOPBACK -> spec;
+            case REQUIRED -> spec.encrypted();
+            case PLAINTEXT -> spec.plaintext();
+        };
     }
 
     NetworkOptions options() {
@@ -41,7 +74,8 @@ record DockerNetwork(
                 .put("id", id)
                 .put("pool", pool)
                 .put("name", name)
-                .put("encrypted", isEncrypted)
+                .put("encrypted", encryption == NetworkSpec.Encryption.REQUIRED)
+                .put("plaintext", encryption == NetworkSpec.Encryption.PLAINTEXT)
                 .put("internal", isInternal)
                 .put("mesh", isMesh)
                 .put("mtu", mtu);
@@ -56,7 +90,9 @@ record DockerNetwork(
                 json.path("id").asText(),
                 json.path("pool").asText(),
                 json.path("name").asText(),
-                json.path("encrypted").asBoolean(),
+                encryption(
+                        json.path("encrypted").asBoolean(),
+                        json.path("plaintext").asBoolean()),
                 json.path("internal").asBoolean(),
                 json.path("mesh").asBoolean(),
                 json.path("mtu").asInt(),

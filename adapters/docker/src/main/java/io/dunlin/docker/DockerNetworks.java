@@ -7,7 +7,6 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.vxlan.threads.Flag;
 import io.dunlin.vxlan.threads.Loop;
 import io.dunlin.vxlan.threads.Supervisor;
-import io.dunlin.vxlan.wire.Cidr;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -241,19 +240,16 @@ final class DockerNetworks {
     /** Returns the overlay network for a Docker network, joining it if necessary. */
     OverlayNetwork overlay(String id) throws IOException {
         DockerNetwork network = named(require(id));
-        NetworkSpec spec = NetworkSpec.named(network.name()).mtu(network.mtu());
-        Optional<Cidr> subnet = new AddressPool(network.pool()).subnet();
-        spec = subnet.isPresent() ? spec.subnet(subnet.get().toString()) : spec;
-        spec = network.isEncrypted() ? spec.encrypted() : spec;
-        OverlayNetwork joined = participation.join(network.isInternal() ? spec.internal() : spec, network.options());
+        NetworkSpec spec = network.spec();
+        OverlayNetwork joined = participation.join(spec, network.options());
         active.add(id);
         NetworkSpec existing = joined.spec();
-        if (subnet.isPresent() && !existing.subnets().contains(subnet.get())
-                || network.isEncrypted() && !existing.isEncrypted()
+        if (!existing.subnets().containsAll(spec.subnets())
+                || network.encryption() == NetworkSpec.Encryption.REQUIRED && !existing.isEncrypted()
                 || network.isInternal() && !existing.isInternal()) {
             throw new IllegalStateException(
                     "network \"" + network.name() + "\" of this cluster has "
-                            + existing.subnets() + (existing.isEncrypted() ? ", encrypted" : ", not encrypted")
+                            + existing.subnets() + (existing.isEncrypted() ? ", encrypted" : ", plaintext")
                             + (existing.isInternal() ? ", internal" : ", not internal")
                             + ", but the Docker network of that name has different settings: recreate it without --subnet, --internal and --opt encrypted, or under another name");
         }

@@ -23,8 +23,11 @@ import java.util.function.UnaryOperator;
  * restart, the node uses it to reattach containers that kept running. Thread-safe.
  */
 final class DockerState {
-    /** The version of the state file format. Newer releases can also read older versions. */
-    private static final int VERSION = 1;
+    /**
+     * The version of the state file format. Newer releases can also read older versions. In version 1, a network without
+     * {@code encrypted} sent clear text. It is now encrypted, like any network that lacks {@code plaintext}.
+     */
+    private static final int VERSION = 2;
 
     private static final int MAX_FILE_SIZE = 1 << 24;
     private static final String REMEDY = "delete it and recreate the Docker networks";

@@ -72,7 +72,8 @@ final class NetworkDriver {
                 AddressPool.of(ipv4.path("Pool").asText(), ipv4.path("Gateway").asText())
                         .id(),
                 given.path("name").asText(),
-                isEnabled(given, "encrypted"),
+                // Like Docker's overlay driver, ignore the value of "encrypted".
+                DockerNetwork.encryption(given.has("encrypted"), isEnabled(given, "plaintext")),
                 options.path(INTERNAL).asBoolean() || isEnabled(given, "internal"),
                 isEnabled(given, "mesh"),
                 given.path("mtu").asInt(),

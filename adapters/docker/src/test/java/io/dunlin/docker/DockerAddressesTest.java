@@ -9,6 +9,7 @@ import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineClient;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NetworkSpec.Encryption;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
@@ -104,7 +105,7 @@ class DockerAddressesTest {
         attachments = new Attachments(state, networks, containers, new Random(1));
         var returning = new ContainerRestorer(node.supervisor(), state, networks, containers, engine, lines::add);
         tidying = new OrphanCleaner(state, networks, attachments, returning, engine, lines::add);
-        networks.create(new DockerNetwork(ID, "10.5.0.0/29", "", false, false, false, 0, false, false));
+        networks.create(new DockerNetwork(ID, "10.5.0.0/29", "", Encryption.DEFAULT, false, false, 0, false, false));
     }
 
     @AfterEach
@@ -175,7 +176,7 @@ class DockerAddressesTest {
         }
         Path inTheWay =
                 Files.createDirectories(directory.resolve("docker.json.new").resolve("full"));
-        var other = new DockerNetwork("other", "10.6.0.0/29", "", false, false, false, 0, false, false);
+        var other = new DockerNetwork("other", "10.6.0.0/29", "", Encryption.DEFAULT, false, false, 0, false, false);
         assertThatThrownBy(() -> networks.create(other)).hasMessageContaining("docker.json");
         assertThatThrownBy(() -> attachments.release(ID, all.getFirst())).hasMessageContaining("docker.json");
 
@@ -220,7 +221,8 @@ class DockerAddressesTest {
     void aStandInIsIdleAfterItsLastContainerAndIsRemovedWithItsSwarmNetwork() throws IOException {
         inSwarm.add("shop");
         daemon.answers.put("/networks/s1", "{\"Name\":\"dunlin-shop\",\"Containers\":{}}");
-        networks.create(new DockerNetwork("s1", "10.9.0.0/29", "shop", false, false, false, 0, true, false));
+        networks.create(
+                new DockerNetwork("s1", "10.9.0.0/29", "shop", Encryption.DEFAULT, false, false, 0, true, false));
         Attachment first = attachments.reserve("s1", List.of());
         Attachment second = attachments.reserve("s1", List.of());
 
@@ -243,7 +245,8 @@ class DockerAddressesTest {
     @Test
     void leavingTheSwarmRemovesTheStandInsButNotTheNetworksOfTheUser() throws IOException {
         daemon.answers.put("/networks/s1", "{\"Containers\":{\"c1\":{\"Name\":\"job\",\"EndpointID\":\"e1\"}}}");
-        networks.create(new DockerNetwork("s1", "10.9.0.0/29", "shop", false, false, false, 0, true, false));
+        networks.create(
+                new DockerNetwork("s1", "10.9.0.0/29", "shop", Encryption.DEFAULT, false, false, 0, true, false));
 
         tidying.removeStandIns();
         assertThat(daemon.posted).containsExactly("/networks/s1/disconnect");
@@ -270,14 +273,14 @@ class DockerAddressesTest {
     @Test
     void internalDockerNetworkRequiresAnInternalOverlay() {
         node.network(NetworkSpec.named("open").subnet("10.8.0.0/29"));
-        state.put(new DockerNetwork("i1", "0.0.0.9", "open", false, true, false, 0, false, false));
+        state.put(new DockerNetwork("i1", "0.0.0.9", "open", Encryption.DEFAULT, true, false, 0, false, false));
 
         assertThatThrownBy(() -> networks.overlay("i1")).hasMessageContaining("not internal");
     }
 
     @Test
     void theOptionMulticastCreatesAMulticastOverlayAndIsStored() throws IOException {
-        var network = new DockerNetwork("c1", "10.8.0.0/29", "cast", false, false, false, 0, false, true);
+        var network = new DockerNetwork("c1", "10.8.0.0/29", "cast", Encryption.DEFAULT, false, false, 0, false, true);
         state.put(network);
 
         assertThat(networks.overlay("c1").options().hasMulticast()).isTrue();
@@ -287,7 +290,7 @@ class DockerAddressesTest {
     @Test
     void theOptionMulticastIsRefusedForAnOverlayWithoutIt() {
         node.network(NetworkSpec.named("plain").subnet("10.8.0.0/29"));
-        state.put(new DockerNetwork("c1", "0.0.0.9", "plain", false, false, false, 0, false, true));
+        state.put(new DockerNetwork("c1", "0.0.0.9", "plain", Encryption.DEFAULT, false, false, 0, false, true));
 
         assertThatThrownBy(() -> networks.overlay("c1")).hasMessageContaining("has no multicast");
     }
@@ -295,7 +298,7 @@ class DockerAddressesTest {
     @Test
     void meshNetworkIsRestoredBeforeTheDaemonIsUp() throws IOException {
         daemon.close();
-        state.put(new DockerNetwork("m1", "10.7.0.0/29", "meshed", false, false, true, 0, false, false));
+        state.put(new DockerNetwork("m1", "10.7.0.0/29", "meshed", Encryption.DEFAULT, false, true, 0, false, false));
 
         networks.restore();
         await(() -> node.networks().stream()

@@ -209,6 +209,16 @@ class DockerPluginTest {
     }
 
     @Test
+    void encryptedContradictsPlaintextWhateverItsValue() throws IOException {
+        String request = """
+                {"NetworkID": "n1", "IPv4Data": [{"AddressSpace": "dunlin", "Pool": "10.5.0.0/24"}],
+                 "Options": {"com.docker.network.generic": {"encrypted": "false", "plaintext": ""}}}""";
+
+        assertThat(call("NetworkDriver.CreateNetwork", request).path("Err").asText())
+                .contains("contradicts --opt plaintext");
+    }
+
+    @Test
     void errorsNameTheUnsupportedOption() throws IOException {
         assertThat(create("LocalDefault", "172.18.0.0/16", "172.18.0.1/16")
                         .path("Err")
@@ -247,8 +257,8 @@ class DockerPluginTest {
 
         plugin.close();
         Path file = directory.resolve("state").resolve("docker.json");
-        Files.writeString(file, Files.readString(file).replace("\"version\":1", "\"version\":2"));
-        assertThatThrownBy(this::open).hasMessageContaining("unsupported format version 2");
+        Files.writeString(file, Files.readString(file).replace("\"version\":2", "\"version\":3"));
+        assertThatThrownBy(this::open).hasMessageContaining("unsupported format version 3");
         Files.writeString(file, "{\"version\":1,\"attachments\":[{\"addresses\":[\"x\"]}]}");
         assertThatThrownBy(this::open).isInstanceOf(IOException.class).hasMessageContaining(file + " is corrupt");
         Files.writeString(file, "{");

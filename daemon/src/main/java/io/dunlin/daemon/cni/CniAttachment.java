@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.daemon.api.request.RequestCodec;
 import io.dunlin.daemon.api.spec.EndpointJson;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -17,11 +18,13 @@ import java.util.List;
  *
  * @param configuration the name of the container runtime's CNI network configuration
  * @param network the name of the overlay network
+ * @param isPlaintext whether the network sends clear text, if it is created for this attachment
  * @param endpoint the endpoint, in the JSON format of {@link EndpointJson}
  * @param inode the inode of the container's network namespace, used to detect a stale namespace path. After a reboot, a
  *     path such as {@code /proc/PID/ns/net} may refer to a different namespace, possibly the host's
  */
-record CniAttachment(String configuration, String container, String network, ObjectNode endpoint, long inode) {
+record CniAttachment(
+        String configuration, String container, String network, boolean isPlaintext, ObjectNode endpoint, long inode) {
     /** The inode value for a path that does not exist. */
     private static final long NONE = 0;
 
@@ -36,7 +39,12 @@ record CniAttachment(String configuration, String container, String network, Obj
             endpoint.put("service", call.service());
         }
         return new CniAttachment(
-                        call.configuration(), call.container(), call.network(), endpoint, inode(call.namespace()))
+                        call.configuration(),
+                        call.container(),
+                        call.network(),
+                        call.isPlaintext(),
+                        endpoint,
+                        inode(call.namespace()))
                 .addresses(call.addresses());
     }
 
@@ -58,7 +66,7 @@ record CniAttachment(String configuration, String container, String network, Obj
     CniAttachment addresses(List<String> allocated) {
         ObjectNode complete = endpoint.deepCopy();
         allocated.forEach(complete.putArray("addresses")::add);
-        return new CniAttachment(configuration, container, network, complete, inode);
+        return new CniAttachment(configuration, container, network, isPlaintext, complete, inode);
     }
 
     String name() {
@@ -75,6 +83,11 @@ record CniAttachment(String configuration, String container, String network, Obj
 
     boolean hasGateway() {
         return endpoint.path("gateway").asBoolean();
+    }
+
+    NetworkSpec networkSpec() {
+        NetworkSpec spec = NetworkSpec.named(network);
+        return isPlaintext ? spec.plaintext() : spec;
     }
 
     EndpointSpec spec() {
@@ -95,6 +108,7 @@ record CniAttachment(String configuration, String container, String network, Obj
                 .put("configuration", configuration)
                 .put("container", container)
                 .put("network", network)
+                .put("plaintext", isPlaintext)
                 .put("inode", inode);
         return json.set("endpoint", endpoint);
     }
@@ -104,6 +118,7 @@ record CniAttachment(String configuration, String container, String network, Obj
                 json.path("configuration").asText(),
                 json.path("container").asText(),
                 json.path("network").asText(),
+                json.path("plaintext").asBoolean(),
                 json.withObject("/endpoint"),
                 json.path("inode").asLong());
     }

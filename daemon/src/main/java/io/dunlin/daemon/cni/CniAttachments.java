@@ -5,9 +5,11 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.DesiredState;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.reconcile.Origin;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.node.reconcile.StateDiff;
 import io.dunlin.overlay.input.OneLine;
@@ -15,6 +17,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -48,7 +51,7 @@ final class CniAttachments {
                 continue; // the node was restarted within the same process and kept its desired state
             }
             try {
-                join(each.network());
+                join(each.networkSpec());
                 // the reconciler retries if the endpoint cannot be created yet
                 var _ = networks.change(desired -> with(desired, each));
             } catch (RejectedStateException e) {
@@ -74,10 +77,10 @@ final class CniAttachments {
      * hosts form a single network. This step precedes the attach, because the node learns whether a network is internal
      * only after joining it.
      */
-    private void join(String network) {
-        if (networks.wanted().network(network).isEmpty()) {
+    private void join(NetworkSpec network) {
+        if (networks.wanted().network(network.name()).isEmpty()) {
             var _ = networks.change(desired -> joined(desired, network));
-            created.add(network);
+            created.add(network.name());
         }
     }
 
@@ -91,17 +94,18 @@ final class CniAttachments {
         created.removeIf(network -> networks.wanted().network(network).isEmpty());
     }
 
-    private DesiredState joined(DesiredState desired, String network) {
-        DesiredState inSwarm = joinPolicy.joinedNetwork(desired, network);
-        return inSwarm.network(network).isPresent() ? inSwarm : inSwarm.create(NetworkSpec.named(network));
+    private DesiredState joined(DesiredState desired, NetworkSpec network) {
+        DesiredState inSwarm = joinPolicy.joinedNetwork(desired, network.name());
+        return inSwarm.network(network.name()).isPresent() ? inSwarm : inSwarm.create(network);
     }
 
     private DesiredState with(DesiredState desired, CniAttachment attachment) {
         boolean isInternal = networks.network(attachment.network())
                 .filter(existing -> existing.spec().isInternal())
                 .isPresent();
-        return joined(desired, attachment.network())
-                .attach(attachment.network(), attachment.spec(), attachment.hasGateway() && !isInternal);
+        var endpoint = new DesiredNetwork.Endpoint(
+                Origin.COMMAND, attachment.spec(), attachment.hasGateway() && !isInternal, Map.of(), true);
+        return joined(desired, attachment.networkSpec()).attach(attachment.network(), endpoint);
     }
 
     private static boolean isDesired(DesiredState desired, CniAttachment attachment) {
@@ -142,7 +146,7 @@ final class CniAttachments {
         if (before.isPresent()) {
             remove(before.get()); // remove the stale attachment from an earlier ADD call whose response was lost
         }
-        join(attachment.network());
+        join(attachment.networkSpec());
         try {
             networks.applyCommand(desired -> with(desired, attachment), desired -> without(desired, attachment));
         } catch (IOException | RuntimeException e) {

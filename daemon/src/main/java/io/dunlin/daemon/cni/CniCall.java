@@ -86,12 +86,22 @@ record CniCall(JsonNode request) {
      * expect it.
      */
     boolean hasGateway() throws CniException {
-        JsonNode gateway = request.path("gateway");
-        if (!(gateway instanceof MissingNode) && !gateway.isBoolean()) {
+        return flag("gateway", true);
+    }
+
+    /** Returns whether a network that this call creates sends clear text. */
+    boolean isPlaintext() throws CniException {
+        return flag("plaintext", false);
+    }
+
+    private boolean flag(String key, boolean byDefault) throws CniException {
+        JsonNode value = request.path(key);
+        if (!(value instanceof MissingNode) && !value.isBoolean()) {
             throw new CniException(
-                    CniException.INVALID_CONFIGURATION, "invalid \"gateway\" " + gateway + ": expected true or false");
+                    CniException.INVALID_CONFIGURATION,
+                    "invalid \"" + key + "\" " + value + ": expected true or false");
         }
-        return gateway.asBoolean(true);
+        return value.asBoolean(byDefault);
     }
 
     /**

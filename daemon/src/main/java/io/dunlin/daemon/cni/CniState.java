@@ -17,8 +17,8 @@ import java.util.Optional;
  * containers. Not thread-safe.
  */
 final class CniState {
-    /** The version of the state file format. Newer releases can also read older versions. */
-    private static final int VERSION = 1;
+    /** The version of the state file format. Newer releases can also read older versions. Version 2 added {@code plaintext}. */
+    private static final int VERSION = 2;
 
     private static final int MAX_FILE_BYTES = 1 << 24;
 

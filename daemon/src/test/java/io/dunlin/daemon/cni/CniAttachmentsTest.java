@@ -38,7 +38,7 @@ class CniAttachmentsTest extends NodeUnderControl {
                 .put("namespace", namespace.toString())
                 .put("device", "eth0")
                 .put("gateway", false);
-        return new CniAttachment("backend", "0123", "backend", endpoint, 1);
+        return new CniAttachment("backend", "0123", "backend", false, endpoint, 1);
     }
 
     private CniState state() throws IOException {

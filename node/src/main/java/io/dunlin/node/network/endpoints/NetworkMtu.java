@@ -24,6 +24,12 @@ final class NetworkMtu {
                     + ", but the maximum is " + max + " (underlay MTU " + underlayMtu + " − " + overhead
                     + " bytes of overhead)" + KeyPolicy.mtuRemedy(network, min, underlayMtu, isUnderlayIpv4));
         }
+        // An MTU that was chosen when networks sent clear text by default is an upper limit.
+        if (network.encryption() == NetworkSpec.Encryption.DEFAULT
+                && network.mtu() > max
+                && network.mtu() <= InnerMtu.of(underlayMtu, isUnderlayIpv4, false)) {
+            return max;
+        }
         if (network.mtu() > max) {
             throw new IllegalArgumentException("network \"" + network.name() + "\": MTU " + network.mtu()
                     + " does not fit: the maximum is " + max + " (underlay MTU " + underlayMtu + " − " + overhead
