@@ -19,7 +19,7 @@ public final class EndpointOptions {
      * configures itself.
      */
     public static final EndpointOptions DEFAULT =
-            new EndpointOptions(Gateway.NONE, null, null, false, false, Map.of(), Lifetime.NODE);
+            new EndpointOptions(Gateway.NONE, null, null, false, false, Map.of(), Lifetime.NODE, false);
 
     private final Gateway gateway;
     private final @Nullable String looseDevice;
@@ -28,6 +28,7 @@ public final class EndpointOptions {
     private final boolean isIsolated;
     private final Map<String, String> labels;
     private final Lifetime lifetime;
+    private final boolean awaitsServices;
 
     private enum Gateway {
         NONE,
@@ -48,7 +49,8 @@ public final class EndpointOptions {
             boolean isAnsweredAnywhere,
             boolean isIsolated,
             Map<String, String> labels,
-            Lifetime lifetime) {
+            Lifetime lifetime,
+            boolean awaitsServices) {
         this.gateway = gateway;
         this.looseDevice = looseDevice;
         this.reservation = reservation;
@@ -56,6 +58,7 @@ public final class EndpointOptions {
         this.isIsolated = isIsolated;
         this.labels = labels;
         this.lifetime = lifetime;
+        this.awaitsServices = awaitsServices;
     }
 
     /**
@@ -66,13 +69,27 @@ public final class EndpointOptions {
      */
     public EndpointOptions gateway() {
         return new EndpointOptions(
-                Gateway.ALWAYS, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, lifetime);
+                Gateway.ALWAYS,
+                looseDevice,
+                reservation,
+                isAnsweredAnywhere,
+                isIsolated,
+                labels,
+                lifetime,
+                awaitsServices);
     }
 
     /** Like {@link #gateway()}, but a workload that already has a default route keeps using that route. */
     public EndpointOptions gatewayUnlessRouted() {
         return new EndpointOptions(
-                Gateway.UNLESS_ROUTED, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, lifetime);
+                Gateway.UNLESS_ROUTED,
+                looseDevice,
+                reservation,
+                isAnsweredAnywhere,
+                isIsolated,
+                labels,
+                lifetime,
+                awaitsServices);
     }
 
     /**
@@ -84,7 +101,14 @@ public final class EndpointOptions {
      */
     public EndpointOptions looseDevice(String name) {
         return new EndpointOptions(
-                gateway, Objects.requireNonNull(name), reservation, isAnsweredAnywhere, isIsolated, labels, lifetime);
+                gateway,
+                Objects.requireNonNull(name),
+                reservation,
+                isAnsweredAnywhere,
+                isIsolated,
+                labels,
+                lifetime,
+                awaitsServices);
     }
 
     /**
@@ -93,7 +117,8 @@ public final class EndpointOptions {
      */
     public EndpointOptions reservation(String name) {
         LegalName.check("reservation", name);
-        return new EndpointOptions(gateway, looseDevice, name, isAnsweredAnywhere, isIsolated, labels, lifetime);
+        return new EndpointOptions(
+                gateway, looseDevice, name, isAnsweredAnywhere, isIsolated, labels, lifetime, awaitsServices);
     }
 
     /**
@@ -103,7 +128,8 @@ public final class EndpointOptions {
      * default route is added if the workload has none.
      */
     public EndpointOptions answeredAnywhere() {
-        return new EndpointOptions(gateway, looseDevice, reservation, true, isIsolated, labels, lifetime);
+        return new EndpointOptions(
+                gateway, looseDevice, reservation, true, isIsolated, labels, lifetime, awaitsServices);
     }
 
     /**
@@ -111,15 +137,16 @@ public final class EndpointOptions {
      * they do not reach it. Published ports, the egress gateway and the workload's other networks keep working.
      */
     public EndpointOptions isolated() {
-        return new EndpointOptions(gateway, looseDevice, reservation, isAnsweredAnywhere, true, labels, lifetime);
+        return new EndpointOptions(
+                gateway, looseDevice, reservation, isAnsweredAnywhere, true, labels, lifetime, awaitsServices);
     }
 
     /**
-     * Declares that the workload keeps running while its node restarts. In a multicast network, its device then stays
-     * in its namespace when the node is closed or killed, because Linux ties group memberships to a device. The next
-     * node takes the device over when it attaches the workload with the same addresses. Closing the endpoint or its
-     * network still deletes the device. This has no effect in the node's own network namespace. To keep the
-     * device in any network, use {@link #persistent}.
+     * Declares that the workload keeps running while its node restarts. Its device then stays in its namespace when the
+     * node is closed or killed, with its routes and multicast memberships, so that its traffic takes no other way out.
+     * The next node takes the device over when it attaches the workload with the same addresses. Closing the endpoint or
+     * its network still deletes the device. This has no effect in the node's own network namespace. To keep the
+     * workload's resolv.conf and its names too, use {@link #persistent}.
      */
     public EndpointOptions outlivingNode() {
         return new EndpointOptions(
@@ -129,7 +156,8 @@ public final class EndpointOptions {
                 isAnsweredAnywhere,
                 isIsolated,
                 labels,
-                isPersistent() ? lifetime : Lifetime.OUTLIVING);
+                isPersistent() ? lifetime : Lifetime.OUTLIVING,
+                awaitsServices);
     }
 
     boolean outlivesNode() {
@@ -137,8 +165,8 @@ public final class EndpointOptions {
     }
 
     /**
-     * Keeps the workload's device, addresses, routes and resolv.conf in place when the node is closed or killed, in any
-     * network. Its packets are lost until the next node attaches the endpoint again and adopts the device, but
+     * Keeps the workload's device, addresses, routes and resolv.conf in place when the node is closed or killed.
+     * Its packets are lost until the next node attaches the endpoint again and adopts the device, but
      * nothing becomes "unreachable". Closing the endpoint or its network still deletes the device, so close only the node before
      * a restart. Afterwards, call {@link OverlayNode#removeLeftovers}. A node that is closed with a persistent endpoint does
      * not leave its cluster, so its peers keep its routes and names, and report it as failed unless it returns.
@@ -154,7 +182,14 @@ public final class EndpointOptions {
      */
     public EndpointOptions persistent() {
         return new EndpointOptions(
-                gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, Lifetime.PERSISTENT);
+                gateway,
+                looseDevice,
+                reservation,
+                isAnsweredAnywhere,
+                isIsolated,
+                labels,
+                Lifetime.PERSISTENT,
+                awaitsServices);
     }
 
     /**
@@ -164,6 +199,28 @@ public final class EndpointOptions {
      */
     public boolean isPersistent() {
         return lifetime == Lifetime.PERSISTENT;
+    }
+
+    /**
+     * Declares that the endpoint's services, and therefore its access rules, are not known yet. Until
+     * {@link NetworkServices#confirm} is called, it receives only the replies to its own flows. Other packets are dropped
+     * without an answer, so TCP retransmits them. This has no effect on an endpoint whose services have been
+     * {@linkplain NetworkServices#expect declared}.
+     *
+     * @since 0.8.0
+     */
+    public EndpointOptions awaitingServices() {
+        return new EndpointOptions(
+                gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, lifetime, true);
+    }
+
+    /**
+     * Returns whether the endpoint accepts nothing until its services are confirmed.
+     *
+     * @since 0.8.0
+     */
+    public boolean awaitsServices() {
+        return awaitsServices;
     }
 
     /**
@@ -194,7 +251,8 @@ public final class EndpointOptions {
                 isAnsweredAnywhere,
                 isIsolated,
                 EndpointLabels.checked(labels),
-                lifetime);
+                lifetime,
+                awaitsServices);
     }
 
     /** Returns the endpoint's labels, as an immutable map. */
@@ -247,12 +305,14 @@ public final class EndpointOptions {
                 && isAnsweredAnywhere == that.isAnsweredAnywhere
                 && isIsolated == that.isIsolated
                 && lifetime == that.lifetime
+                && awaitsServices == that.awaitsServices
                 && labels.equals(that.labels);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, lifetime);
+        return Objects.hash(
+                gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, lifetime, awaitsServices);
     }
 
     @Override
@@ -269,6 +329,7 @@ public final class EndpointOptions {
                 + (isIsolated ? ", isolated" : "")
                 + (lifetime == Lifetime.OUTLIVING ? ", outliving its node" : "")
                 + (isPersistent() ? ", persistent" : "")
+                + (awaitsServices ? ", awaiting its services" : "")
                 + (labels.isEmpty() ? "" : ", labels " + new TreeMap<>(labels));
     }
 }

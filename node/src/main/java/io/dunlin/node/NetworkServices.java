@@ -143,6 +143,17 @@ public final class NetworkServices {
     }
 
     /**
+     * Declares that a local endpoint that {@linkplain EndpointOptions#awaitingServices awaits its services} has been
+     * {@linkplain #assign assigned} all of them, or has none. From then on, their rules decide what it accepts. Idempotent.
+     *
+     * @throws IllegalStateException if this node has no such endpoint
+     * @since 0.8.0
+     */
+    public void confirm(String endpoint) {
+        backends.confirm(endpoint);
+    }
+
+    /**
      * Sets the readiness of a local endpoint, for all of its services. It may be set before the endpoint is
      * {@linkplain #assign assigned} to a service, so that no connection arrives early, and lasts until the endpoint is
      * detached. Setting the same value again announces nothing.

@@ -269,7 +269,8 @@ class NetworkPoliciesTest {
             writer.close();
 
             await(() -> idle.tables().table(PolicyRecord.TABLE).rows().stream()
-                    .anyMatch(row -> row.owner().equals(heir.name())));
+                    .anyMatch(
+                            row -> row.owner().equals(heir.name()) && row.key().endsWith("/db/0")));
         }
     }
 

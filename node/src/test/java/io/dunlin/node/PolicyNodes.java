@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import java.io.IOException;
@@ -77,6 +79,14 @@ final class PolicyNodes implements AutoCloseable {
 
     void joinAt(OverlayNode seed) {
         loopback.joinAt(seed.gossipAddress().orElseThrow().toString());
+    }
+
+    void joinAt(Gossip seed) {
+        joinAt(HostPort.text(seed.local().address()));
+    }
+
+    void joinAt(String hostAndPort) {
+        loopback.joinAt(hostAndPort);
     }
 
     static EndpointSpec endpoint(String name, int number) {

@@ -75,6 +75,11 @@ record Attachment(
         return !sandbox.isEmpty();
     }
 
+    /** Returns whether the container's interface name and aliases are known. */
+    boolean isSetUp() {
+        return !device.isEmpty();
+    }
+
     ObjectNode toJson() {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()

@@ -1,6 +1,9 @@
 package io.dunlin.docker;
 
 import io.dunlin.lb.LegalName;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OpenPort;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.ServiceSpec;
@@ -56,21 +59,22 @@ final class ContainerServices {
         }
         String user = container.reservation();
         Serving before = serving.computeIfAbsent(user, _ -> new Serving(network, new ArrayList<>(), new HashMap<>()));
-        List<PortMapping> localPorts = container.ports().stream()
-                .filter(port -> !isMesh || !MeshPorts.isShared(port))
-                .toList();
+        List<PortMapping> localPorts = localPorts(container, isMesh);
         List<ServiceSpec> services = services(container, localPorts);
+        List<String> serviceNames = services.stream().map(ServiceSpec::name).toList();
+        // This precedes the creation of the services, which waits for virtual IPs and may fail. If the container has no
+        // aliases or ports, leave its service assignment unchanged, because another component may manage it.
+        if (!serviceNames.isEmpty() || !before.services().isEmpty()) {
+            network.services().assign(container.name(), serviceNames);
+        }
+        if (container.isSetUp()) {
+            network.services().confirm(container.name());
+        }
         for (ServiceSpec service : services) {
             if (!before.services().contains(service.name())) {
                 names.use(network, service, user);
                 before.services().add(service.name());
             }
-        }
-        List<String> serviceNames = services.stream().map(ServiceSpec::name).toList();
-        // If the container has no aliases or ports, leave its service assignment unchanged, because another component
-        // may manage the assignment.
-        if (!serviceNames.isEmpty() || !before.services().isEmpty()) {
-            network.services().assign(container.name(), serviceNames);
         }
         close(before, port -> !localPorts.contains(port));
         for (PortMapping port : localPorts) {
@@ -83,6 +87,12 @@ final class ContainerServices {
                 .toList();
         names.release(network, obsolete, user);
         before.services().removeAll(obsolete);
+    }
+
+    private static List<PortMapping> localPorts(Attachment container, boolean isMesh) {
+        return container.ports().stream()
+                .filter(port -> !isMesh || !MeshPorts.isShared(port))
+                .toList();
     }
 
     /**
@@ -105,13 +115,38 @@ final class ContainerServices {
                     "container " + container.name() + " publishes " + shared + " ports: the maximum is "
                             + MAX_MESH_PORTS + " in a network with --opt mesh; other networks have no limit");
         }
-        container.services().stream()
+        aliases(container).stream().map(ServiceSpec::named).forEach(services::add);
+        return services.size() > MAX_SERVICES ? services.subList(0, MAX_SERVICES) : services;
+    }
+
+    private static List<String> aliases(Attachment container) {
+        return container.services().stream()
                 .filter(LegalName::isLegal)
                 .filter(name -> !name.equalsIgnoreCase(container.name()))
                 .distinct()
-                .map(ServiceSpec::named)
-                .forEach(services::add);
-        return services.size() > MAX_SERVICES ? services.subList(0, MAX_SERVICES) : services;
+                .toList();
+    }
+
+    /**
+     * Attaches a running container with its stored aliases. If it were announced without them, the rules of other
+     * services would not recognize it, and would reset its connections.
+     */
+    static Endpoint reattach(
+            OverlayNetwork network, Attachment container, boolean isMesh, EndpointSpec place, EndpointOptions options)
+            throws IOException {
+        List<String> names = services(container, localPorts(container, isMesh)).stream()
+                .map(ServiceSpec::name)
+                .toList();
+        // A task has no aliases, and the swarm declares its service. One service fewer can be declared than assigned.
+        if (aliases(container).isEmpty() || names.size() == MAX_SERVICES) {
+            return network.attach(place, options);
+        }
+        network.services().expect(container.name(), names);
+        try {
+            return network.attach(place, options);
+        } finally {
+            network.services().expect(container.name(), List.of());
+        }
     }
 
     private static OpenPort open(OverlayNetwork network, String service, PortMapping port) throws IOException {

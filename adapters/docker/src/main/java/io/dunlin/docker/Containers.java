@@ -23,7 +23,8 @@ import java.util.function.Consumer;
 /**
  * Tracks the containers that are attached to overlay networks. The Docker daemon moves, renames and configures the
  * containers' network interfaces. Docker does not pass all container details to drivers, so the rest are queried from
- * the Engine API after a container has started. Thread-safe.
+ * the Engine API after a container has started. Its aliases decide its access rules, so it accepts no connection until
+ * then. Thread-safe.
  */
 final class Containers {
     private static final PrintableLog LOG = PrintableLog.of(Containers.class);
@@ -185,8 +186,10 @@ final class Containers {
     }
 
     private static EndpointOptions options(Attachment joined, OverlayNetwork overlay) {
-        EndpointOptions options =
-                EndpointOptions.DEFAULT.reservation(joined.reservation()).outlivingNode();
+        EndpointOptions options = EndpointOptions.DEFAULT
+                .reservation(joined.reservation())
+                .outlivingNode()
+                .awaitingServices();
         options = joined.isIsolated() ? options.isolated() : options;
         return overlay.spec().isInternal() ? options : options.gatewayUnlessRouted();
     }
@@ -230,7 +233,9 @@ final class Containers {
 
     private void recordIncomplete(Attachment joined, Exception failure, Runnable again) {
         var setup = new IncompleteSetup(
-                "container " + joined.name() + " is missing aliases or ports: " + failure.getMessage(), again);
+                "container " + joined.name() + " is missing aliases or ports, and may accept no connections: "
+                        + failure.getMessage(),
+                again);
         IncompleteSetup before = incomplete.put(joined.reservation(), setup);
         if (before == null || !before.message().equals(setup.message())) {
             LOG.warn(log, setup.message());
@@ -333,7 +338,9 @@ final class Containers {
         // Answering anywhere adds a default route, which an internal network must not take from another that is
         // restored later.
         boolean leavesRoute = overlay.spec().isInternal() && hasExternalNetwork(joined.sandbox());
-        register(joined, overlay, overlay.attach(place, leavesRoute ? options : options.answeredAnywhere()));
+        options = leavesRoute ? options : options.answeredAnywhere();
+        boolean isMesh = networks.require(joined.network()).isMesh();
+        register(joined, overlay, ContainerServices.reattach(overlay, joined, isMesh, place, options));
         dns.join(joined.reservation(), member(joined, overlay));
         if (!state.attachments().contains(joined)) { // Docker removed the container in the meantime
             detach(joined);
@@ -346,7 +353,7 @@ final class Containers {
         long pid = place.place() instanceof EndpointSpec.Place.NamespacePid process ? process.pid() : 0;
         dns.started(joined.reservation(), pid, joined.services());
         LOG.info(log, "container " + joined.name() + " is reattached: " + joined.addresses());
-        if (joined.device().isEmpty()) { // the node stopped before the container's setup was complete
+        if (!joined.isSetUp()) { // the node stopped before the container's setup was complete
             supervisor.complete("docker-container-setup", () -> finishSetup(joined.name(), joined));
             return;
         }

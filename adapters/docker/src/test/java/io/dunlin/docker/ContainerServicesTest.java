@@ -3,6 +3,9 @@ package io.dunlin.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
@@ -10,6 +13,7 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -55,6 +59,25 @@ class ContainerServicesTest {
         services.remove("r1");
         services.reconcile(network, web, false, () -> false); // its aliases were looked up while it was stopping
         assertThat(known()).isEmpty();
+    }
+
+    @Test
+    void aContainerAcceptsNothingUntilItsAliasesAreKnown() throws IOException {
+        network.policies().set("db", AccessPolicy.allowFrom("outside:5432"));
+        Endpoint endpoint =
+                network.attach(EndpointSpec.named("starting").inMemory(), EndpointOptions.DEFAULT.awaitingServices());
+        var outside = network.policies().outsideClients(endpoint);
+        InetAddress client = InetAddress.getByName("192.0.2.1");
+        Attachment starting = Attachment.reserved("r2", "n1", endpoint.spec().addresses())
+                .endpoint("e2")
+                .joined("starting", "/run/docker/netns/2", "");
+
+        services.reconcile(network, starting, false, () -> true); // Docker publishes its ports before it has started.
+        assertThat(outside.wouldAdmit(IpProtocol.TCP, 5432, client)).isFalse();
+
+        services.reconcile(network, starting.withSetupComplete("eth0", List.of("db")), false, () -> true);
+        assertThat(outside.wouldAdmit(IpProtocol.TCP, 5432, client)).isTrue();
+        assertThat(outside.wouldAdmit(IpProtocol.TCP, 22, client)).isFalse();
     }
 
     private static PortMapping port(int protocol, int number) {

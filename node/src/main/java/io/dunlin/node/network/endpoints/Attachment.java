@@ -54,6 +54,7 @@ public final class Attachment {
     private boolean isDeviceClosed;
 
     private volatile boolean isKept;
+    private volatile boolean areServicesConfirmed;
     private volatile @Nullable DeviceFailure deviceFailure;
 
     /** Replaced under the node's lock if the endpoint moves to other addresses. */
@@ -216,6 +217,15 @@ public final class Attachment {
 
     public EndpointOptions options() {
         return request.options();
+    }
+
+    /** Returns whether the endpoint may still get services, and must therefore accept nothing. */
+    public boolean awaitsServices() {
+        return options().awaitsServices() && !areServicesConfirmed;
+    }
+
+    public void confirmServices() {
+        areServicesConfirmed = true;
     }
 
     public boolean outlivesNode() {

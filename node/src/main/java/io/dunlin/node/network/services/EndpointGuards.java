@@ -28,6 +28,9 @@ final class EndpointGuards {
     /** The policies that the data path has for each endpoint, by service. A new endpoint has no entry yet. */
     private final Map<Attachment, Map<String, AccessPolicy>> applied = new HashMap<>();
 
+    /** The endpoints that accept nothing, because their policies are not known yet. */
+    private final Set<Attachment> pending = new HashSet<>();
+
     /** The endpoints that have had a policy. */
     private final Set<Attachment> guarded = new HashSet<>();
 
@@ -40,10 +43,10 @@ final class EndpointGuards {
     /** Replaces an endpoint's policies. The first call for an endpoint must precede the publication of its route. */
     void update(Attachment endpoint, Map<String, AccessPolicy> byService) {
         Map<String, AccessPolicy> before = applied.get(endpoint);
-        boolean isRunning = before != null;
-        if (!byService.equals(isRunning ? before : Map.of())) {
-            guards.put(vni, endpoint.spec().addresses(), byService, () -> isRunning ? clientPorts(endpoint) : Set.of());
+        if (pending.contains(endpoint) || !byService.equals(before == null ? Map.of() : before)) {
+            guards.put(vni, endpoint.spec().addresses(), byService, () -> clientPorts(endpoint));
         }
+        pending.remove(endpoint);
         applied.put(endpoint, byService);
         if (!byService.isEmpty()
                 && guarded.add(endpoint)
@@ -53,6 +56,14 @@ final class EndpointGuards {
                             + " clients on the host's networks: give it its own namespace, or firewall its ports",
                     env.name(),
                     endpoint.name());
+        }
+    }
+
+    /** Closes an endpoint to new flows until the next {@link #update}. */
+    void markPending(Attachment endpoint) {
+        if (!pending.contains(endpoint)) {
+            guards.putPending(vni, endpoint.spec().addresses(), () -> clientPorts(endpoint));
+            pending.add(endpoint);
         }
     }
 
@@ -75,11 +86,18 @@ final class EndpointGuards {
 
     void remove(Attachment endpoint) {
         applied.remove(endpoint);
+        pending.remove(endpoint);
         guarded.remove(endpoint);
         guards.remove(vni, endpoint.spec().addresses());
     }
 
     private Set<Integer> clientPorts(Attachment endpoint) {
+        // A new endpoint has connections only if its workload ran under an earlier node. A loose device is always new.
+        boolean hasSurvived = env.platform().isResumed(endpoint.device())
+                || endpoint.awaitsServices() && endpoint.options().looseDevice().isEmpty();
+        if (!applied.containsKey(endpoint) && !hasSurvived) {
+            return Set.of();
+        }
         if (endpoint.device() instanceof MemoryDevice) {
             return endpoint.startedSockets()
                     .map(sockets -> sockets.withTcp(ClientPorts::of))

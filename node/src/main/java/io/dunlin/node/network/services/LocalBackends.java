@@ -104,7 +104,20 @@ public final class LocalBackends {
     public void attached(Attachment endpoint) {
         synchronized (lock) {
             endpoint.setRecord(withExpected(endpoint));
+            if (expected.containsKey(lowerCase(endpoint.name()))) {
+                endpoint.confirmServices();
+            }
             policies.guard(endpoint);
+        }
+    }
+
+    public void confirm(String endpoint) {
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                Attachment confirmed = require(endpoint);
+                confirmed.confirmServices();
+                policies.guard(confirmed);
+            }
         }
     }
 

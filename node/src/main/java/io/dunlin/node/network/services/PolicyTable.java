@@ -9,6 +9,7 @@ import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.records.NetworkRecord;
+import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.node.state.services.GossipedPolicies;
 import io.dunlin.node.state.services.OutdatedNodes;
@@ -26,6 +27,24 @@ record PolicyTable(NodeEnvironment env, NodeMembership membership, NetworkState 
 
     Optional<SortedSet<Row>> rows() {
         return table().map(Table::rows);
+    }
+
+    /**
+     * Returns whether this node has just started, and has yet to receive the rows of other nodes.
+     *
+     * @param awaitsSilentSeeds whether to keep waiting after the first attempt to reach the seeds has failed
+     */
+    boolean awaitsRows(boolean awaitsSilentSeeds) {
+        return membership
+                .member()
+                .filter(_ -> !membership.addresses().knowsCluster())
+                .filter(member -> member.isJoining()
+                        || awaitsSilentSeeds && !member.seedErrors().isEmpty()
+                        || member.table(NodeRecord.TABLE).rows().stream()
+                                        .filter(row -> !row.owner().equals(env.name()))
+                                        .count()
+                                < member.members() - 1)
+                .isPresent();
     }
 
     Optional<Seniority> seniority() {

@@ -16,10 +16,12 @@ import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.services.GossipedPolicies;
 import io.dunlin.node.state.services.OwnPolicies;
 import io.dunlin.node.state.services.PolicyAnnouncements;
+import io.dunlin.node.state.services.PolicyDigests;
 import io.dunlin.node.state.services.PolicyStore;
 import io.dunlin.node.state.services.Seniority;
 import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -40,8 +42,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Merges the shared, the node's own and the managed access policies of one network, and enforces them for its local
  * endpoints. Thread-safe.
+ *
+ * <p>An endpoint accepts no new flow while its policies are unknown. That is so while it awaits its services, and, for a
+ * backend that follows shared policies, until the node has {@linkplain PolicyDigests caught up} with the network's other
+ * nodes, or has found that none answers.
  */
 public final class ServicePolicies {
+    private static final Duration JOIN_POLL_INTERVAL = Duration.ofMillis(20);
+
+    /** The time after which the wait for other nodes' policies is reported as a problem. */
+    private static final Duration USUAL_WAIT = Duration.ofSeconds(30);
+
     private final NodeEnvironment env;
     private final NodeLock lock;
     private final PolicyTable table;
@@ -53,6 +64,9 @@ public final class ServicePolicies {
 
     @GuardedBy("lock")
     private final GossipedPolicies gossiped;
+
+    @GuardedBy("lock")
+    private final PolicyDigests digests;
 
     @GuardedBy("lock")
     private final OwnPolicies own;
@@ -75,6 +89,13 @@ public final class ServicePolicies {
     @GuardedBy("lock")
     private boolean isReviewScheduled;
 
+    /** Whether the node has yet to receive the policies of other nodes. Once false, it stays so. */
+    @GuardedBy("lock")
+    private boolean awaitsOthers = true;
+
+    @GuardedBy("lock")
+    private long openedAtNanos;
+
     /** Whether a change has run out of memory, so that the guards may lag behind the policies. */
     @GuardedBy("lock")
     private boolean wasInterrupted;
@@ -95,6 +116,7 @@ public final class ServicePolicies {
         this.guards = guards;
         this.policyStore = policyStore;
         this.gossiped = new GossipedPolicies(env.name(), network.vni(), table);
+        this.digests = new PolicyDigests(env.name(), network.vni(), gossiped, table);
         this.own = new OwnPolicies(env.name(), network.vni(), table);
         this.endpointGuards = new EndpointGuards(env, guards, network.vni());
     }
@@ -232,8 +254,29 @@ public final class ServicePolicies {
     public void open() {
         synchronized (lock) {
             policyStore.restore(network.name(), gossiped);
+            openedAtNanos = env.nanoClock().getAsLong();
             guardAll();
             learn();
+            if (awaitsOthers) {
+                env.supervisor().complete("dunlin-policy-join", this::awaitOthers);
+            }
+        }
+    }
+
+    /** Ends the wait for other nodes also if none answers, in which case gossip delivers nothing. */
+    private void awaitOthers() {
+        while (true) {
+            LockSupport.parkNanos(JOIN_POLL_INTERVAL.toNanos());
+            synchronized (lock) {
+                if (isClosed || !awaitsOthers) {
+                    return;
+                }
+                if (!awaitsRows() && !lacksPolicies()) {
+                    try (var _ = lock.change()) {
+                        learn();
+                    }
+                }
+            }
         }
     }
 
@@ -241,8 +284,33 @@ public final class ServicePolicies {
      * Applies the policies that gossip has delivered. It reads the gossip table itself, which is never behind the queue
      * of updates, so an endpoint is not learned before the policies that arrived with it.
      */
-    @SuppressWarnings("ReferenceEquality") // the table returns the same snapshot until a row changes
     public void learn() {
+        synchronized (lock) {
+            boolean hasHeard = awaitsOthers && !awaitsRows(); // This must precede the reading of the rows.
+            learnRows();
+            if (hasHeard && !isClosed && !lacksPolicies()) {
+                awaitsOthers = false;
+                wasInterrupted = true; // until all endpoints are guarded
+                guardAll();
+            }
+        }
+    }
+
+    /** Stored policies stand in for those of seeds that do not answer. */
+    @GuardedBy("lock")
+    private boolean awaitsRows() {
+        return table.awaitsRows(gossiped.services().isEmpty());
+    }
+
+    @GuardedBy("lock")
+    private boolean lacksPolicies() {
+        SortedSet<Row> rows = table.rows().orElse(null);
+        Seniority seniority = table.seniority().orElse(null);
+        return rows != null && seniority != null && digests.differFromAll(rows, seniority);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the table returns the same snapshot until a row changes
+    private void learnRows() {
         synchronized (lock) {
             SortedSet<Row> rows = table.rows().orElse(null);
             Seniority seniority = table.seniority().orElse(null);
@@ -300,7 +368,7 @@ public final class ServicePolicies {
                 learnedRows = null; // The endpoint may need a policy that was left out.
             }
             learn();
-            endpointGuards.update(endpoint, policiesOf(endpoint));
+            updateGuard(endpoint);
             if (!servicesOf(endpoint).isEmpty()) {
                 learnedRows = null; // The local backends decide which policies this node announces.
             }
@@ -337,6 +405,7 @@ public final class ServicePolicies {
         synchronized (lock) {
             isClosed = true;
             gossiped.withdraw();
+            digests.withdraw();
             own.withdraw();
             policyStore.detached(network.name());
         }
@@ -348,6 +417,10 @@ public final class ServicePolicies {
         boolean hasRules;
         synchronized (lock) {
             details.addAll(gossiped.faults());
+            if (awaitsOthers && env.nanoClock().getAsLong() - openedAtNanos > USUAL_WAIT.toNanos()) {
+                details.add("other nodes know rules that have not arrived, so this node's backends accept no"
+                        + " connections: check gossip between the nodes");
+            }
             hasRules = !sharedPolicies().isEmpty();
         }
         if (hasRules) {
@@ -375,8 +448,26 @@ public final class ServicePolicies {
         snapshot = new ServiceRules(
                 sharedPolicies(),
                 (node, service) -> ofSwarm.contains(service) ? Optional.empty() : table.ownPolicyOf(node, service));
-        network.endpoints().forEach(endpoint -> endpointGuards.update(endpoint, policiesOf(endpoint)));
+        network.endpoints().forEach(endpoint -> updateGuard(endpoint));
+        if (!awaitsOthers && !isClosed) {
+            digests.announce();
+        }
         wasInterrupted = false;
+    }
+
+    @GuardedBy("lock")
+    private void updateGuard(Attachment endpoint) {
+        if (endpoint.awaitsServices() || awaitsOthers && followsSharedPolicies(endpoint)) {
+            endpointGuards.markPending(endpoint);
+        } else {
+            endpointGuards.update(endpoint, policiesOf(endpoint));
+        }
+    }
+
+    @GuardedBy("lock")
+    private boolean followsSharedPolicies(Attachment endpoint) {
+        List<String> services = servicesOf(endpoint);
+        return !managed.keySet().containsAll(services) && Collections.disjoint(own.services(), services);
     }
 
     @GuardedBy("lock")

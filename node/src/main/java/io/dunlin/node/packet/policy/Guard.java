@@ -20,6 +20,11 @@ final class Guard {
      * @param counts the counters, one for each service whose rules these are, of packets without a rule
      */
     record Rules(Map<String, AccessPolicy> policies, CompiledRules compiled, boolean isAudit, List<AtomicLong> counts) {
+        /** Returns whether these stand in for rules that are not known yet. They allow nothing, and refuse nothing. */
+        boolean arePending() {
+            return policies.isEmpty();
+        }
+
         void count() {
             for (int i = 0; i < counts.size(); i++) {
                 counts.get(i).incrementAndGet();

@@ -101,8 +101,24 @@ public final class Guards {
         Map<String, AccessPolicy> policies = effective(byService);
         if (policies.isEmpty()) {
             remove(vni, addresses);
-            return;
+        } else {
+            install(vni, addresses, policies, clientPorts);
         }
+    }
+
+    /**
+     * Makes a local endpoint accept only the replies to its own flows, until {@link #put} is called. The arguments are
+     * those of that method.
+     */
+    public void putPending(Vni vni, List<IpAddress> addresses, Supplier<Set<Integer>> clientPorts) {
+        install(vni, addresses, Map.of(), clientPorts);
+    }
+
+    private void install(
+            Vni vni,
+            List<IpAddress> addresses,
+            Map<String, AccessPolicy> policies,
+            Supplier<Set<Integer>> clientPorts) {
         Guard guard = find(vni, addresses);
         if (guard != null) {
             if (!guard.rules().policies().equals(policies)) {
@@ -185,7 +201,7 @@ public final class Guards {
 
     private Guard.Rules compile(Vni vni, Map<String, AccessPolicy> policies) {
         forgetUnusedCounts();
-        boolean isAudit = policies.values().stream().allMatch(AccessPolicy::isAudit);
+        boolean isAudit = !policies.isEmpty() && policies.values().stream().allMatch(AccessPolicy::isAudit);
         var rules = new ArrayList<AccessRule>();
         var counters = new ArrayList<AtomicLong>();
         policies.forEach((service, policy) -> {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *       error belongs to the flow that it quotes. A SYN never passes in this way.
  *   <li>Otherwise, {@link CompiledRules} must have a rule for its source, protocol and destination port.
  *   <li>A packet without a rule is counted. Unless the rules are in audit mode, it is dropped, and {@link Refusals}
- *       answers it.
+ *       answers it. While the rules are not known yet, there is no answer, so that the sender tries again.
  * </ol>
  *
  * <p>A packet from a guarded endpoint opens or continues a flow of its own, or else is a reply, which needs the same rule
@@ -61,6 +61,7 @@ public final class PolicyStage {
     private long ports;
     private long state;
     private int guardAge;
+    private boolean areRulesPending;
 
     public PolicyStage(Guards guards, Counters counters) {
         this.guards = guards;
@@ -109,6 +110,7 @@ public final class PolicyStage {
             return Verdict.UNCHECKED;
         }
         Guard.Rules rules = guard.rules();
+        areRulesPending = rules.arePending();
         // An audit counts only incoming packets, because the replies would not exist if the rules were enforced.
         if (rules.isAudit() || findRule(rules, table) != null) {
             recordAccepted(guard);
@@ -153,7 +155,9 @@ public final class PolicyStage {
      * @param to the route to the packet's receiver
      */
     public void refuse(PacketBatch batch, int index, Route from, Route to, long nowNanos) {
-        refusals.add(packet, batch, index, vni, from, to, nowNanos);
+        if (!areRulesPending) {
+            refusals.add(packet, batch, index, vni, from, to, nowNanos);
+        }
         batch.drop(index, DropReason.DENIED);
     }
 
@@ -175,6 +179,7 @@ public final class PolicyStage {
      */
     private Verdict check(Guard guard, @Nullable ForwardingTable table) {
         Guard.Rules rules = guard.rules();
+        areRulesPending = rules.arePending();
         Verdict verdict;
         if (packet.kind == Kind.LATER_FRAGMENT) {
             verdict = checkLaterFragment(guard, rules, table);
@@ -338,7 +343,7 @@ public final class PolicyStage {
             case ALLOWED -> peer + " allowed" + (rule == null ? "" : " by rule " + rule);
             case REPLY -> "reply from " + peer;
             case AUDITED -> "audit: " + missing;
-            case DENIED -> missing;
+            case DENIED -> rules.arePending() ? "the endpoint's rules are not known yet" : missing;
         };
     }
 

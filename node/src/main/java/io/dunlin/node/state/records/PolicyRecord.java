@@ -97,6 +97,11 @@ public record PolicyRecord(Revision revision, boolean isAudit, int part, int par
         return key(vni, service, part) + "/own";
     }
 
+    /** Returns the key of a node's digest of the shared policies. No version takes such a row for a policy. */
+    public static String digestKey(Vni vni) {
+        return RowKey.of(vni, "/digest");
+    }
+
     /** Returns the service whose first part has this key, or empty for any other key. */
     public static Optional<String> serviceOfFirstPart(String key) {
         String name = RowKey.name(key);
