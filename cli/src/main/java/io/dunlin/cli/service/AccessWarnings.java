@@ -38,10 +38,7 @@ public final class AccessWarnings {
     /** Works like {@link #of(ControlClient, ServicesReply.Service, AccessChange)}, given the services that exist. */
     public static List<String> of(ServicesReply.Service service, AccessChange change, List<ServicesReply.Service> all) {
         ServiceAccess access = service.access();
-        if (access == null) {
-            return List.of();
-        }
-        if (access.allowFrom().equals(List.of(AccessRule.NOBODY.toString()))) {
+        if (access == null || access.allowFrom().equals(List.of(AccessRule.NOBODY.toString()))) {
             return List.of();
         }
         var warnings = new ArrayList<String>();
