@@ -68,7 +68,7 @@ final class ClusterNode {
             Endpoint endpoint = network.attach(
                     EndpointSpec.named(name + ".web").service("web").inMemory());
             OverlayService service = network.service(ServiceSpec.named("web").port(80));
-            node.network(NetworkSpec.named("plain"))
+            node.network(NetworkSpec.named("storage").encrypted())
                     .attach(EndpointSpec.named(name + ".db").inMemory());
             System.out.println("> ready");
             BufferedReader questions = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

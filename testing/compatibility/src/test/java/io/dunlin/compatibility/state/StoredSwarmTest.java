@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Checks that current nodes resume a stored swarm: as its manager, as a worker, and as a new host that restores the
  * backup. The archive's {@code swarm.txt} lists the expected contents, which must survive the migration to the
- * newest format.
+ * newest format. That only encrypts the networks.
  */
 @Tag("slow")
 class StoredSwarmTest {
@@ -63,7 +63,9 @@ class StoredSwarmTest {
                 migrate();
                 assertThat(swarm())
                         .as("swarm of %s after its migration", stored)
-                        .isEqualTo(before);
+                        .isEqualTo(before.stream()
+                                .map(line -> line.replace(" encrypted false ", " encrypted true "))
+                                .toList());
             }
         }
         found.addAll(restored());
