@@ -57,6 +57,25 @@ label_namespace off
 admit ''
 require_unchanged
 
+say "consent to the token"
+kubectl create serviceaccount tokenless >/dev/null
+kubectl patch serviceaccount tokenless --patch '{"automountServiceAccountToken": false}' >/dev/null
+for decline in '.spec.automountServiceAccountToken = false' '.spec.serviceAccountName = "tokenless"'; do
+    label_namespace permissive
+    admit '' "$decline"
+    require_unchanged
+    require_pod '(.metadata.annotations["dunlin/skipped"] | contains("automountServiceAccountToken")), .spec.volumes' 'true null'
+    label_namespace strict
+    require_refusal 'cannot make this pod strict.*upgrade step "Consent to the token"\)$' admit '' "$decline"
+    admit '' "$decline"' | .metadata.annotations["dunlin/mount-token"] = "true"'
+    require_pod peer strict
+    admit permissive "$decline"
+    require_pod peer permissive
+done
+admit '' '.spec.serviceAccountName = "tokenless" | .spec.automountServiceAccountToken = true'
+require_pod peer strict
+label_namespace off
+
 say "containers and volumes"
 admit permissive '.spec.automountServiceAccountToken = false
     | .metadata.annotations["cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"] = "tmp"

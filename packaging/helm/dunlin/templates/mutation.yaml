@@ -32,6 +32,15 @@ spec:
     - name: optionsVariable
       expression: string(object.metadata.?annotations["dunlin/options-variable"].orValue("JDK_JAVA_OPTIONS"))
 
+    # The agent needs a token. If the service account declines it, the API server has mounted none by now. Whoever has labeled
+    # or annotated the pod itself has consented, but a namespace's label may be somebody else's.
+    - name: declinesToken
+      expression: >-
+        !object.spec.?automountServiceAccountToken.orValue(variables.containers.exists(c,
+          c.?volumeMounts.orValue([]).exists(m, m.mountPath == "/var/run/secrets/kubernetes.io/serviceaccount")))
+        && !object.metadata.?labels["dunlin/encryption"].hasValue()
+        && object.metadata.?annotations["dunlin/mount-token"].orValue("") != "true"
+
     # Why the pod cannot have the agent, or the empty string.
     - name: obstacle
       expression: >-
@@ -52,6 +61,9 @@ spec:
             (c.?command.orValue([]) + c.?args.orValue([]) + c.?env.orValue([]).map(e, e.?value.orValue("")))
               .exists(text, text.matches("-XX:([+]AutoCreateSharedArchive|AOTMode=on|ArchiveClassesAtExit=)")))
         ? "Java does not start with an agent and -XX:+AutoCreateSharedArchive, -XX:AOTMode=on or -XX:ArchiveClassesAtExit"
+        : variables.declinesToken
+        ? "the agent needs a service account token, and the pod or its service account has automountServiceAccountToken: false. Give"
+          + " the pod its own label dunlin/encryption, or the annotation dunlin/mount-token=true (upgrade step \"Consent to the token\")"
         : ""
 
     # The kubelet's HTTP requests, as PORT/PATH. "$$" keeps the kubelet from expanding a variable in a path.

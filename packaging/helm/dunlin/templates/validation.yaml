@@ -29,6 +29,11 @@ spec:
           object.metadata.?labels["dunlin/peer"].orValue("") == "strict" && size(variables.strictContainers) > 0
           || object.metadata.?labels["dunlin/member"].hasValue()
             && variables.containers.exists(c, c.?env.orValue([]).exists(e, e.name == "DUNLIN_PRIVATE" && e.?value.orValue("") == "true")))
+    - name: obstacle
+      expression: >-
+        string(object.metadata.?annotations["dunlin/skipped"].orValue(
+          object.metadata.?labels["dunlin/peer"].hasValue() || object.metadata.?labels["dunlin/member"].hasValue()
+          ? "it already has the label dunlin/peer or dunlin/member, but no strict agent" : "the agent could not be added"))
     - name: unreachable
       expression: >-
         variables.strictContainers
@@ -43,11 +48,8 @@ spec:
         + " is \"" + string(variables.mode) + "\": expected permissive, strict or off"
     - expression: variables.mode != "strict" || variables.isProtected
       messageExpression: >-
-        "Dunlin cannot make this pod strict, because "
-        + string(object.metadata.?annotations["dunlin/skipped"].orValue(
-          object.metadata.?labels["dunlin/peer"].hasValue() || object.metadata.?labels["dunlin/member"].hasValue()
-          ? "it already has the label dunlin/peer or dunlin/member, but no strict agent" : "the agent could not be added"))
-        + ": change that, or label the pod with dunlin/encryption=off"
+        "Dunlin cannot make this pod strict, because " + variables.obstacle
+        + (variables.obstacle.contains("(upgrade step") ? "" : ": change that, or label the pod with dunlin/encryption=off")
     - expression: variables.mode != "strict" || size(variables.unreachable) == 0
       messageExpression: >-
         "the container " + variables.unreachable[0] + " has an HTTPS or gRPC probe or hook, which a strict pod cannot answer: use httpGet"
