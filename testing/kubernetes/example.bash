@@ -59,5 +59,5 @@ start_outside() { # NAME AGENT_OPTIONS CLASS ARGUMENT...
     fi
     from_reference outside.yaml >/dev/null
     start_on 3 "$1" env HOSTNAME="$1" image/java/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx96m -Djava.io.tmpdir=/run \
-        "-javaagent:$AGENT=name=$1,private,join=192.168.39.1:30946,$2" -cp 'image/app/classes:image/app/lib/*' "com.example.shop.$3" "${@:4}"
+        "-javaagent:$AGENT=name=$1,join=192.168.39.1:30946,$2" -cp 'image/app/classes:image/app/lib/*' "com.example.shop.$3" "${@:4}"
 }

@@ -7,13 +7,15 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.sockets.SocketHost;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Delivers what the application has written to its sockets when the JVM exits, as a kernel would. */
-public record Delivery(OverlayNetwork network, Endpoint endpoint, boolean hasWaitOption) {
+public record Delivery(OverlayNetwork network, Endpoint endpoint) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+    private static final Duration NOTABLE_STALL = Duration.ofSeconds(30);
 
     /**
      * Ends the connections that the application has left open, and waits until their data has arrived.
@@ -21,10 +23,31 @@ public record Delivery(OverlayNetwork network, Endpoint endpoint, boolean hasWai
      * @param stallLimit how long to wait for live peers that accept no more data
      */
     public void run(Duration stallLimit) throws InterruptedException {
+        closeConnections();
+        if (!awaitDelivery(stallLimit)) {
+            giveUp(stallLimit);
+        }
+    }
+
+    /** Like {@link #run}, but waits for as long as the peers live. It is for a process whose platform limits its exit. */
+    public void runWithoutLimit() throws InterruptedException {
+        closeConnections();
+        if (!awaitDelivery(NOTABLE_STALL)) {
+            Console.notice("the exit is waiting to deliver " + undelivered()
+                    + " bytes to a peer that has read nothing for " + NOTABLE_STALL.toSeconds() + " s");
+            var _ = awaitDelivery(ChronoUnit.FOREVER.getDuration());
+        }
+    }
+
+    private void closeConnections() {
         SocketHost sockets = endpoint.socketHost();
         ClassLoader agent = Delivery.class.getClassLoader();
         sockets.haltThreadsExcept(thread -> agent.equals(thread.getContextClassLoader()));
         sockets.closeConnections();
+    }
+
+    /** Returns false if the delivery has made no progress for the given time. */
+    private boolean awaitDelivery(Duration stallLimit) throws InterruptedException {
         long least = Long.MAX_VALUE;
         long progressedAt = System.nanoTime();
         for (long left = undelivered(); left > 0; left = undelivered()) {
@@ -32,11 +55,11 @@ public record Delivery(OverlayNetwork network, Endpoint endpoint, boolean hasWai
                 least = left;
                 progressedAt = System.nanoTime();
             } else if (Duration.ofNanos(System.nanoTime() - progressedAt).compareTo(stallLimit) >= 0) {
-                giveUp(stallLimit);
-                return;
+                return false;
             }
             Thread.sleep(POLL_INTERVAL);
         }
+        return true;
     }
 
     /** Resets the stalled connections, so that the node does not wait for them again when it closes. */
@@ -52,7 +75,7 @@ public record Delivery(OverlayNetwork network, Endpoint endpoint, boolean hasWai
             String limit =
                     stallLimit.toMillisPart() == 0 ? stallLimit.toSeconds() + " s" : stallLimit.toMillis() + " ms";
             Console.warn("reset " + reset + " connection(s) with undelivered data, because the peer read nothing for "
-                    + limit + (hasWaitOption ? " (the option wait sets the limit)" : ""));
+                    + limit + " (the option wait sets the limit)");
         }
     }
 

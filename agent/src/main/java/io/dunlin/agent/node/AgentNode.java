@@ -316,7 +316,7 @@ public final class AgentNode {
         Member.Attached parts = attached;
         try {
             if (parts != null) {
-                new Delivery(parts.network(), parts.endpoint(), true).run(options.timeout());
+                new Delivery(parts.network(), parts.endpoint()).run(options.timeout());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -32,11 +32,18 @@ final class PodFirewall {
     private final PodRules rules;
     private final ClearText clearText;
     private final ProbeRelay relay;
-    private final HostConnections hostConnections = new HostConnections();
+    private final HostConnections hostConnections;
     private final AtomicLong refused = new AtomicLong();
     private volatile @Nullable InetSocketAddress latestRefused;
 
-    PodFirewall(PodOptions options, Supplier<ClusterView> view, PodRules rules, ClearText clearText, Executor threads) {
+    PodFirewall(
+            PodOptions options,
+            Supplier<ClusterView> view,
+            PodRules rules,
+            ClearText clearText,
+            HostConnections hostConnections,
+            Executor threads) {
+        this.hostConnections = hostConnections;
         this.options = options;
         this.view = view;
         this.rules = rules;

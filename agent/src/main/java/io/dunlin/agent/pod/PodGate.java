@@ -98,12 +98,20 @@ final class PodGate implements HostFirewall, SharedAddress {
 
     @Override
     public void dismiss(RefusedClient client) throws IOException {
-        PodFirewall current = awaitFirewall();
-        if (current == null) {
+        PodMember member = membership.await().orElse(null);
+        if (member == null || member.takeProof(client.local().getPort(), client.remote())) {
             client.connection().close();
         } else {
-            current.dismiss(client);
+            member.firewall().dismiss(client);
         }
+    }
+
+    @Override
+    public boolean isInternal(int port, InetSocketAddress client) {
+        return membership
+                .member()
+                .filter(member -> member.isInboundProof(port, client))
+                .isPresent();
     }
 
     @Override

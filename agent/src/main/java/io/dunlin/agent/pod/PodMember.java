@@ -21,7 +21,6 @@ import io.dunlin.overlay.pairs.PairNode;
 import io.dunlin.overlay.pairs.Pairings;
 import io.dunlin.overlay.pairs.Workload;
 import io.dunlin.overlay.secrets.FollowedKeys;
-import io.dunlin.overlay.settings.Progress;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.threads.Loop;
@@ -49,7 +48,8 @@ import java.util.stream.Collectors;
  * <ol>
  *   <li>It takes the pairing port, which only one JVM of a pod can have.
  *   <li>It starts a node at the pod's address.
- *   <li>It serves {@link Pairings}, and lets only the peers that have dialed it connect.
+ *   <li>It serves {@link Pairings}, and lets only the peers that have dialed it connect, to the ports that the
+ *       kernel admits them to.
  * </ol>
  *
  * <p>A further JVM of a strict pod is a member without pairings, so that it too refuses outsiders. Thread-safe.
@@ -121,9 +121,12 @@ public final class PodMember implements Closeable {
         Optional<ServerSocketChannel> listener = listen();
         int port = listener.isPresent() ? PORT : PairNode.freePort(address);
         this.node = PairNode.start("pod", new InetSocketAddress(address, port));
+        var hostConnections = new HostConnections();
+        var kernel = new QueuedConnections(hostConnections);
         try {
             this.pairings = listener.isPresent()
-                    ? Optional.of(Pairings.start(listener.get(), node, candidate.workload(), keys, this::isUnlisted))
+                    ? Optional.of(
+                            Pairings.start(listener.get(), node, kernel, candidate.workload(), keys, this::isUnlisted))
                     : Optional.empty();
             if (pairings.isPresent()) {
                 resources.add(pairings.get());
@@ -153,7 +156,7 @@ public final class PodMember implements Closeable {
                 new UnencryptedPeers(watch::view, System::nanoTime, Console::warn));
         this.audit = new SocketAudit(clearText, candidate.environment().roster(), node::listeningPorts, this::isAgents);
         this.calls = new OutgoingCalls(this::begin, clearText::onCall, System::nanoTime);
-        this.firewall = new PodFirewall(options, watch::view, rules, clearText, tasks);
+        this.firewall = new PodFirewall(options, watch::view, rules, clearText, hostConnections, tasks);
         pairings.ifPresent(sessions -> sessions.notifyOfAnswers(calls::onChange));
         pairings.ifPresent(sessions -> sessions.notifyOfMisses(clearText::onMiss));
         node.node().health().include(() -> PodProblems.ofView(watch.problems(), watch.staleness()));
@@ -274,18 +277,29 @@ public final class PodMember implements Closeable {
     }
 
     private boolean admits(IpAddress client, int port) {
-        return pairings.flatMap(sessions -> sessions.callerAt(client))
+        return pairings.flatMap(sessions -> sessions.admittedAt(client, port))
                 .filter(caller -> rules.admitsMember(caller, client, port))
                 .isPresent();
     }
 
-    /** Returns whether a socket carries sessions, a bulk link, or the watch, all of which are encrypted. */
+    boolean isInboundProof(int port, InetSocketAddress client) {
+        return pairings.isPresent() && pairings.get().isInboundProof(port, client);
+    }
+
+    boolean takeProof(int port, InetSocketAddress client) {
+        return pairings.isPresent() && pairings.get().takeProof(port, client);
+    }
+
+    /** Returns whether a socket carries sessions, a bulk link, or the watch, all of which are encrypted, or is a proof. */
     private boolean isAgents(SocketTable.Row row) {
         return row.local().getPort() == PORT
                 || row.local().getPort() == LINK_PORT
                 || ((row.remote().getPort() == PORT || row.remote().getPort() == LINK_PORT)
                         && watch.view().member(row.remote().getAddress()).isPresent())
-                || candidate.isApiServer(row.remote());
+                || candidate.isApiServer(row.remote())
+                || isInboundProof(row.local().getPort(), row.remote())
+                || (pairings.isPresent()
+                        && pairings.get().isOutboundProof(row.local().getPort(), row.remote()));
     }
 
     private void tryKernel(InetSocketAddress target, Consumer<ProxyTrials.Outcome> onOutcome) {
@@ -397,9 +411,9 @@ public final class PodMember implements Closeable {
         }
     }
 
-    /** Closes the program's connections, and waits as long as their peers keep accepting the remaining data. */
+    /** Closes the program's connections, and waits until their data has arrived, or their peers are gone. */
     public void deliver() throws InterruptedException {
-        new Delivery(node.network(), node.endpoint(), false).run(Progress.DEFAULT_LIMIT);
+        new Delivery(node.network(), node.endpoint()).runWithoutLimit();
     }
 
     @Override

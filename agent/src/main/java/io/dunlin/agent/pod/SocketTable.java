@@ -15,14 +15,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringTokenizer;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /** Reads the kernel's TCP sockets of all programs in this network namespace (proc_net(5)). */
 final class SocketTable {
     /** The limit of the connections that one reading returns. The kernel lists the listeners first. */
     static final int MAX_SOCKETS = 20_000;
 
+    private static final int ESTABLISHED = 1;
     private static final int SYN_SENT = 2;
     private static final int SYN_RECEIVED = 3;
     private static final int LISTEN = 10;
@@ -42,30 +47,51 @@ final class SocketTable {
     /** Returns the sockets that are not confined to loopback, given a directory such as {@code /proc/self/net}. */
     static List<Row> read(Path directory) throws IOException {
         var rows = new ArrayList<Row>();
-        for (String name : List.of("tcp", "tcp6")) {
-            Path file = directory.resolve(name);
-            if (name.equals("tcp") || Files.exists(file)) {
-                read(file, rows);
-            }
+        for (Path file : filesIn(directory)) {
+            int limit = rows.size() + MAX_SOCKETS / 2;
+            scan(
+                    file,
+                    state -> state != SYN_SENT && state != SYN_RECEIVED,
+                    row -> rows.add(row) && rows.size() < limit);
         }
         return rows;
     }
 
-    private static void read(Path file, List<Row> rows) throws IOException {
-        int limit = rows.size() + MAX_SOCKETS / 2;
+    /** Visits every connection that neither end has begun to close, including those whose handshake lacks only its last ACK. */
+    static void forEachOpen(Path directory, Consumer<Row> visitor) throws IOException {
+        for (Path file : filesIn(directory)) {
+            scan(file, state -> state == ESTABLISHED || state == SYN_RECEIVED, row -> {
+                visitor.accept(row);
+                return true;
+            });
+        }
+    }
+
+    private static List<Path> filesIn(Path directory) {
+        Path ipv4 = directory.resolve("tcp");
+        Path ipv6 = directory.resolve("tcp6");
+        return Files.exists(ipv6) ? List.of(ipv4, ipv6) : List.of(ipv4);
+    }
+
+    /** Visits the sockets in the wanted states, until the visitor returns false. */
+    private static void scan(Path file, IntPredicate isWanted, Predicate<Row> visitor) throws IOException {
         try (BufferedReader lines = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
             var _ = lines.readLine(); // The heading.
-            for (String line = lines.readLine(); line != null && rows.size() < limit; line = lines.readLine()) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                Optional<Row> row;
                 try {
-                    parse(line, rows);
+                    row = parse(line, isWanted);
                 } catch (IOException | RuntimeException e) {
                     throw new IOException(file + " has an unknown format", e);
+                }
+                if (row.isPresent() && !visitor.test(row.get())) {
+                    return;
                 }
             }
         }
     }
 
-    private static void parse(String line, List<Row> rows) throws IOException {
+    private static Optional<Row> parse(String line, IntPredicate isWanted) throws IOException {
         var fields = new StringTokenizer(line);
         fields.nextToken();
         InetSocketAddress local = address(fields.nextToken());
@@ -74,9 +100,9 @@ final class SocketTable {
         for (int i = 0; i < FIELDS_BEFORE_INODE; i++) {
             fields.nextToken();
         }
-        if (state != SYN_SENT && state != SYN_RECEIVED && !local.getAddress().isLoopbackAddress()) {
-            rows.add(new Row(local, remote, state == LISTEN, Long.parseLong(fields.nextToken())));
-        }
+        return isWanted.test(state) && !local.getAddress().isLoopbackAddress()
+                ? Optional.of(new Row(local, remote, state == LISTEN, Long.parseLong(fields.nextToken())))
+                : Optional.empty();
     }
 
     /** The kernel prints each 32-bit word of an address in the machine's byte order. */

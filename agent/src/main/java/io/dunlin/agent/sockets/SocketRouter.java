@@ -134,12 +134,11 @@ final class SocketRouter {
         }
         var local = new InetSocketAddress(
                 (InetAddress) connection.impl().getOption(SocketOptions.SO_BINDADDR), connection.localPort());
-        InetAddress client = Objects.requireNonNull(connection.address());
-        boolean isAdmitted =
-                routing.admitConnection(local, new InetSocketAddress(client, connection.port()), connection, each -> {
-                    each.shutdownInput();
-                    each.shutdownOutput();
-                });
+        var client = new InetSocketAddress(Objects.requireNonNull(connection.address()), connection.port());
+        boolean isAdmitted = routing.admitConnection(local, client, connection, each -> {
+            each.shutdownInput();
+            each.shutdownOutput();
+        });
         if (!isAdmitted) {
             routing.firewall()
                     .dismiss(new RefusedClient(local, client, connection.input(), connection.output(), connection));

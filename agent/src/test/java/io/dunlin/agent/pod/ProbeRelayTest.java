@@ -53,7 +53,7 @@ class ProbeRelayTest {
         var response = new Response();
         relay.serve(new RefusedClient(
                 (InetSocketAddress) application.getLocalSocketAddress(),
-                InetAddress.getLoopbackAddress(),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 40_000),
                 new ByteArrayInputStream(request.getBytes(UTF_8)),
                 response,
                 response));

@@ -40,6 +40,10 @@ public sealed interface Answer {
         SILENT,
         /** The peer is authenticated, but does not listen on the port. */
         OTHER_PORT,
+        /** The peer listens on the port, but the kernel's connections to it time out. The program's would too. */
+        PORT_BLOCKED,
+        /** The peer listens on the port, but the kernel's connections to it are rejected. The program's would be too. */
+        PORT_REFUSED,
         /** Anything else, such as a translated address or a limit. */
         FAILED
     }

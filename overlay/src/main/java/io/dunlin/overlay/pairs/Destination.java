@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *       still admit this workload. A peer that is merely silent keeps its session, as its connections would keep waiting.
  *   <li>A refusal, and a port that the peer does not offer, are quick answers that change while a program starts. Each
  *       connection therefore asks again.
+ *   <li>A port that the peer offers also needs a recent {@link PortProof}.
  *   <li>Other failures take time to find, so the address is dialed in the background for as long as it is in use, and
  *       connections take the latest result. A result that has not been renewed expires.
  *   <li>Silence is no answer unless it lasts, because the peer may be paused or short of CPU time.
@@ -78,15 +80,25 @@ final class Destination {
     private final Map<Integer, Long> missingSince = new HashMap<>();
     private final Set<Integer> servedPorts = new HashSet<>();
 
+    /** The proofs for the process that has the session, by port. They outlast its renewals. */
+    private final Map<Integer, PortProof> proofs = new HashMap<>();
+
     /** Starts an attempt, which must end with {@link #onSuccess}, {@link #onFailure} or {@link #endAttempt}. */
     interface Dialer {
         /** Returns false if the attempt has to wait for others, which never happens to an urgent one. */
         boolean dial(boolean isUrgent);
     }
 
-    private final Dialer dialer;
+    /** Starts an attempt to prove this workload's access to a port. */
+    interface Prover {
+        void start(Session session, int port, PortProof proof);
+    }
 
-    Destination(String expected, long now, Dialer dialer) {
+    private final Dialer dialer;
+    private final Prover prover;
+
+    Destination(String expected, long now, Dialer dialer, Prover prover) {
+        this.prover = prover;
         this.expected = expected;
         this.wantedAt = now;
         this.dialer = dialer;
@@ -138,9 +150,15 @@ final class Destination {
             question = null;
             offerAskedAt = askedAt;
         }
-        Answer known = peek(port, now);
-        if (known instanceof Answer.Served
-                || (offerAskedAt != null && since - offerAskedAt <= QUICK_LIFETIME.toNanos())) {
+        Answer known = offerOf(current, port);
+        if (known instanceof Answer.Served) {
+            return current.peer().provesPorts()
+                    ? proofs.computeIfAbsent(port, _ -> new PortProof(proof -> prove(port, proof)))
+                            .ask(since, now)
+                            .orElse(known)
+                    : known;
+        }
+        if (offerAskedAt != null && since - offerAskedAt <= QUICK_LIFETIME.toNanos()) {
             return known;
         }
         if (question == null) {
@@ -161,14 +179,9 @@ final class Destination {
     synchronized Answer peek(int port, long now) {
         Session current = session;
         if (current != null && isUsable(now)) {
-            Message.Offer offer = current.offer();
-            if (offer.ports().contains(port)) {
-                servedPorts.add(port);
-                missingSince.remove(port);
-                return new Answer.Served(current.peer().workload().id(), offer.isDraining());
-            }
-            boolean isTransient = offer.isDraining() || servedPorts.contains(port);
-            return new Answer.Unserved(Obstacle.OTHER_PORT, "its JVM does not listen on port " + port, isTransient);
+            Answer offered = offerOf(current, port);
+            PortProof proof = proofs.get(port);
+            return proof == null ? offered : proof.diversion().orElse(offered);
         }
         noticeLoss(now);
         if (failure == null) {
@@ -178,6 +191,21 @@ final class Destination {
         boolean isNewlyBlocked = failure.obstacle() == Obstacle.TCP_BLOCKED && now - failingSince < RECENTLY.toNanos();
         boolean isTransient = isNewlyBlocked || (lostAt != null && now - lostAt < RECENTLY.toNanos());
         return new Answer.Unserved(failure.obstacle(), failure.detail(), isTransient);
+    }
+
+    private Answer offerOf(Session current, int port) {
+        Message.Offer offer = current.offer();
+        if (offer.ports().contains(port)) {
+            servedPorts.add(port);
+            missingSince.remove(port);
+            return new Answer.Served(current.peer().workload().id(), offer.isDraining());
+        }
+        boolean isTransient = offer.isDraining() || servedPorts.contains(port);
+        return new Answer.Unserved(Obstacle.OTHER_PORT, "its JVM does not listen on port " + port, isTransient);
+    }
+
+    private void prove(int port, PortProof proof) {
+        prover.start(Objects.requireNonNull(session), port, proof);
     }
 
     private void update(String workload, long now) {
@@ -221,6 +249,9 @@ final class Destination {
     /** Takes a new session, and returns the one that it replaces. */
     synchronized Optional<Session> onSuccess(Session opened, long now) {
         Optional<Session> replaced = Optional.ofNullable(session);
+        if (session == null || session.peer().boot() != opened.peer().boot()) {
+            proofs.clear();
+        }
         session = opened;
         isBarred = false;
         failure = null;
@@ -240,7 +271,7 @@ final class Destination {
         isBarred |= switch (obstacle) {
             case SILENT, FAILED -> false;
             case UDP_BLOCKED -> hasLasted(now);
-            case NO_AGENT, TCP_BLOCKED, WRONG_KEY, OTHER_PORT -> true;
+            case NO_AGENT, TCP_BLOCKED, WRONG_KEY, OTHER_PORT, PORT_BLOCKED, PORT_REFUSED -> true;
         };
         endAttempt(now);
     }
@@ -254,6 +285,7 @@ final class Destination {
     /** Renews the session or the failure if that is due. Returns false if this destination is no longer needed. */
     synchronized boolean tick(long now, BooleanSupplier isCalling) {
         noticeLoss(now);
+        proofs.values().removeIf(proof -> proof.isExpired(now));
         boolean isFailing = failure != null && failure.obstacle() != Obstacle.NO_AGENT && !isUsable(now);
         if (isDialing || now - attemptedAt < (isFailing ? RETRY : RENEWAL).toNanos()) {
             return true;

@@ -49,6 +49,7 @@ final class Destinations {
     private final SessionHandshake handshake;
     private final SessionTable table;
     private final SessionLoop loop;
+    private final PortProver prover;
     private final DataPath dataPath;
     private final LongSupplier nanoClock;
     private final Map<IpAddress, Destination> destinations = new ConcurrentHashMap<>();
@@ -76,12 +77,14 @@ final class Destinations {
             SessionHandshake handshake,
             SessionTable table,
             SessionLoop loop,
+            PortProver prover,
             DataPath dataPath,
             LongSupplier nanoClock) {
         this.own = own;
         this.handshake = handshake;
         this.table = table;
         this.loop = loop;
+        this.prover = prover;
         this.dataPath = dataPath;
         this.nanoClock = nanoClock;
     }
@@ -96,7 +99,9 @@ final class Destinations {
             return Optional.ofNullable(known);
         }
         return Optional.of(destinations.computeIfAbsent(
-                address, _ -> new Destination(workload, nanoClock.getAsLong(), isUrgent -> start(address, isUrgent))));
+                address,
+                _ -> new Destination(
+                        workload, nanoClock.getAsLong(), isUrgent -> start(address, isUrgent), prover::start)));
     }
 
     Optional<Destination> find(IpAddress address) {

@@ -32,9 +32,11 @@ sealed interface Message {
      * @param address the sender's own address, which must be the one that the recipient sees
      * @param spi the SPI at which the sender receives this session's packets
      * @param share the sender's share of the key exchange
+     * @param provesPorts whether the sender gives and demands a {@link Claim} for each port
      */
     @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
-    record Hello(Workload workload, long boot, IpAddress address, int mtu, int spi, byte[] share) implements Message {}
+    record Hello(Workload workload, long boot, IpAddress address, int mtu, int spi, byte[] share, boolean provesPorts)
+            implements Message {}
 
     /** Takes the place of a {@link Hello} if the sender does not accept the session. */
     record Rejection(String cause) implements Message {}
@@ -51,6 +53,29 @@ sealed interface Message {
         static final Offer NONE = new Offer(Set.of(), false, false);
     }
 
+    /**
+     * Names a connection through the kernel by which the sender proves its access to a port, and requests a {@link Verdict}.
+     *
+     * @param isConnected false to announce the connection, and true to ask whether it has arrived
+     */
+    record Claim(int port, int sourcePort, boolean isConnected) implements Message {}
+
+    /** The reply to a {@link Claim}. */
+    record Verdict(int sourcePort, Finding finding) implements Message {
+        /** What has become of the connection. */
+        enum Finding {
+            PENDING(0),
+            SEEN(1),
+            ABSENT(2);
+
+            private final byte code;
+
+            Finding(int code) {
+                this.code = (byte) code;
+            }
+        }
+    }
+
     /** Encodes a message, which must not exceed {@link #MAX_LENGTH}. */
     static byte[] encode(Message message) throws ProtocolException {
         var out = ByteBuffer.allocate(MAX_LENGTH);
@@ -61,7 +86,15 @@ sealed interface Message {
                     out.putLong(hello.address().high()).putLong(hello.address().low());
                     put(out.putInt(hello.mtu()).putInt(hello.spi()), hello.share());
                     put(out, hello.workload());
+                    out.put((byte) (hello.provesPorts() ? 1 : 0));
                 }
+                case Claim(int port, int sourcePort, boolean isConnected) ->
+                    out.put((byte) 5)
+                            .putChar((char) port)
+                            .putChar((char) sourcePort)
+                            .put((byte) (isConnected ? 1 : 0));
+                case Verdict(int sourcePort, var finding) ->
+                    out.put((byte) 6).putChar((char) sourcePort).put(finding.code);
                 case Ask(int port) -> out.put((byte) 2).putChar((char) port);
                 case Rejection(var cause) -> put(out.put((byte) 4), cause.getBytes(UTF_8));
                 case Offer offer -> {
@@ -98,6 +131,8 @@ sealed interface Message {
                 case 2 -> Optional.of(new Ask(in.remaining() < Character.BYTES ? 0 : in.getChar()));
                 case 3 -> Optional.of(offer(in));
                 case 4 -> Optional.of(new Rejection(text(in)));
+                case 5 -> Optional.of(new Claim(in.getChar(), in.getChar(), (in.get() & 1) != 0));
+                case 6 -> Optional.of(new Verdict(in.getChar(), finding(in.get())));
                 default -> Optional.empty();
             };
         } catch (BufferUnderflowException _) {
@@ -111,7 +146,16 @@ sealed interface Message {
         int mtu = in.getInt();
         int spi = in.getInt();
         byte[] share = bytes(in);
-        return new Hello(new Workload(text(in), text(in), text(in), labels(in)), boot, address, mtu, spi, share);
+        var workload = new Workload(text(in), text(in), text(in), labels(in));
+        return new Hello(workload, boot, address, mtu, spi, share, in.hasRemaining() && (in.get() & 1) != 0);
+    }
+
+    private static Verdict.Finding finding(byte code) {
+        return switch (code) {
+            case 1 -> Verdict.Finding.SEEN;
+            case 2 -> Verdict.Finding.ABSENT;
+            default -> Verdict.Finding.PENDING;
+        };
     }
 
     private static Map<String, String> labels(ByteBuffer in) {

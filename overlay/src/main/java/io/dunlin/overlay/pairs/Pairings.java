@@ -28,6 +28,7 @@ import java.util.function.Predicate;
  *       gets one, and nothing is relayed.
  *   <li>The {@link SessionHandshake} authenticates both ends and agrees on keys, which the {@link SessionTable} installs.
  *   <li>A probe shows that packets pass, and the peer offers the ports on which it listens.
+ *   <li>For each port, the {@link PortProver} shows that the network admits the caller there too.
  *   <li>The {@link SessionLoop} reports changes of that offer, and the end of the peer.
  * </ol>
  */
@@ -39,12 +40,16 @@ public final class Pairings implements Closeable {
     private final Predicate<InetAddress> isUnlisted;
     private final SessionHandshake handshake;
     private final SessionTable table;
+    private final DataPath dataPath;
+    private final PortGrants grants;
     private final SessionLoop loop;
+    private final PortProver prover;
     private final Destinations destinations;
 
     Pairings(
             ServerSocketChannel listener,
             DataPath dataPath,
+            KernelSockets kernel,
             Workload workload,
             Keys keys,
             Predicate<InetAddress> isUnlisted,
@@ -57,8 +62,11 @@ public final class Pairings implements Closeable {
         this.handshake =
                 new SessionHandshake(workload, IpAddress.of(own.getAddress()), dataPath.mtu(), keys, nanoClock);
         this.table = new SessionTable(dataPath, own.getPort(), nanoClock);
-        this.loop = new SessionLoop(listener, handshake, table, dataPath, nanoClock, supervisor);
-        this.destinations = new Destinations(own, handshake, table, loop, dataPath, nanoClock);
+        this.dataPath = dataPath;
+        this.grants = new PortGrants(kernel, nanoClock);
+        this.loop = new SessionLoop(listener, handshake, table, grants, dataPath, nanoClock, supervisor);
+        this.prover = new PortProver(own.getAddress(), kernel, loop, nanoClock);
+        this.destinations = new Destinations(own, handshake, table, loop, prover, dataPath, nanoClock);
     }
 
     /**
@@ -85,6 +93,7 @@ public final class Pairings implements Closeable {
     public static Pairings start(
             ServerSocketChannel listener,
             PairNode node,
+            KernelSockets kernel,
             Workload workload,
             Keys keys,
             Predicate<InetAddress> isUnlisted)
@@ -92,6 +101,7 @@ public final class Pairings implements Closeable {
         var pairings = new Pairings(
                 listener,
                 node,
+                kernel,
                 workload,
                 keys,
                 isUnlisted,
@@ -113,6 +123,8 @@ public final class Pairings implements Closeable {
 
     void tick() {
         table.tick(address -> isUnlisted.test(address.toInetAddress()));
+        grants.tick(dataPath.listeningPorts());
+        prover.tick(nanoClock.getAsLong());
         destinations.tick();
     }
 
@@ -156,9 +168,31 @@ public final class Pairings implements Closeable {
                 .ifPresent(found -> found.want(workload, nanoClock.getAsLong()));
     }
 
-    /** Returns the workload that has dialed this one from an address, and may therefore connect. Does not block. */
+    /** Returns the workload that has dialed this one from an address. Does not block. */
     public Optional<Workload> callerAt(IpAddress address) {
-        return table.callerAt(address);
+        return table.callerAt(address).map(Message.Hello::workload);
+    }
+
+    /** Returns the {@linkplain #callerAt caller} at an address, if it has proven its access to a port. Does not block. */
+    public Optional<Workload> admittedAt(IpAddress address, int port) {
+        return table.callerAt(address)
+                .filter(caller -> grants.admits(caller, port))
+                .map(Message.Hello::workload);
+    }
+
+    /** Returns whether a connection of the kernel only proves a caller's access, so that the program must not get it. */
+    public boolean isInboundProof(int port, InetSocketAddress client) {
+        return grants.expects(new KernelSockets.Inbound(client, port));
+    }
+
+    /** Notes that the kernel has delivered a connection, and returns whether it is a proof. If so, the caller closes it. */
+    public boolean takeProof(int port, InetSocketAddress client) {
+        return grants.take(new KernelSockets.Inbound(client, port));
+    }
+
+    /** Returns whether a connection of the kernel is one of this workload's recent proofs. */
+    public boolean isOutboundProof(int sourcePort, InetSocketAddress server) {
+        return prover.isProof(sourcePort, server);
     }
 
     /** Returns the peers that have a session, by address. */

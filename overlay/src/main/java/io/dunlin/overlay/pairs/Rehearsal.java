@@ -11,6 +11,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Runs a node and a handshake once, on a free port and with a random key, and discards them. That loads and links their code,
@@ -30,7 +31,7 @@ public final class Rehearsal {
         try (KeyRing keys = KeyRing.of(secret);
                 ServerSocketChannel listener = Pairings.listen(new InetSocketAddress(own, 0));
                 PairNode node = PairNode.start("rehearsal", new InetSocketAddress(own, PairNode.freePort(own)));
-                Pairings pairings = Pairings.start(listener, node, workload, keys, _ -> false)) {
+                Pairings pairings = Pairings.start(listener, node, _ -> Set.of(), workload, keys, _ -> false)) {
             var answered = new Flag();
             pairings.notifyOfAnswers(answered::set);
             // The handshake fails at its very end, because a node cannot be its own peer.

@@ -8,6 +8,9 @@ import io.dunlin.ipsec.SecurityAssociations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,14 @@ final class Session {
 
     /** The unanswered {@link Message.Ask}, if any. Guarded by this. */
     private @Nullable Pending asked;
+
+    /** The unanswered {@link Message.Claim} of each source port. */
+    private final Map<Integer, OpenClaim> claims = new ConcurrentHashMap<>();
+
+    private static final class OpenClaim {
+        final Pending reply = new Pending(SessionLoop.HANDSHAKE_TIMEOUT);
+        volatile Message.Verdict.@Nullable Finding finding;
+    }
 
     Session(
             MessageChannel messages,
@@ -120,6 +131,26 @@ final class Session {
         }
     }
 
+    /** Sends a claim, and waits for the reply. Returns empty if the peer is silent, or the session ends. */
+    Optional<Message.Verdict.Finding> claim(Message.Claim claim) {
+        var open = new OpenClaim();
+        claims.put(claim.sourcePort(), open);
+        try {
+            send(claim);
+            return isOpen() && open.reply.await() ? Optional.ofNullable(open.finding) : Optional.empty();
+        } finally {
+            claims.remove(claim.sourcePort());
+        }
+    }
+
+    void onVerdict(Message.Verdict verdict) {
+        OpenClaim open = claims.get(verdict.sourcePort());
+        if (open != null) {
+            open.finding = verdict.finding();
+            open.reply.complete();
+        }
+    }
+
     /** Sends a message. After a failure, the {@link SessionLoop} sees the end of the stream, and closes the session. */
     void send(Message message) {
         try {
@@ -149,5 +180,6 @@ final class Session {
     void close() {
         SocketStream.close(messages.channel());
         endWait();
+        claims.values().forEach(open -> open.reply.complete());
     }
 }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -47,6 +48,7 @@ final class SessionLoop implements Closeable {
     private final ServerSocketChannel listener;
     private final SessionHandshake handshake;
     private final SessionTable table;
+    private final PortGrants grants;
     private final DataPath dataPath;
     private final LongSupplier nanoClock;
     private final Supervisor supervisor;
@@ -62,12 +64,14 @@ final class SessionLoop implements Closeable {
     private Message.Offer offered = Message.Offer.NONE;
     private boolean isDraining;
     private boolean hasClient;
+    private boolean hasReportedOldCaller;
     private long tickedAt = System.nanoTime();
 
     SessionLoop(
             ServerSocketChannel listener,
             SessionHandshake handshake,
             SessionTable table,
+            PortGrants grants,
             DataPath dataPath,
             LongSupplier nanoClock,
             Supervisor supervisor)
@@ -75,6 +79,7 @@ final class SessionLoop implements Closeable {
         this.listener = listener;
         this.handshake = handshake;
         this.table = table;
+        this.grants = grants;
         this.dataPath = dataPath;
         this.nanoClock = nanoClock;
         this.supervisor = supervisor;
@@ -189,6 +194,8 @@ final class SessionLoop implements Closeable {
             switch (session.messages().receive().orElse(null)) {
                 case Message.Ask(int port) -> answer(session, port);
                 case Message.Offer offer -> session.onOffer(offer);
+                case Message.Claim claim -> answer(session, claim);
+                case Message.Verdict verdict -> session.onVerdict(verdict);
                 case Message.Hello _, Message.Rejection _ ->
                     throw new ProtocolException("the peer repeated its handshake");
                 case null -> {}
@@ -204,8 +211,28 @@ final class SessionLoop implements Closeable {
         Message.Offer offer = offer(true);
         if (port != 0 && !offer.ports().contains(port)) {
             missListener.accept(session.peer().address().toInetAddress(), port);
+        } else if (port != 0 && !session.peer().provesPorts() && !hasReportedOldCaller) {
+            hasReportedOldCaller = true;
+            LOG.warn(
+                    "the agent of {} ({}) is too old to prove its access to port {}, so it counts as a caller without the"
+                            + " label: restart it with this version (upgrade step \"Upgrade through permissive\")",
+                    session.peer().workload().name(),
+                    session.peer().address(),
+                    port);
         }
-        session.send(offer);
+        send(session, offer);
+    }
+
+    private void answer(Session session, Message.Claim claim) {
+        session.send(new Message.Verdict(claim.sourcePort(), grants.onClaim(session.peer(), claim)));
+    }
+
+    /** A caller that cannot prove its access is offered no port, so that it takes the kernel's path. */
+    private static void send(Session session, Message.Offer offer) {
+        session.send(
+                session.peer().provesPorts()
+                        ? offer
+                        : new Message.Offer(Set.of(), offer.isDraining(), offer.isReply()));
     }
 
     void notifyOfMisses(ObjIntConsumer<InetAddress> listener) {
@@ -234,7 +261,7 @@ final class SessionLoop implements Closeable {
         Message.Offer current = offer(false);
         if (!current.equals(offered)) {
             offered = current;
-            callers().forEach(session -> session.send(current));
+            callers().forEach(session -> send(session, current));
         }
     }
 

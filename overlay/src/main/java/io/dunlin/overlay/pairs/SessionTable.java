@@ -78,12 +78,12 @@ final class SessionTable {
         return hasRoom;
     }
 
-    /** Returns the workload that may open connections from an address. Does not block. */
-    Optional<Workload> callerAt(IpAddress address) {
+    /** Returns the hello of the peer that may open connections from an address. Does not block. */
+    Optional<Message.Hello> callerAt(IpAddress address) {
         long now = nanoClock.getAsLong();
         return of(address).stream()
                 .filter(session -> !session.isDialed() && !session.isOlderThan(ADMISSION, now))
-                .map(session -> session.peer().workload())
+                .map(Session::peer)
                 .findFirst();
     }
 

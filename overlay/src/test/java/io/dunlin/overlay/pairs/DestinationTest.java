@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class DestinationTest {
     private final List<Boolean> attempts = new ArrayList<>();
-    private final Destination destination = new Destination("pod", 0, attempts::add);
+    private final Destination destination = new Destination("pod", 0, attempts::add, (_, _, _) -> {});
 
     private long now;
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 class MessageFuzzTest {
     @FuzzTest
-    void anOfferSurvivesARoundTripAndOtherBytesThrowNothingElse(byte[] bytes) throws ProtocolException {
+    void offersAndProofsSurviveARoundTripAndOtherBytesThrowNothingElse(byte[] bytes) throws ProtocolException {
         Optional<Message> message;
         try {
             message = Message.decode(bytes);
@@ -18,6 +18,9 @@ class MessageFuzzTest {
         }
         if (message.orElse(null) instanceof Message.Offer offer && offer.ports().size() <= Message.MAX_PORTS) {
             assertThat(Message.decode(Message.encode(offer))).contains(offer);
+        }
+        if (message.orElse(null) instanceof Message.Claim || message.orElse(null) instanceof Message.Verdict) {
+            assertThat(Message.decode(Message.encode(message.orElseThrow()))).isEqualTo(message);
         }
     }
 }

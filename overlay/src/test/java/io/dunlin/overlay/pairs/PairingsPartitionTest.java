@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class PairingsPartitionTest {
+    private final FakeKernel kernel = new FakeKernel();
     private final AtomicLong clock = new AtomicLong();
     private final List<Closeable> open = new ArrayList<>();
     private final End client = new End("127.0.222.11", 17_949);
@@ -57,6 +58,7 @@ class PairingsPartitionTest {
             pairings = new Pairings(
                     Pairings.listen(new InetSocketAddress(address.toInetAddress(), port)),
                     path,
+                    kernel,
                     workload(),
                     key(),
                     _ -> seesPeerUnlisted,

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs real sessions on loopback, with a virtual clock and without a node. */
 @Timeout(60)
@@ -38,6 +40,7 @@ class PairingsTest {
     private static final IpAddress CLIENT = IpAddress.parse("127.0.222.1");
     private static final IpAddress SERVER = IpAddress.parse("127.0.222.2");
 
+    private final FakeKernel kernel = new FakeKernel();
     private final AtomicLong clock = new AtomicLong();
     private final Supervisor supervisor = Supervision.outsideNode();
     private final List<Closeable> open = new ArrayList<>();
@@ -64,6 +67,7 @@ class PairingsTest {
         var pairings = new Pairings(
                 Pairings.listen(new InetSocketAddress(address.toInetAddress(), PORT)),
                 path,
+                kernel,
                 new Workload(name + "-id", name, "shop", Map.of("tier", "back")),
                 keys,
                 _ -> isUnlisted,
@@ -147,6 +151,56 @@ class PairingsTest {
         serverPath.ports = Set.of(81);
 
         assertThat(ask(81)).isInstanceOf(Answer.Served.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DROP, PORT_BLOCKED", "REJECT, PORT_REFUSED", "PROXY, FAILED"})
+    void aCallerIsAdmittedOnlyToThePortsThatTheKernelLetsItReach(FakeKernel.Rule rule, Obstacle obstacle)
+            throws IOException {
+        Pairings server = startServer();
+        serverPath.ports = Set.of(80, 81);
+        kernel.rules.put(81, rule);
+
+        assertThat(ask(80)).isInstanceOf(Answer.Served.class);
+        assertUnserved(81, obstacle, false);
+
+        assertThat(server.admittedAt(CLIENT, 80)).isPresent();
+        assertThat(server.admittedAt(CLIENT, 81)).isEmpty();
+        kernel.rules.clear();
+        advance(PortProof.RENEWAL);
+        Await.await(() -> ask(81) instanceof Answer.Served);
+        assertThat(server.admittedAt(CLIENT, 81)).isPresent();
+    }
+
+    @Test
+    void aProofIsRenewedInTheBackgroundUntilALaterPolicyDeniesThePort() throws IOException {
+        var _ = startServer();
+        var _ = ask(80);
+        var _ = ask(80);
+        assertThat(kernel.queued).hasSize(1);
+
+        advance(PortProof.RENEWAL);
+        assertThat(client.ask(new InetSocketAddress(SERVER.toInetAddress(), 80), "server-id", clock.get()))
+                .isInstanceOf(Answer.Served.class);
+        Await.await(() -> kernel.queued.size() == 2);
+
+        kernel.rules.put(80, FakeKernel.Rule.DROP);
+        advance(PortProof.LIFETIME);
+        assertUnserved(80, Obstacle.PORT_BLOCKED, false);
+    }
+
+    @Test
+    void aRestartedPeerGetsANewProof() throws Exception {
+        Pairings first = startServer();
+        var _ = ask(80);
+        first.close();
+        assertThat(clientPath.removed.take()).isEqualTo(SERVER);
+        assertUnserved(80, Obstacle.NO_AGENT, true);
+        Pairings second = startServer();
+
+        assertThat(ask(80)).isInstanceOf(Answer.Served.class);
+
+        assertThat(second.admittedAt(CLIENT, 80)).isPresent();
     }
 
     @Test

@@ -30,8 +30,16 @@ class PeerLimitTest {
                 workload, OWN, 1400, KeyRing.of("k".repeat(32).getBytes(UTF_8)), () -> 0);
         var table = new SessionTable(path, 0, () -> 0);
         try (var listener = Pairings.listen(own);
-                var loop = new SessionLoop(listener, handshake, table, path, () -> 0, Supervision.outsideNode())) {
-            var destinations = new Destinations(own, handshake, table, loop, path, () -> 0);
+                var loop = new SessionLoop(
+                        listener,
+                        handshake,
+                        table,
+                        new PortGrants(new FakeKernel(), () -> 0),
+                        path,
+                        () -> 0,
+                        Supervision.outsideNode())) {
+            var prover = new PortProver(own.getAddress(), new FakeKernel(), loop, () -> 0);
+            var destinations = new Destinations(own, handshake, table, loop, prover, path, () -> 0);
             for (int i = 0; i < SessionTable.MAX_PEERS; i++) {
                 assertThat(destinations.of(IpAddress.ofIpv4(0x0a00_0000 + i), "id"))
                         .isPresent();

@@ -37,7 +37,14 @@ class SessionLoopTest {
         var table = new SessionTable(path, 0, () -> 0);
         var failures = new LinkedBlockingQueue<Throwable>();
         try (var listener = Pairings.listen(new InetSocketAddress(OWN.toInetAddress(), 0));
-                var loop = new SessionLoop(listener, handshake, table, path, () -> 0, supervisor)) {
+                var loop = new SessionLoop(
+                        listener,
+                        handshake,
+                        table,
+                        new PortGrants(new FakeKernel(), () -> 0),
+                        path,
+                        () -> 0,
+                        supervisor)) {
             loop.start(() -> {});
             loop.spawn(
                     () -> {

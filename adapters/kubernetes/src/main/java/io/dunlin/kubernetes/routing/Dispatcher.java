@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *       agent does not serve directly, because kube-proxy would choose again. If no agent serves, kube-proxy gets the connection.
  *   <li>A backend that is exiting, slow or has just stopped answering is skipped, because the Service's list lags behind it.
  *   <li>A connection waits while its peer is being asked. One to a strict pod also waits while that pod does not respond.
+ *   <li>Where the network denies a member's port, a connection waits or is refused, as it would be in the kernel.
  *   <li>Nothing reaches a strict pod in clear text, so kube-proxy is never used while a Service has one.
  *   <li>A Service whose members are not ready is left to the kernel only after a {@linkplain ProxyTrials trial}.
  *   <li>Everything else goes to the kernel untouched.
@@ -249,6 +250,7 @@ public final class Dispatcher {
         return switch (agents.ask(pod, destination.getPort(), since)) {
             case Answer.Served _ -> new Decision.Encrypted(destination);
             case Answer.Waiting _ -> waitFor(pod);
+            case Answer.Unserved unserved when isDenial(unserved) -> toDenied(pod, unserved);
             case Answer.Unserved unserved ->
                 pod.isStrict()
                         ? toStrict(pod, unserved)
@@ -316,6 +318,7 @@ public final class Dispatcher {
                                 : new Decision.Unencrypted(clusterIp, address, Reason.NO_VIEW, detail),
                         false);
             }
+            case Answer.Unserved unserved when isDenial(unserved) -> new Candidate(toDenied(pod, unserved), false);
             case Answer.Unserved unserved when pod.isStrict() -> new Candidate(toStrict(pod, unserved), false);
             case Answer.Unserved(var obstacle, var detail, boolean isTransient) -> {
                 boolean isDirect = isTransient ? hasStrictPod(service) : bypassesProxy(service);
@@ -341,6 +344,19 @@ public final class Dispatcher {
     private static Decision waitFor(Pod pod) {
         return new Decision.Undecided(
                 "the agent of pod " + pod.name() + " has not answered: " + Reason.SILENT.remedy(), false);
+    }
+
+    private static boolean isDenial(Answer.Unserved unserved) {
+        return unserved.obstacle() == Answer.Obstacle.PORT_BLOCKED
+                || unserved.obstacle() == Answer.Obstacle.PORT_REFUSED;
+    }
+
+    /** The kernel does not get this connection, because it would complete it in clear text once the port is open. */
+    private static Decision toDenied(Pod pod, Answer.Unserved unserved) {
+        String message = "pod " + pod.name() + " listens, but " + unserved.detail() + ": check the NetworkPolicy";
+        return unserved.obstacle() == Answer.Obstacle.PORT_BLOCKED
+                ? new Decision.Undecided(message, false)
+                : new Decision.Refused(message, false);
     }
 
     /** The kernel would keep trying to reach a pod that does not respond, and so does this. */

@@ -12,7 +12,7 @@ public enum Reason {
     NO_AGENT(
             "if it has a JVM that is not just restarting, run status there: its agent has stepped aside, or a NetworkPolicy"
                     + " rejects port 7948"),
-    TCP_BLOCKED("allow TCP and UDP port 7948 in the NetworkPolicy, and restate its ports in DUNLIN_ALLOW_FROM"),
+    TCP_BLOCKED("allow TCP and UDP port 7948 in the NetworkPolicy"),
     UDP_BLOCKED(
             "allow UDP port 7948 in the NetworkPolicy and between the nodes, as in their security group, and check the MTU"
                     + " of the pod network"),
@@ -42,6 +42,8 @@ public enum Reason {
             case SILENT -> SILENT;
             case OTHER_PORT -> OTHER_PORT;
             case FAILED -> FAILED;
+            case PORT_BLOCKED, PORT_REFUSED ->
+                throw new IllegalArgumentException(obstacle + " never leads to clear text");
         };
     }
 

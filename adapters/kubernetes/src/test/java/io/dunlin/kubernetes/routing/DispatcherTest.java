@@ -141,6 +141,17 @@ class DispatcherTest {
         assertThat(decide(view, WEB)).isNotEqualTo(before);
     }
 
+    @Test
+    void aDeniedPortNeverGetsClearTextAndItsPodIsAvoided() {
+        answers.put(A, unserved(Obstacle.PORT_BLOCKED, false));
+        answers.put(B, unserved(Obstacle.PORT_REFUSED, false));
+
+        assertThat(decide(view(), at(A))).isInstanceOf(Decision.Undecided.class);
+        assertThat(decide(view(), at(B))).isInstanceOf(Decision.Refused.class);
+        assertThat(decide(view(backend(A), backend(B)), WEB)).isInstanceOf(Decision.Undecided.class);
+        assertThat(spread(view(backend(A), backend(B), backend(STRICT)), WEB)).containsOnlyKeys("Encrypted 10.1.0.4");
+    }
+
     private static Answer unserved(Obstacle obstacle, boolean isTransient) {
         return new Answer.Unserved(obstacle, "it is so", isTransient);
     }

@@ -202,7 +202,7 @@ public final class RoutedServerChannel extends AsynchronousServerSocketChannel {
             routing.firewall()
                     .dismiss(new RefusedClient(
                             here,
-                            client.getAddress(),
+                            client,
                             Channels.newInputStream(accepted),
                             Channels.newOutputStream(accepted),
                             accepted));

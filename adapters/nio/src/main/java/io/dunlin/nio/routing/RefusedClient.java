@@ -10,7 +10,16 @@ import java.net.InetSocketAddress;
  * A connection that the host has accepted, but that the program does not get. Its streams block.
  *
  * @param local the address that the client has connected to
+ * @param remote the client's address and port
  * @param connection closes the connection, and ends a blocked read or write
  */
 public record RefusedClient(
-        InetSocketAddress local, InetAddress client, InputStream input, OutputStream output, Closeable connection) {}
+        InetSocketAddress local,
+        InetSocketAddress remote,
+        InputStream input,
+        OutputStream output,
+        Closeable connection) {
+    public InetAddress client() {
+        return remote.getAddress();
+    }
+}

@@ -279,6 +279,9 @@ public final class Routing {
         if (client.isLoopbackAddress() && local.getAddress().isLoopbackAddress()) {
             return true;
         }
+        if (shared != null && shared.isInternal(local.getPort(), remote)) {
+            return false;
+        }
         boolean isAdmitted = firewall.admitConnection(local.getPort(), client, connection, shutdown);
         if (isAdmitted && shared != null) {
             shared.onHostConnection(local.getPort(), remote, connection);

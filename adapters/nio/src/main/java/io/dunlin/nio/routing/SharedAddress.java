@@ -35,6 +35,9 @@ public interface SharedAddress {
     /** Decides on the network for a resolved destination other than loopback, now or later. Does not block. */
     void choose(InetSocketAddress destination, PendingRoute route);
 
+    /** Returns whether a connection from the host is meant for the overlay itself, so that the firewall must dismiss it. */
+    boolean isInternal(int port, InetSocketAddress client);
+
     /** Notes that the program gets a connection from the host, for as long as {@code connection} is reachable. */
     void onHostConnection(int port, InetSocketAddress client, Object connection);
 }

@@ -119,9 +119,13 @@ final class OverlayKey extends AbstractSelectionKey {
         }
     }
 
-    /** Returns the operations of the interest set that are ready on the overlay. */
+    /** Returns the operations of the interest set that are ready on the overlay, or held. */
     int overlayOps() {
-        return readiness == null ? 0 : readiness.readyOps() & interestOps;
+        return readiness == null ? 0 : (readiness.readyOps() | readiness.heldOps()) & interestOps;
+    }
+
+    boolean passesHostScreen() {
+        return readiness == null || readiness.passesHostScreen();
     }
 
     boolean hasHostKey() {

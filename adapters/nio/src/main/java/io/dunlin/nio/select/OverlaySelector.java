@@ -227,7 +227,11 @@ public final class OverlaySelector extends AbstractSelector {
 
     private void collectHost(SelectionKey hostKey) {
         try {
-            found((OverlayKey) hostKey.attachment(), hostKey.readyOps());
+            var key = (OverlayKey) hostKey.attachment();
+            int ops = hostKey.readyOps();
+            if (key.passesHostScreen()) {
+                found(key, ops);
+            }
         } catch (CancelledKeyException e) {
             // Another thread has just cancelled the key or closed its channel, so the key is not reported.
         }

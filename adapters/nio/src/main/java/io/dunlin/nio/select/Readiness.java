@@ -8,6 +8,7 @@ import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,8 @@ public final class Readiness {
     private final CallerRuns callerRuns;
     private final Object lock = new Object();
     private volatile int readyOps;
+    private volatile int heldOps;
+    private volatile @Nullable BooleanSupplier hostScreen;
 
     // Written under the lock.
     private volatile OverlayKey[] keys = NO_KEYS;
@@ -92,6 +95,28 @@ public final class Readiness {
         }
         wake(reader);
         wake(writer);
+    }
+
+    /** Sets a test that a selector runs when the host channel is ready. It reports the channel only if the test passes. */
+    public void screenHost(BooleanSupplier screen) {
+        hostScreen = screen;
+    }
+
+    boolean passesHostScreen() {
+        BooleanSupplier screen = hostScreen;
+        return screen == null || screen.getAsBoolean();
+    }
+
+    /** Keeps operations ready for selectors until the next call, because the screen has taken their event from the host. */
+    public void hold(int ops) {
+        heldOps = ops;
+        for (OverlayKey key : keys) {
+            key.onReady(ops);
+        }
+    }
+
+    int heldOps() {
+        return heldOps;
     }
 
     /** Ignores the host channel's readiness for the given operations until the next call. Does not block. */

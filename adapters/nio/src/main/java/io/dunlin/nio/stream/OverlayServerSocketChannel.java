@@ -32,6 +32,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,9 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
 
     /** Whether the host is asked first, so that a busy overlay cannot starve it. Guarded by the accept lock. */
     private boolean isHostNext;
+
+    /** The connection that {@link #screenHost} has accepted for the program. */
+    private final AtomicReference<@Nullable SocketChannel> screened = new AtomicReference<>();
 
     /** Opens an unbound channel of the given family, or of the JDK's default family if it is null. */
     public OverlayServerSocketChannel(SelectorProvider provider, Routing routing, @Nullable ProtocolFamily family)
@@ -134,6 +138,9 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
             if (bound.side() == Routing.Side.OVERLAY) {
                 leaveHost();
             } else {
+                if (routing.isShared()) {
+                    readiness.screenHost(this::screenHost);
+                }
                 readiness.attachHost(requireNonNull(host));
             }
         }
@@ -247,12 +254,52 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
             close();
             throw new AsynchronousCloseException();
         }
+        SocketChannel early = screened.getAndSet(null);
+        if (early != null) {
+            readiness.hold(0);
+            return early;
+        }
         boolean isHostFirst = isHostNext;
         SocketChannel accepted = isHostFirst ? pollHost() : pollOverlay();
         if (accepted == null) {
             accepted = isHostFirst ? pollOverlay() : pollHost();
         }
         return accepted;
+    }
+
+    /**
+     * Returns whether the host has a connection that the program gets. A selector must not report any other, because many
+     * programs fail if {@link #accept} then returns null.
+     */
+    private boolean screenHost() {
+        if (!acceptLock.tryLock()) {
+            return true;
+        }
+        try {
+            if (screened.get() == null) {
+                SocketChannel accepted = pollHost();
+                if (accepted == null) {
+                    return false;
+                }
+                screened.set(accepted);
+                readiness.hold(OP_ACCEPT);
+                if (!isOpen()) {
+                    closeScreened();
+                }
+            }
+            return true;
+        } catch (IOException _) {
+            return true; // The program's own accept meets a lasting failure too, and reports it.
+        } finally {
+            acceptLock.unlock();
+        }
+    }
+
+    private void closeScreened() throws IOException {
+        SocketChannel unclaimed = screened.getAndSet(null);
+        if (unclaimed != null) {
+            unclaimed.close();
+        }
     }
 
     private @Nullable SocketChannel pollHost() throws IOException {
@@ -269,7 +316,7 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
             routing.firewall()
                     .dismiss(new RefusedClient(
                             here,
-                            client.getAddress(),
+                            client,
                             Channels.newInputStream(accepted),
                             Channels.newOutputStream(accepted),
                             accepted));
@@ -369,12 +416,10 @@ public final class OverlayServerSocketChannel extends ServerSocketChannel implem
                 listener.stop();
             }
         }
-        try {
+        try (onHost) {
             readiness.close();
         } finally {
-            if (onHost != null) {
-                onHost.close();
-            }
+            closeScreened();
         }
     }
 

@@ -100,6 +100,11 @@ class PendingConnectTest implements HostFirewall, SharedAddress {
     }
 
     @Override
+    public boolean isInternal(int port, InetSocketAddress client) {
+        return false;
+    }
+
+    @Override
     public void onHostConnection(int port, InetSocketAddress client, Object connection) {}
 
     private ServerSocketChannel decide(boolean isOverlay) throws Exception {

@@ -16,6 +16,7 @@ import io.dunlin.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -112,12 +113,9 @@ class PodNamespaceTest {
         return tool.output();
     }
 
-    private void drop(String match) {
+    private void filter(String rule) {
         lab.namespaces()
-                .run(
-                        "web",
-                        "nft",
-                        "table ip guard { chain in { type filter hook input priority 0; " + match + " drop; }; }")
+                .run("web", "nft", "table ip guard { chain in { type filter hook input priority 0; " + rule + "; }; }")
                 .orFail();
     }
 
@@ -166,12 +164,94 @@ class PodNamespaceTest {
         assertThat(caller.awaitValue("/forever -> ")).contains("Connection reset");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"permissive", "strict"})
+    void theKernelDecidesOnEachPortAndTheProgramSeesNoProof(String mode) throws IOException {
+        Lab.assumeNamespaces("nft");
+        prepare(mode);
+        filter("tcp dport 8085 drop; tcp dport 8086 reject");
+        Child server = member(web, mode).start();
+        Child caller = member(client, "permissive").start();
+        List<String> kinds = List.of("socket", "channel", "asynchronous", "selector", "late", "socket", "socket");
+        for (int i = 0; i < kinds.size(); i++) {
+            assertThat(ask(server, "listen " + kinds.get(i) + " 0.0.0.0:" + (8080 + i)))
+                    .isEqualTo("listening");
+        }
+
+        assertThat(ask(caller, "hold " + WEB + ":8084"))
+                .as("while the program does not accept")
+                .isEqualTo("connected");
+        var _ = ask(server, "release");
+        for (int port = 8080; port <= 8084; port++) {
+            assertThat(ask(caller, "call socket " + WEB + ":" + port + " /")).endsWith("client at " + CLIENT);
+        }
+        assertThat(ask(caller, "connect " + WEB + ":8085 3000"))
+                .contains("Connect timed out", "port 8085 get no response");
+        assertThat(ask(caller, "connect " + WEB + ":8086 3000")).contains("Connection refused", "NetworkPolicy");
+
+        assertThat(ask(server, "accepted")).isEqualTo("6");
+        assertThat(status(web)).doesNotContain("not encrypted", "refused outsiders: 1", "on port 808");
+        assertThat(status(client)).doesNotContain("not encrypted", "on port 808");
+        lab.namespaces().run("web", "nft", "flush", "ruleset").orFail();
+        assertThat(ask(caller, "call socket " + WEB + ":8085 /")).endsWith("client at " + CLIENT);
+    }
+
+    @Test
+    void aLaterPolicyAppliesToNewConnectionsWithinAMinute() throws IOException {
+        Lab.assumeNamespaces("nft");
+        prepare("permissive");
+        Child server = member(web, "permissive").start();
+        Child caller = member(client, "permissive").start();
+        var _ = ask(server, "listen selector 0.0.0.0:8080");
+        String call = "call socket " + SERVICE + " /";
+        assertThat(ask(caller, call)).endsWith("client at " + CLIENT);
+        assertThat(ask(client.java(PodProgram.class).start(), "call socket " + WEB + ":8080 /"))
+                .endsWith("unknown at " + CLIENT);
+
+        filter("tcp dport 8080 reject");
+
+        Await.await(
+                Duration.ofMinutes(1),
+                () -> "the port is still open",
+                () -> ask(caller, call).contains("check the NetworkPolicy"));
+    }
+
+    @Test
+    void anExitingPodWaitsForAPeerThatStalls() throws IOException {
+        prepare("permissive");
+        Child server = member(web, "permissive").start();
+        Child job = member(client, "permissive").start();
+        assertThat(ask(server, "sink 0.0.0.0:8080")).isEqualTo("listening");
+
+        job.send("write-and-exit " + WEB + ":8080 300000");
+        Await.await(Duration.ofMinutes(1), job::output, () -> job.output().contains("has read nothing for 30 s"));
+        server.send("release");
+
+        assertThat(server.awaitValue("received ")).isEqualTo("300000");
+        assertThat(job.awaitExit()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"newest, permissive, 202 unknown", "newest, strict, pod web is strict"})
+    void aCallerOfAReleaseCountsAsOneWithoutTheLabel(ReleasedJars release, String mode, String result)
+            throws IOException {
+        prepare(mode);
+        Files.copy(lab.readableCopy(release.agent()), jarOf(client), REPLACE_EXISTING);
+        Child server = member(web, mode).start();
+        Child caller = member(client, "strict").start();
+        listenWithAll(server, "0.0.0.0");
+
+        assertThat(ask(caller, "call socket " + WEB + ":8080 /")).contains(result);
+
+        assertThat(server.awaitLine("too old to prove")).endsWith("(upgrade step \"Upgrade through permissive\")");
+    }
+
     /** The pods are strict, so that a failure to pair cannot hide behind the kernel's path. */
     @ParameterizedTest
-    @CsvSource({"newest, true", "newest, false"})
-    void aPodOfAReleasePairsWithACurrentOne(ReleasedJars release, boolean isServerReleased) throws IOException {
+    @ValueSource(strings = "newest")
+    void aCurrentPodCallsOneOfARelease(ReleasedJars release) throws IOException {
         prepare("strict");
-        Files.copy(lab.readableCopy(release.agent()), jarOf(isServerReleased ? web : client), REPLACE_EXISTING);
+        Files.copy(lab.readableCopy(release.agent()), jarOf(web), REPLACE_EXISTING);
         Child server = member(web, "strict,allow-from=client:8080").start();
         Child caller = member(client, "strict").start();
         listenWithAll(server, "0.0.0.0");
@@ -284,7 +364,7 @@ class PodNamespaceTest {
     void aBlockedPortLeavesThePairOnTheKernelsPath(String protocol, String finding) throws IOException {
         Lab.assumeNamespaces("nft");
         prepare("permissive");
-        drop(protocol + " dport 7948");
+        filter(protocol + " dport 7948 drop");
         Child server = member(web, "permissive").start();
         Child caller = member(client, "permissive").start();
         var _ = ask(server, "listen socket 0.0.0.0:8080");
@@ -437,7 +517,8 @@ class PodNamespaceTest {
     void theLabelGivesWayToAJvmsOwnAgentUnlessThePodIsStrict() throws IOException {
         prepare("permissive");
         String label = "-javaagent:" + jarOf(web) + "=kubernetes=";
-        String own = "-javaagent:" + lab.readableCopy(Jvm.AGENT_JAR) + "=name=own";
+        String own = "-javaagent:" + lab.readableCopy(Jvm.AGENT_JAR) + "=name=own,key-file="
+                + web.directory().resolve("cluster.key");
 
         for (List<String> flags : List.of(List.of(label + "permissive", own), List.of(own, label + "permissive"))) {
             Child jvm = withAgents(flags.get(0), flags.get(1));

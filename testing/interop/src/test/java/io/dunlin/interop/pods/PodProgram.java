@@ -19,15 +19,29 @@ import java.net.SocketAddress;
 import java.nio.channels.AsynchronousServerSocketChannel;
 import java.nio.channels.AsynchronousSocketChannel;
 import java.nio.channels.Channels;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs each line of its input as a command, and prints the result. Its servers say who has called them. */
 public final class PodProgram {
     private static final int TIMEOUT_MILLIS = 20_000;
     private static final String REQUEST = "GET %s HTTP/1.1\r\n\r\n";
+
+    /** Counts the connections of all listeners. */
+    private static final AtomicInteger ACCEPTED = new AtomicInteger();
+
+    /** Holds back the listeners of the kind {@code late}. */
+    private static final CountDownLatch RELEASE = new CountDownLatch(1);
+
+    private static final List<Connection> HELD = new ArrayList<>();
 
     private PodProgram() {}
 
@@ -82,6 +96,25 @@ public final class PodProgram {
             case "sandbox" -> sandbox();
             case "epoll" -> epoll();
             case "fail-loops" -> PodFaults.failLoops();
+            case "accepted" -> ACCEPTED.get();
+            case "release" -> {
+                RELEASE.countDown();
+                yield "released";
+            }
+            case "write-and-exit" -> {
+                try (Socket socket = new Socket()) {
+                    socket.setSendBufferSize(1 << 20);
+                    socket.connect(address(words[1]));
+                    socket.getOutputStream().write(new byte[Integer.parseInt(words[2])]);
+                }
+                System.exit(0);
+                yield "exited";
+            }
+            case "hold" -> {
+                HELD.add(connect("socket", address(words[1])));
+                yield "connected";
+            }
+            case "sink" -> sink(address(words[1]));
             case "listen" -> listen(words[1], address(words[2]));
             case "call" -> call(connect(words[1], address(words[2])), words[3]);
             case "connect" -> {
@@ -140,6 +173,24 @@ public final class PodProgram {
         } else if (api.equals("channel")) {
             ServerSocketChannel listener = ServerSocketChannel.open().bind(local);
             accept = () -> Connection.of(listener.accept());
+        } else if (api.equals("late")) {
+            var listener = new ServerSocket(local.getPort(), 50, local.getAddress());
+            accept = () -> {
+                RELEASE.await();
+                return Connection.of(listener.accept());
+            };
+        } else if (api.equals("selector")) {
+            ServerSocketChannel listener = ServerSocketChannel.open().bind(local);
+            Selector selector = Selector.open();
+            listener.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
+            // Like many programs, this one does not expect null after a selection.
+            accept = () -> {
+                while (selector.select() == 0) {
+                    // Nothing is ready.
+                }
+                selector.selectedKeys().clear();
+                return Connection.of(listener.accept());
+            };
         } else {
             AsynchronousServerSocketChannel listener =
                     AsynchronousServerSocketChannel.open().bind(local);
@@ -148,8 +199,27 @@ public final class PodProgram {
         start(() -> {
             while (true) {
                 Connection connection = accept.call();
+                ACCEPTED.incrementAndGet();
                 start(() -> serve(connection));
             }
+        });
+        return "listening";
+    }
+
+    /** Accepts one connection, and reads it after the release. */
+    private static String sink(InetSocketAddress local) throws IOException {
+        var listener = new ServerSocket();
+        listener.setReceiveBufferSize(16_384);
+        listener.bind(local);
+        start(() -> {
+            try (listener;
+                    Socket socket = listener.accept()) {
+                RELEASE.await();
+                System.out.println("received " + socket.getInputStream().readAllBytes().length);
+            } catch (IOException e) {
+                System.out.println("received " + e);
+            }
+            return true;
         });
         return "listening";
     }
