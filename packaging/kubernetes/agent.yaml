@@ -30,8 +30,6 @@ spec:
             - {name: dunlin, mountPath: /dunlin}
             - {name: dunlin-key, mountPath: /etc/dunlin, readOnly: true}
           env:
-            # Many images and manifests have JAVA_TOOL_OPTIONS of their own, which must not be replaced.
-            - {name: JDK_JAVA_OPTIONS, value: "-javaagent:/dunlin/dunlin-agent.jar"}
             - {name: DUNLIN_POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: DUNLIN_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: DUNLIN_SERVICE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['dunlin/service']"}}}

@@ -2,7 +2,7 @@
 # It needs the Secret and the ConfigMap "dunlin"; see docs/reference/kubernetes-component.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
-resources: [seeds.yaml]
+resources: [seeds.yaml, settings.yaml]
 configurations: [references.yaml]
 patches:
   # A strategic merge keeps the container's own variables and mounts, but finds it only by name. It is therefore renamed
@@ -20,3 +20,4 @@ patches:
   # The kubelet cannot reach the ports of a private JVM, so the agent answers the probes.
   - target: {kind: Deployment|StatefulSet, labelSelector: "dunlin/service,dunlin/probes!=keep"}
     path: probes.yaml
+replacements: [{path: java-options.yaml}]

@@ -40,6 +40,10 @@ final class KustomizeLines {
     }
 
     private void addResource(JsonNode resource) {
+        if (text(resource, "/kind").equals("ComponentSettings")) { // Only its variable reaches the output.
+            addVariable(resource.path("options"));
+            return;
+        }
         String name = text(resource, "/kind") + " " + text(resource, "/metadata/name");
         add("resource", name);
         addPairs("resource " + name + " selects", resource.at("/spec/selector"));
