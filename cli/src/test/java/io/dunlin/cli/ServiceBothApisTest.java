@@ -70,7 +70,7 @@ class ServiceBothApisTest {
 
     @Test
     void aFullRollbackUndoesAnUpdateThroughDockersApi() throws IOException {
-        createWithDocker("{'tier':'front'}");
+        createWithDocker("{'tier':'front','io.dunlin.allow-from':'outside'}");
         JsonNode before = spec();
         update("", spec -> {
             spec.putObject("Labels").put(LABEL, "client-hash").put("io.dunlin.allow-from", "api");
@@ -100,7 +100,7 @@ class ServiceBothApisTest {
 
     @Test
     void eitherApiUndoesTheWholeOfAnUpdateByTheCommandLine() throws IOException {
-        node.ok("service create --name web --update-monitor 1s v1");
+        node.ok("service create --name web --update-monitor 1s --allow-from outside v1");
         JsonNode before = spec();
         assertThat(node.run("service rollback --full web").err()).contains("no previous specification");
         String update = "service update --replicas 2 --label-add a=b --strategy least-flows --allow-from api web";

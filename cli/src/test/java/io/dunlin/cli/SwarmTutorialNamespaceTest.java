@@ -90,6 +90,7 @@ class SwarmTutorialNamespaceTest {
         Matcher block = SCRIPT_BLOCK.matcher(Files.readString(PAGE));
         assertThat(block.find()).as("the page shows the service's script").isTrue();
         writeExecutable(script(), block.group(1));
+        Files.setPosixFilePermissions(directory, Files.getPosixFilePermissions(script())); // Programs run as nobody.
     }
 
     private Path script() {
@@ -97,7 +98,7 @@ class SwarmTutorialNamespaceTest {
     }
 
     private static void writeExecutable(Path file, String text) throws IOException {
-        Files.setPosixFilePermissions(Files.writeString(file, text), PosixFilePermissions.fromString("rwx------"));
+        Files.setPosixFilePermissions(Files.writeString(file, text), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     private void addHost(NamespaceLab lab, int number) throws IOException {

@@ -252,7 +252,7 @@ class ForgedIdentityTest {
         rogue = join("rogue", Role.WORKER);
         bystander = join("bystander", Role.WORKER);
         apply(new Command.RaiseLevel(ClusterState.NEWEST_LEVEL));
-        NetworkEntry network = NetworkEntry.of("n", NETWORK);
+        NetworkEntry network = NetworkEntry.of("n", NETWORK).plaintext(); // The mock nodes have no keys.
         apply(new Command.CreateNetwork(isAttachable ? network : network.ingress()));
         for (String name : List.of("db", "api", "web")) {
             ServiceEntry service = ServiceCodec.entry(name, "n", ServiceSpec.named(name));

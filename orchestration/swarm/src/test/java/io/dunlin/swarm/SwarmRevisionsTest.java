@@ -111,7 +111,7 @@ class SwarmRevisionsTest {
     @Test
     void servicesAreUpdatedAndRevertedDuringAnUpgradeAndKeepTheirIndexAfterIt() throws IOException {
         announce(ClusterState.SECRETS_LEVEL);
-        long first = swarm.createService(WEB).revision().index();
+        long first = swarm.createService(WEB.network("ingress")).revision().index();
         SwarmService second = swarm.updateService(null, "web", first, web -> web.tasks(TaskSpec.image("nginx:2")));
         long index = second.revision().index();
         assertThat(second.previous().orElseThrow().tasks()).isEqualTo(WEB.tasks());
@@ -174,7 +174,7 @@ class SwarmRevisionsTest {
         SwarmNetworkSpec front = SwarmNetworkSpec.named("front").subnet("10.9.0.0/24");
         swarm.createNetwork(front);
         swarm.createSecret("word", new byte[1]);
-        swarm.createService(WEB.published(ports).tasks(TaskSpec.image("nginx").secret(TaskSecret.named("word"))));
+        swarm.createService(WEB.network("front").published(ports).tasks(TaskSpec.image("nginx").secret(TaskSecret.named("word"))));
 
         assertRejected(Reason.ALREADY_EXISTS, "web", () -> swarm.createService(WEB));
         assertRejected(Reason.ALREADY_EXISTS, "front", () -> swarm.createNetwork(front));

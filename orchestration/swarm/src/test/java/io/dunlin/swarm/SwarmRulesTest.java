@@ -240,6 +240,7 @@ class SwarmRulesTest {
 
     private static ServiceDefinition tasks(String service, String role) {
         return ServiceDefinition.of(ServiceSpec.named(service).port(PORT))
+                .network(NETWORK)
                 .tasks(TaskSpec.of("echo", "echo").stop(null, Duration.ZERO))
                 .replicas(Replicas.of(1).constraint("node.role==" + role));
     }

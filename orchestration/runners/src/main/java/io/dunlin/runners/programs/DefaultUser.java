@@ -28,7 +28,7 @@ final class DefaultUser {
      * and its files.
      */
     private static final String FIND_DENIED = """
-            cd -P "$1" 2>/dev/null; shift
+            cd -P "$1" 2>/dev/null; directory=$1; shift
             denied=
             [ "$1" = -- ] || denied="execute $1"
             while [ "$1" != -- ]; do
@@ -37,6 +37,7 @@ final class DefaultUser {
             done
             shift
             for file; do [ -r "$file" ] || denied=${denied:-read $file}; done
+            [ -x . ] || denied=${denied:-enter $directory}
             printf %s "$denied"
             """;
 

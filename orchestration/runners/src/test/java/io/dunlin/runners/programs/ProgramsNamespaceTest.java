@@ -457,6 +457,7 @@ class ProgramsNamespaceTest {
                         TaskSpec.program(script.toString()), "execute " + script,
                         TaskSpec.program("run").environment("PATH", closed.toString()), "execute " + script,
                         TaskSpec.program("./run").directory(closed.toString()), "execute ./run",
+                        TaskSpec.program("true").directory(closed.toString()), "enter " + closed,
                         TaskSpec.program("sh", script.toString()), "read " + script)
                 .forEach((spec, cause) -> assertThatIOException()
                         .isThrownBy(() -> programs.start(order(spec)))

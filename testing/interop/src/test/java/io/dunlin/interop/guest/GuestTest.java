@@ -66,7 +66,7 @@ class GuestTest {
         String[] arguments = settings.split(" ", -1);
         Child plain = host.java(LateSettings.class, arguments).start();
         Child guest =
-                host.java(LateSettings.class, arguments).agent("name=guest").start();
+                host.java(LateSettings.class, arguments).agent("name=guest,private=false").start();
 
         assertThat(guest.awaitValue("effects -> "))
                 .isEqualTo(plain.awaitValue("effects -> "))
