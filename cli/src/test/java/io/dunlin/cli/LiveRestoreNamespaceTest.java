@@ -65,7 +65,16 @@ class LiveRestoreNamespaceTest {
             Path signalled = directory.resolve("signalled");
             String script = "trap 'touch $0; exit' USR1; touch $0.ready; while :; do sleep 1; done";
             host.overlay(
-                    "service", "create", "--name=db", "--user=root", "--stop-signal=USR1", "--", "sh", "-c", script, signalled + "");
+                    "service",
+                    "create",
+                    "--name=db",
+                    "--user=root",
+                    "--stop-signal=USR1",
+                    "--",
+                    "sh",
+                    "-c",
+                    script,
+                    signalled + "");
             await(() -> Files.exists(directory.resolve("signalled.ready")));
             host.stopNode("TERM");
             lab.ip("h1", "address", "flush", "dev", NamespaceLab.UNDERLAY);

@@ -85,8 +85,8 @@ class PathCommandsTest {
         var loop = new ReconcileLoop(Supervision.outsideNode());
         OPEN.push(loop);
         OPEN.push(StandaloneControl.serve(node, loop, false, socket(host)));
-        OverlayNetwork network =
-                node.network(NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").plaintext());
+        OverlayNetwork network = node.network(
+                NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").plaintext());
         network.attach(EndpointSpec.named("web." + host)
                 .address("10.0.0.1" + host)
                 .service("web")

@@ -90,7 +90,16 @@ class ServiceLogsNamespaceTest {
     void logsAreCompleteAcrossPagesRestartsAndUpdates() throws Exception {
         Path pipe = directory.resolve("pipe");
         Program.run(TIMEOUT, List.of("mkfifo", pipe.toString())).orFail();
-        host.command("service", "create", "--name", "web", "--user=root", "--", "sh", "-c", "exec cat - " + pipe + " <> " + pipe);
+        host.command(
+                "service",
+                "create",
+                "--name",
+                "web",
+                "--user=root",
+                "--",
+                "sh",
+                "-c",
+                "exec cat - " + pipe + " <> " + pipe);
         String wide = "é".repeat(200_000) + "\n";
         print(wide + numbers(0, LINES));
         awaitLast("line " + (LINES - 1));

@@ -174,7 +174,9 @@ class SwarmRevisionsTest {
         SwarmNetworkSpec front = SwarmNetworkSpec.named("front").subnet("10.9.0.0/24");
         swarm.createNetwork(front);
         swarm.createSecret("word", new byte[1]);
-        swarm.createService(WEB.network("front").published(ports).tasks(TaskSpec.image("nginx").secret(TaskSecret.named("word"))));
+        swarm.createService(WEB.network("front")
+                .published(ports)
+                .tasks(TaskSpec.image("nginx").secret(TaskSecret.named("word"))));
 
         assertRejected(Reason.ALREADY_EXISTS, "web", () -> swarm.createService(WEB));
         assertRejected(Reason.ALREADY_EXISTS, "front", () -> swarm.createNetwork(front));

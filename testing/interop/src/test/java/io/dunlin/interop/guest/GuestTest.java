@@ -65,8 +65,9 @@ class GuestTest {
         host.write("hosts", "127.0.0.9 localhost\n::1 localhost\n127.0.0.1 shop.test\n");
         String[] arguments = settings.split(" ", -1);
         Child plain = host.java(LateSettings.class, arguments).start();
-        Child guest =
-                host.java(LateSettings.class, arguments).agent("name=guest,private=false").start();
+        Child guest = host.java(LateSettings.class, arguments)
+                .agent("name=guest,private=false")
+                .start();
 
         assertThat(guest.awaitValue("effects -> "))
                 .isEqualTo(plain.awaitValue("effects -> "))
