@@ -7,6 +7,7 @@ import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +87,8 @@ class EmbeddedWorkerNamespaceTest {
     }
 
     private static String site(Path directory, String name) throws IOException {
+        Files.setPosixFilePermissions(
+                directory, PosixFilePermissions.fromString("rwxr-xr-x")); // Programs run as nobody.
         Path site = Files.createDirectory(directory.resolve(name));
         Files.writeString(site.resolve("index.html"), name + "\n");
         return site.toString();

@@ -9,6 +9,7 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,8 @@ final class Machine {
     Machine(NamespaceLab lab, Path directory, int number) throws IOException {
         this.lab = lab;
         this.name = "h" + number;
+        // Programs run as nobody, and use the test's files.
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         this.disk = Files.createDirectory(directory.resolve(name));
         lab.host(name, address(number) + "/24").namespace(workload());
     }

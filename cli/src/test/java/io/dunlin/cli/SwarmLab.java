@@ -7,7 +7,6 @@ import io.dunlin.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,8 +44,6 @@ final class SwarmLab implements AutoCloseable {
     static SwarmLab start(Path directory, String... programs) throws IOException {
         Optional<String> obstacle = NamespaceLab.obstacle(programs);
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
-        // Programs run as nobody.
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         var lab = new SwarmLab(directory);
         try {
             lab.start();

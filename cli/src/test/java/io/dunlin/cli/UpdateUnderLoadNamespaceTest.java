@@ -124,6 +124,7 @@ class UpdateUnderLoadNamespaceTest {
                 "service",
                 "create",
                 "--name=web",
+                "--user=root",
                 "--replicas=3",
                 "--publish=8080:80",
                 "--health-cmd=curl -fsS http://127.0.0.1/",
