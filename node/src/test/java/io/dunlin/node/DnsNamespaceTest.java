@@ -3,6 +3,7 @@ package io.dunlin.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.lb.dns.NamespaceResolvConf;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.node.packet.path.Associations;
@@ -11,6 +12,7 @@ import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.testkit.Program;
 import io.dunlin.vxlan.packet.Counter;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -71,20 +73,20 @@ class DnsNamespaceTest {
                 NodeConfig.named("a")
                         .dataPath("192.168.39.1")
                         .names(NO_UPSTREAM)
-                        .gossip(GossipConfig.named("a").listen("192.168.39.1")));
+                        .gossip(gossip("a").listen("192.168.39.1")));
         b = hosts.start(
                 "h2",
                 NodeConfig.named("b")
                         .dataPath("192.168.39.2")
                         .names(NO_UPSTREAM)
-                        .gossip(GossipConfig.named("b").listen("192.168.39.2").join("192.168.39.1")));
+                        .gossip(gossip("b").listen("192.168.39.2").join("192.168.39.1")));
         NetworkSpec backend = NetworkSpec.named("backend")
                 .vni(4096)
                 .subnet("10.0.0.0/24")
                 .subnet("fd00::/64")
                 .internal();
-        onA = a.network(isEncrypted ? backend.encrypted() : backend);
-        onB = b.network(isEncrypted ? backend.encrypted() : backend);
+        onA = a.network(isEncrypted ? backend : backend.plaintext());
+        onB = b.network(isEncrypted ? backend : backend.plaintext());
         if (isEncrypted) {
             a.associate(Associations.with("192.168.39.2", A_TO_B, B_TO_A));
             b.associate(Associations.with("192.168.39.1", B_TO_A, A_TO_B));
@@ -129,6 +131,10 @@ class DnsNamespaceTest {
         return NamespaceResolvConf.ROOT
                 .resolve(Objects.requireNonNull(lab.path(workload).getFileName()))
                 .resolve("resolv.conf");
+    }
+
+    private static GossipConfig gossip(String name) {
+        return GossipConfig.named(name).encrypted(KeyRing.of("k".repeat(32).getBytes(StandardCharsets.UTF_8)));
     }
 
     @Test

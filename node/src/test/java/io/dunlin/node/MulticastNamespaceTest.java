@@ -221,6 +221,7 @@ class MulticastNamespaceTest {
         awaitGroups(before, GROUPS);
         nodes.removeLast().close();
 
+        loopback.joinAt(""); // A backend would wait for the rules of a silent seed.
         OverlayNetwork network = start(2);
         Endpoint after = attachOutliving(network, 3);
         awaitGroups(after, GROUPS);
