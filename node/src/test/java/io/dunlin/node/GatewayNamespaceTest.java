@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.testkit.Await;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that third-party programs reach external hosts through their node's gateway, in a {@link GatewayLab}. */
@@ -54,6 +56,20 @@ class GatewayNamespaceTest {
     private String dial(String host, int port) {
         return lab.run("w1", "timeout", "10", "bash", "-c", "exec 3<>/dev/tcp/" + host + "/" + port)
                 .output();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-4, " + OUTSIDE + ", 10.0.0.77", "-6, [" + OUTSIDE_IPV6 + "], fd00::77"})
+    void whatARuleRoutesThroughAnEndpointDoesNotLeaveThroughTheHost(String family, String host, String vpn) {
+        String url = "http://" + host + ":" + Nginx.HTTP + "/";
+        int cannotConnect = 7;
+
+        lab.ip("w1", family, "route", "add", "default", "via", vpn, "table", "7", "metric", "2000");
+        lab.ip("w1", family, "rule", "add", "uidrange", "0-0", "table", "7");
+        await(() -> all.curl("w1", url).status() == cannotConnect);
+
+        lab.ip("w1", family, "route", "add", "throw", host.replaceAll("[\\[\\]]", ""), "table", "7");
+        await(() -> all.curl("w1", url).status() == 0);
     }
 
     @ParameterizedTest

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * A route of a network namespace, as /proc lists it.
  *
  * @param nextHop the router, or the unspecified address if there is none
+ * @param device the interface, or empty if it was not read
  */
 public record KernelRoute(Cidr destination, IpAddress nextHop, long metric, String device) {
     // The per-thread directory is used because each thread may be in a different network namespace.

@@ -11,6 +11,7 @@ import io.dunlin.vxlan.io.linux.InterfaceRoutes;
 import io.dunlin.vxlan.io.linux.LeftoverTuns;
 import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.PolicyRoute;
 import io.dunlin.vxlan.io.linux.ReplyRoutes;
 import io.dunlin.vxlan.io.linux.TunBuilder;
 import io.dunlin.vxlan.io.linux.TunDevice;
@@ -20,6 +21,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
@@ -34,6 +36,8 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
 
     /** A workload may have any number of routes, and must not stall the gateway with them. These are some 2,000. */
     private static final int MAX_ROUTE_BYTES = 256 << 10;
+
+    private static final int MAX_ROUTES = 2048;
 
     private static final List<Cidr> MULTICAST_ROUTES =
             List.of(Cidr.parse("224.0.0.0/4"), Cidr.parse("255.255.255.255/32"));
@@ -273,6 +277,21 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
     @Override
     public EchoSocket openEcho(IpAddress host, int identifier) throws IOException {
         return EchoSocket.open(host, identifier);
+    }
+
+    @Override
+    public List<List<KernelRoute>> routingTables(EndpointSpec.Place place) throws IOException {
+        if (place instanceof EndpointSpec.Place.InMemory) {
+            return List.of();
+        }
+        var others = new HashMap<Integer, List<KernelRoute>>();
+        for (PolicyRoute route : callBrieflyInNamespace(place, () -> PolicyRoute.read(MAX_ROUTES))) {
+            others.computeIfAbsent(route.table(), _ -> new ArrayList<>())
+                    .add(new KernelRoute(route.destination(), route.nextHop(), route.metric(), ""));
+        }
+        var tables = new ArrayList<>(others.values());
+        tables.addFirst(routes(place));
+        return tables;
     }
 
     @Override

@@ -256,6 +256,11 @@ public interface Platform {
         throw new IOException("ping " + host + ": this platform has no ICMP sockets");
     }
 
+    /** Returns a workload's {@link #routes}, followed by each routing table that only a rule can select. */
+    default List<List<KernelRoute>> routingTables(EndpointSpec.Place place) throws IOException {
+        return List.of(routes(place));
+    }
+
     /** Returns the routes of a workload's network namespace, or none for an in-memory endpoint. */
     default List<KernelRoute> routes(EndpointSpec.Place place) throws IOException {
         return List.of();

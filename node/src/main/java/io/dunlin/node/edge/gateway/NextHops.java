@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the destinations that a workload routes through another endpoint, such as a VPN container. A TUN device does not
- * pass on a packet's next hop, so the gateway would send such traffic out through the host, past that endpoint. Confined to
- * the {@link HostSockets} thread.
+ * pass on a packet's next hop, so the gateway would send such traffic out through the host, past that endpoint. A packet
+ * does not show which rule has routed it either, so a route in any table counts. Confined to the {@link HostSockets} thread.
  */
 public final class NextHops {
     private static final PrintableLog LOG = PrintableLog.of(NextHops.class);
@@ -23,37 +23,47 @@ public final class NextHops {
 
     private static final long MAX_AGE = Duration.ofSeconds(1).toNanos();
 
-    /** Reads a workload's routing table. */
+    /** Reads a workload's routing tables. */
     @FunctionalInterface
-    public interface Table {
-        List<KernelRoute> read() throws IOException;
+    public interface Tables {
+        List<List<KernelRoute>> read() throws IOException;
     }
 
     private final String endpoint;
-    private final Table table;
+    private final Tables tables;
     private final Predicate<IpAddress> isEndpoint;
 
-    private @Nullable List<KernelRoute> routes;
+    private @Nullable List<List<KernelRoute>> routes;
     private long readNanos;
     private boolean hasWarned;
     private boolean hasFailed;
 
     /**
-     * Creates an instance that reads the table when it is first needed.
+     * Creates an instance that reads the tables when they are first needed.
      *
      * @param isEndpoint tests whether an address is in the network, but is not its gateway
      */
-    public NextHops(String endpoint, Table table, Predicate<IpAddress> isEndpoint) {
+    public NextHops(String endpoint, Tables tables, Predicate<IpAddress> isEndpoint) {
         this.endpoint = endpoint;
-        this.table = table;
+        this.tables = tables;
         this.isEndpoint = isEndpoint;
     }
 
     /** Returns the endpoint through which the workload routes a destination, or null if it uses the gateway. */
     @Nullable
     IpAddress endpointFor(IpAddress destination, long nowNanos) {
+        for (List<KernelRoute> table : routes(nowNanos)) {
+            IpAddress router = endpointIn(table, destination);
+            if (router != null) {
+                return router;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable IpAddress endpointIn(List<KernelRoute> table, IpAddress destination) {
         KernelRoute best = null;
-        for (KernelRoute route : routes(nowNanos)) {
+        for (KernelRoute route : table) {
             if (route.leadsTo(destination) && (best == null || route.isPreferredTo(best))) {
                 best = route;
             }
@@ -68,11 +78,11 @@ public final class NextHops {
         return best.nextHop();
     }
 
-    private List<KernelRoute> routes(long nowNanos) {
-        List<KernelRoute> known = routes == null ? List.of() : routes;
+    private List<List<KernelRoute>> routes(long nowNanos) {
+        List<List<KernelRoute>> known = routes == null ? List.of() : routes;
         if (routes == null || nowNanos - readNanos >= MAX_AGE) {
             try {
-                known = table.read();
+                known = tables.read();
             } catch (IOException e) {
                 // The workload has just exited, or its container engine's mounts are not visible to the node.
                 if (!hasFailed) {

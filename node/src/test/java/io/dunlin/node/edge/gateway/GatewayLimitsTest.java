@@ -62,7 +62,7 @@ class GatewayLimitsTest {
                 new KernelRoute(Cidr.parse("172.30.0.0/16"), vpn, 5, "eth0"),
                 new KernelRoute(Cidr.parse("172.30.0.0/16"), gateway, 6, "eth0"),
                 new KernelRoute(Cidr.parse("172.30.1.0/24"), gateway, 9, "eth0")));
-        GatewayClient client = client(1, new NextHops("app", () -> List.copyOf(routes), vpn::equals));
+        GatewayClient client = client(1, new NextHops("app", () -> List.of(List.copyOf(routes)), vpn::equals));
         IpAddress remote = IpAddress.parse("172.30.0.1");
 
         assertThat(client.isRoutedElsewhere(IpAddress.parse("192.0.2.1"), now)).isFalse();

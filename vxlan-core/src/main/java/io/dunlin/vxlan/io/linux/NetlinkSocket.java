@@ -108,6 +108,12 @@ final class NetlinkSocket implements AutoCloseable {
 
     /** Like {@link #exchange}, but passes each message of the response to the reader. The request may be a dump. */
     void query(String operation, String object, Reader reader) throws LinuxException {
+        query(operation, object, Integer.MAX_VALUE, reader);
+    }
+
+    /** Stops after a number of messages. The socket cannot start another dump after that. */
+    void query(String operation, String object, int maxMessages, Reader reader) throws LinuxException {
+        int messages = 0;
         sequence++;
         int length = request.end(sequence);
         check(SocketCalls.send(state, socket, requestMemory.address(), length, 0), operation, object);
@@ -142,6 +148,9 @@ final class NetlinkSocket implements AutoCloseable {
                 } else {
                     int body = start + NetlinkRequest.HEADER_SIZE;
                     reader.read(type, responses.slice(body, end - body).order(ByteOrder.nativeOrder()));
+                    if (++messages == maxMessages) {
+                        return;
+                    }
                 }
                 responses.position(Math.min(end + 3 & ~3, responses.limit()));
             }
