@@ -356,6 +356,23 @@ class DockerNamespaceTest {
     }
 
     @Test
+    void resolveExternalNamesInAnInternalNetworkOnlyIfTheyHaveAnother() {
+        create("sealed", "--opt", "internal");
+        two().serve("sealed", "inmate");
+        String shortId = two().docker("inspect", "--format", "{{.Id}}", "inmate").substring(0, 12);
+        await(() -> dig(two(), "inmate", "+notcp", shortId).startsWith("10."));
+
+        for (String transport : List.of("+notcp", "+tcp")) {
+            assertThat(dig(two(), "inmate", transport, "secret." + EXTERNAL_NAME)).isEmpty();
+        }
+        assertThat(two().stubResolverLog()).doesNotContain("secret.");
+
+        two().docker("network", "create", "local");
+        two().docker("network", "connect", "local", "inmate");
+        assertThat(dig(two(), "inmate", "+notcp", EXTERNAL_NAME)).isEqualTo(EXTERNAL_ADDRESS);
+    }
+
+    @Test
     void keepTheirDefaultRouteAfterANodeRestart() throws IOException {
         create("alpha"); // sorts before "backend", so Docker prefers it
         one().serve("backend", "twofold");

@@ -3,6 +3,7 @@ package io.dunlin.docker.dns;
 import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.vxlan.io.linux.NetworkNamespace;
 import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -28,6 +29,7 @@ import java.util.function.Predicate;
  *   <li>{@link DnsProxy} listens in that namespace, and an nftables rule redirects the container's queries to it.
  *   <li>{@link Lookup} answers queries for names in the container's overlay networks.
  *   <li>All other queries are relayed to Docker's resolver ({@link EmbeddedResolver}), which handles them as usual.
+ *       A container that has only internal networks gets NXDOMAIN for external names instead.
  *   <li>When the container leaves its last overlay network, or the node stops, the rule is deleted.
  * </ol>
  *
@@ -88,10 +90,9 @@ public final class ContainerDns {
             if (sandboxes.containsKey(member.sandbox())) {
                 return;
             }
-            DnsProxy.Names names = (query, isStream) -> lookUp(member.sandbox(), query, isStream);
             Consumer<String> errors = error -> logOnce(member.container(), error);
             sandbox =
-                    new Sandbox(Path.of(member.sandbox()), namespace -> new DnsProxy(namespace, names, shared, errors));
+                    new Sandbox(Path.of(member.sandbox()), namespace -> new DnsProxy(namespace, (query, isStream) -> lookUp(member, namespace, query, isStream), shared, errors));
             sandboxes.put(member.sandbox(), sandbox);
         }
         sandbox.watch(shared.supervisor());
@@ -188,12 +189,21 @@ public final class ContainerDns {
                 .toList();
     }
 
-    private Optional<Lookup> lookUp(String sandbox, byte[] query, boolean isStream) {
-        List<Member> own = membersOf(sandbox);
+    private Optional<Lookup> lookUp(Member client, NetworkNamespace namespace, byte[] query, boolean isStream) {
+        List<Member> own = membersOf(client.sandbox());
         List<Zone> zones =
                 own.stream().flatMap(member -> zoneOf(member).stream()).toList();
         Optional<Zone> all = zones.stream().findFirst().map(first -> first.beside(zones.subList(1, zones.size())));
-        return Lookup.of(query, isStream, all, name -> isLocal(name, own));
+        return Lookup.of(query, isStream, all, name -> isLocal(name, own), () -> hasOtherNetworks(client, namespace, own.size()));
+    }
+
+    private boolean hasOtherNetworks(Member client, NetworkNamespace namespace, int overlayNetworks) {
+        try {
+            return RoutedDevices.count(namespace) > overlayNetworks;
+        } catch (IOException e) {
+            logOnce(client.container(), "cannot read its routes, so it resolves no external names: " + e);
+            return false;
+        }
     }
 
     /** Returns the names that a container can resolve in a network, which are none if it is isolated there. */
