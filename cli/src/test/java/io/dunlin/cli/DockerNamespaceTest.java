@@ -359,11 +359,13 @@ class DockerNamespaceTest {
     void resolveExternalNamesInAnInternalNetworkOnlyIfTheyHaveAnother() {
         create("sealed", "--opt", "internal");
         two().serve("sealed", "inmate");
-        String shortId = two().docker("inspect", "--format", "{{.Id}}", "inmate").substring(0, 12);
+        String shortId =
+                two().docker("inspect", "--format", "{{.Id}}", "inmate").substring(0, 12);
         await(() -> dig(two(), "inmate", "+notcp", shortId).startsWith("10."));
 
         for (String transport : List.of("+notcp", "+tcp")) {
-            assertThat(dig(two(), "inmate", transport, "secret." + EXTERNAL_NAME)).isEmpty();
+            assertThat(dig(two(), "inmate", transport, "secret." + EXTERNAL_NAME))
+                    .isEmpty();
         }
         assertThat(two().stubResolverLog()).doesNotContain("secret.");
 

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,11 +51,13 @@ class PodmanNamespaceTest {
 
     private void startHost(int number) throws IOException {
         Path home = Files.createDirectories(directory.resolve("h" + number));
+        Path key = Files.writeString(home.resolve("cluster.key"), "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=");
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
         Path node = Files.writeString(home.resolve("node.yaml"), """
                 node: h%d
                 dataPath: {address: 192.168.39.%d}
                 control: %s/node.sock
-                gossip: {join: [192.168.39.1]}
+                gossip: {join: [192.168.39.1], keyFile: cluster.key}
                 """.formatted(number, number, home));
         Files.writeString(
                 Files.createDirectories(home.resolve("net.d")).resolve("backend.conflist"), """

@@ -184,7 +184,9 @@ public final class NetworkEgress {
                 current.admit(
                         endpoint.addresses(),
                         new NextHops(
-                                endpoint.name(), () -> platform.routingTables(endpoint.place()), this::isEndpointAddress));
+                                endpoint.name(),
+                                () -> platform.routingTables(endpoint.place()),
+                                this::isEndpointAddress));
             }
         }
     }

@@ -91,8 +91,13 @@ public final class ContainerDns {
                 return;
             }
             Consumer<String> errors = error -> logOnce(member.container(), error);
-            sandbox =
-                    new Sandbox(Path.of(member.sandbox()), namespace -> new DnsProxy(namespace, (query, isStream) -> lookUp(member, namespace, query, isStream), shared, errors));
+            sandbox = new Sandbox(
+                    Path.of(member.sandbox()),
+                    namespace -> new DnsProxy(
+                            namespace,
+                            (query, isStream) -> lookUp(member, namespace, query, isStream),
+                            shared,
+                            errors));
             sandboxes.put(member.sandbox(), sandbox);
         }
         sandbox.watch(shared.supervisor());
@@ -194,7 +199,12 @@ public final class ContainerDns {
         List<Zone> zones =
                 own.stream().flatMap(member -> zoneOf(member).stream()).toList();
         Optional<Zone> all = zones.stream().findFirst().map(first -> first.beside(zones.subList(1, zones.size())));
-        return Lookup.of(query, isStream, all, name -> isLocal(name, own), () -> hasOtherNetworks(client, namespace, own.size()));
+        return Lookup.of(
+                query,
+                isStream,
+                all,
+                name -> isLocal(name, own),
+                () -> hasOtherNetworks(client, namespace, own.size()));
     }
 
     private boolean hasOtherNetworks(Member client, NetworkNamespace namespace, int overlayNetworks) {

@@ -49,7 +49,12 @@ final class Lookup {
      * @param isLocal tests whether Docker knows a name as belonging to a container on this host
      * @param hasOtherNetworks tests whether the container is also in a network of another driver
      */
-    static Optional<Lookup> of(byte[] query, boolean isStream, Optional<Zone> zone, Predicate<String> isLocal, BooleanSupplier hasOtherNetworks) {
+    static Optional<Lookup> of(
+            byte[] query,
+            boolean isStream,
+            Optional<Zone> zone,
+            Predicate<String> isLocal,
+            BooleanSupplier hasOtherNetworks) {
         int capacity = Math.max(query.length, isStream ? DnsResponder.MAX_MESSAGE : MAX_DATAGRAM);
         Memory message = Memory.of(Arrays.copyOf(query, capacity));
         var responder = new DnsResponder();
@@ -76,7 +81,7 @@ final class Lookup {
             // namespace, and give the container a way to send data out.
             case Rcode.NXDOMAIN ->
                 (DnsHeader.flags(response, 0) & DnsHeader.RECURSION_AVAILABLE) == 0
- && (mayBeContainer(name(response), isLocal) || hasOtherNetworks.getAsBoolean())
+                                && (mayBeContainer(name(response), isLocal) || hasOtherNetworks.getAsBoolean())
                         ? Source.DOCKER_FIRST
                         : Source.OVERLAY;
             default -> Source.DOCKER_FIRST;
