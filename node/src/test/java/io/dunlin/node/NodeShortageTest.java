@@ -187,6 +187,7 @@ class NodeShortageTest {
 
     private static long latestVersion(Table table, String owner) {
         return table.rows().stream()
+                .filter(row -> PolicyRecord.serviceOfFirstPart(row.key()).isPresent())
                 .filter(row -> row.owner().equals(owner))
                 .mapToLong(Row::version)
                 .max()
