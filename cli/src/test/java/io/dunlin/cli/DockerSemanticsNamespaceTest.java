@@ -56,7 +56,8 @@ class DockerSemanticsNamespaceTest {
             check(host, proxy, address);
 
             // This loop would notice a moment without isolation while the node reattaches the containers.
-            String loop = "while :; do busybox ping -i 0.01 " + address + "; sleep 0.01; done >/dev/shm/seen";
+            // Ping writes its output only when it exits.
+            String loop = "while :; do busybox ping -w 1 -i 0.01 " + address + "; sleep 0.01; done >/dev/shm/seen";
             host.docker("exec", "--detach", proxy, "sh", "-c", loop);
             host.killNode();
             host.startSwarmNode("is ready");
