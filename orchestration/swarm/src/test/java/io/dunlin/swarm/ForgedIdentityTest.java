@@ -265,7 +265,7 @@ class ForgedIdentityTest {
         var link = new SwarmManagers(manager, host);
         OverlayNode node = startNode("honest", 1, link);
         link.enforceRulesOn(node, _ -> {});
-        honest = node.network(NetworkSpec.named(NETWORK));
+        honest = node.network(NetworkSpec.named(NETWORK).plaintext());
         for (ServiceEntry service : manager.assignments().orElseThrow().view().services()) {
             var _ = honest.service(ServiceCodec.spec(service));
         }
@@ -319,7 +319,7 @@ class ForgedIdentityTest {
             case "allocations" -> withoutServices;
             default -> method.invoke(real, arguments);
         });
-        OverlayNetwork network = startNode(name, 2, lying).network(NetworkSpec.named(NETWORK));
+        OverlayNetwork network = startNode(name, 2, lying).network(NetworkSpec.named(NETWORK).plaintext());
         assertThat(network.peers().await("db.1.dbtask", Duration.ofMinutes(1))).isPresent();
         return network;
     }

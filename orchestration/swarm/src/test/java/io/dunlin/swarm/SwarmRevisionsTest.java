@@ -178,7 +178,7 @@ class SwarmRevisionsTest {
                 .published(ports)
                 .tasks(TaskSpec.image("nginx").secret(TaskSecret.named("word"))));
 
-        assertRejected(Reason.ALREADY_EXISTS, "web", () -> swarm.createService(WEB));
+        assertRejected(Reason.ALREADY_EXISTS, "web", () -> swarm.createService(WEB.network("front")));
         assertRejected(Reason.ALREADY_EXISTS, "front", () -> swarm.createNetwork(front));
         assertRejected(Reason.ALREADY_EXISTS, "word", () -> swarm.createSecret("word", new byte[1]));
         assertRejected(
