@@ -7,10 +7,12 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.desired.PlanRules;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.local.PrivateFile;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -74,6 +76,20 @@ class CniAttachmentsTest extends NodeUnderControl {
         assertThat(networks.wanted().networks()).isEmpty();
         assertThatThrownBy(() -> state.add(web)).isInstanceOf(IOException.class);
         assertThat(state.all()).isEmpty();
+    }
+
+    @Test
+    void theNetworksOfAFileInVersionOneBecomeEncrypted() throws IOException {
+        String stored = """
+                {"version":1,"attachments":[{"configuration":"net","container":"0123","network":"backend","inode":7,
+                "endpoint":{"name":"web","namespace":"/run/netns/web","device":"eth0","gateway":true,"addresses":["10.0.0.2"]}}]}""";
+        new PrivateFile(directory.resolve("cni.json"), 1024).write(stored.getBytes(StandardCharsets.UTF_8));
+
+        CniAttachment web = state().all().getFirst();
+
+        assertThat(web.networkSpec().isEncrypted()).isTrue();
+        assertThat(web.matches("net", "0123", "eth0")).isTrue();
+        assertThat(web.spec().addresses()).hasToString("[10.0.0.2]");
     }
 
     @Test

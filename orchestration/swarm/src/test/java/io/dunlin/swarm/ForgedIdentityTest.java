@@ -319,7 +319,8 @@ class ForgedIdentityTest {
             case "allocations" -> withoutServices;
             default -> method.invoke(real, arguments);
         });
-        OverlayNetwork network = startNode(name, 2, lying).network(NetworkSpec.named(NETWORK).plaintext());
+        OverlayNetwork network =
+                startNode(name, 2, lying).network(NetworkSpec.named(NETWORK).plaintext());
         assertThat(network.peers().await("db.1.dbtask", Duration.ofMinutes(1))).isPresent();
         return network;
     }
