@@ -32,6 +32,13 @@ public interface SwarmNetwork {
     boolean isEncrypted();
 
     /**
+     * Returns whether the network is encrypted although its creator has not asked for that.
+     *
+     * @since 0.8.0
+     */
+    boolean isEncryptedByDefault();
+
+    /**
      * Returns whether the network has {@linkplain SwarmNetworkSpec#plaintext opted out} of encryption. A network that is
      * neither this nor encrypted was created by version 0.7.0 or earlier, and is encrypted once all nodes are upgraded.
      *

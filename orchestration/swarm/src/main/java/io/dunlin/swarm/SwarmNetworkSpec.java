@@ -48,7 +48,7 @@ public final class SwarmNetworkSpec {
 
     /** Returns the specification of an encrypted, attachable network with the given name. */
     public static SwarmNetworkSpec named(String name) {
-        return of(NetworkSpec.named(name).encrypted());
+        return of(NetworkSpec.named(name));
     }
 
     /**

@@ -21,7 +21,8 @@ final class DriverOptions {
     static Map<String, String> of(SwarmNetwork network) {
         var options = new TreeMap<String, String>();
         options.put(VNI, Integer.toString(network.vni()));
-        if (network.isEncrypted()) {
+        // Compose 1 refuses to reuse a network with an option that its file lacks.
+        if (network.isEncrypted() && !network.isEncryptedByDefault()) {
             options.put(ENCRYPTED, "");
         }
         if (network.isPlaintext()) {

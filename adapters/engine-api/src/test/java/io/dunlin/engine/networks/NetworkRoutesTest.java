@@ -79,6 +79,18 @@ class NetworkRoutesTest {
     }
 
     @Test
+    void aNetworkIsEncryptedByDefaultButShowsOnlyTheOptionsThatItWasGiven() throws IOException {
+        for (String name : List.of("silent", "explicit")) {
+            create(name, name.equals("silent") ? "'Options':{}" : "'Options':{'encrypted':''}").expect(201);
+            JsonNode read = api.get("/networks/" + name).expect(200).json();
+
+            assertThat(api.swarm().network(name).isEncrypted()).isTrue();
+            assertThat(read.path("Options").has("encrypted")).isEqualTo(name.equals("explicit"));
+            assertThat(read.path("Labels")).isEmpty();
+        }
+    }
+
+    @Test
     void theOptionMulticastReachesTheSwarmAndReadsBackAsGiven() throws IOException {
         for (String value : List.of("", "true", "false")) {
             JsonNode created = create("cast" + value, "'Options':{'multicast':'" + value + "'}")

@@ -47,6 +47,9 @@ public record NetworkEntry(
     private static final int MULTICAST = 2;
     private static final int PLAINTEXT = 4;
 
+    /** The label that marks {@link #encryptedByDefault}. Unlike a new flag, a worker of version 0.7.0 can read it. */
+    private static final String BY_DEFAULT = "io.dunlin.encrypted-by-default";
+
     public NetworkEntry {
         if (isEncrypted && isPlaintext) {
             throw new IllegalArgumentException("network " + name + " cannot be both encrypted and plaintext");
@@ -99,6 +102,25 @@ public record NetworkEntry(
     public NetworkEntry encrypted() {
         return new NetworkEntry(
                 id, name, vni, subnets, true, isInternal, isAttachable, isIngress, mtu, labels, hasMulticast, false);
+    }
+
+    /** Encrypts a network whose creator has not asked for that. */
+    public NetworkEntry encryptedByDefault() {
+        var marked = new TreeMap<>(labels);
+        marked.put(BY_DEFAULT, "");
+        return new NetworkEntry(
+                id, name, vni, subnets, true, isInternal, isAttachable, isIngress, mtu, marked, hasMulticast, false);
+    }
+
+    public boolean isEncryptedByDefault() {
+        return isEncrypted && labels.containsKey(BY_DEFAULT);
+    }
+
+    /** Returns the labels that the network's creator has set. */
+    public SortedMap<String, String> ownLabels() {
+        var own = new TreeMap<>(labels);
+        own.remove(BY_DEFAULT);
+        return Collections.unmodifiableSortedMap(own);
     }
 
     /** Opts out of encryption. Requires {@link ClusterState#ENCRYPTED_LEVEL}. */

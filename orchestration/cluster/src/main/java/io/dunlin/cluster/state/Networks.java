@@ -80,7 +80,7 @@ final class Networks {
     /** Encrypts the networks that await it, including the retired ones, whose tasks may still be running. */
     void encryptAwaiting() {
         for (var table : List.of(byId, retired)) {
-            table.replaceAll((_, network) -> network.awaitsEncryption() ? network.encrypted() : network);
+            table.replaceAll((_, network) -> network.awaitsEncryption() ? network.encryptedByDefault() : network);
         }
     }
 

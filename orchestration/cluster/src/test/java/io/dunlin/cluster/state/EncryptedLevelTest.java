@@ -54,9 +54,9 @@ class EncryptedLevelTest {
         migrate();
 
         ClusterState stored = ClusterState.read(state.toBytes());
-        assertThat(stored.networks()).containsExactly(old.encrypted());
+        assertThat(stored.networks()).containsExactly(old.encryptedByDefault());
         assertThat(stored.addresses(old.id(), "w", "db")).isNotEmpty().isEqualTo(addresses);
-        assertThat(Views.of(stored, "w").networks()).containsExactly(old.encrypted());
+        assertThat(Views.of(stored, "w").networks()).containsExactly(old.encryptedByDefault());
     }
 
     @Test

@@ -59,6 +59,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
             List<Cidr> subnets,
             List<IpAddress> gateways,
             boolean isEncrypted,
+            boolean isEncryptedByDefault,
             boolean isPlaintext,
             boolean isInternal,
             boolean isAttachable,
@@ -141,12 +142,13 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                         .map(IpamAddresses::ip)
                         .toList(),
                 network.isEncrypted(),
+                network.isEncryptedByDefault(),
                 network.isPlaintext(),
                 network.isInternal(),
                 network.isAttachable(),
                 network.isIngress(),
                 network.mtu(),
-                network.labels(),
+                network.ownLabels(),
                 attached,
                 network.subnets().stream()
                         .flatMap(plan -> Stream.ofNullable(plan.range()))
@@ -215,7 +217,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                 && plans.stream().noneMatch(plan -> plan.subnet().family() == Family.IPV4)) {
             plans.addFirst(NetworkEntry.ANY_IPV4);
         }
-        return new NetworkEntry(
+        var entry = new NetworkEntry(
                 Identifiers.next(host.random()),
                 network.name(),
                 network.vni() == null ? 0 : network.vni().value(),
@@ -228,6 +230,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                 new TreeMap<>(spec.labels()),
                 spec.hasMulticast(),
                 !network.isEncrypted());
+        return network.encryption() == NetworkSpec.Encryption.DEFAULT ? entry.encryptedByDefault() : entry;
     }
 
     /** Assigns each IP range and gateway to the subnet that contains it. */
