@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.node.packet.path.Associations;
 import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -99,16 +101,23 @@ class KeysByDefaultTest {
     }
 
     @Test
+    @Tag("slow")
     void aPeerThatRunsTheNetworkInPlaintextIsAProblem() throws IOException, InterruptedException {
         try (var first = loopback.start(keyed(1));
                 var second = loopback.start(keyed(2))) {
-            var _ = first.network(SHOP.plaintext());
-            assertThat(second.network(SHOP).spec().isEncrypted()).isTrue();
+            var _ = first.network(SHOP.plaintext())
+                    .attach(EndpointSpec.named("db").address("10.0.0.2").sockets());
+            OverlayNetwork shop = second.network(SHOP);
+            Endpoint web =
+                    shop.attach(EndpointSpec.named("web").address("10.0.0.3").sockets());
+            assertThat(shop.spec().isEncrypted()).isTrue();
 
             await(
                     () -> second.health().problems().toString(),
                     () -> second.health().problems().stream()
                             .anyMatch(problem -> problem.detail().contains("node n1 runs it in plaintext")));
+            assertThat(shop.peers().await("db", Duration.ofSeconds(30))).isPresent();
+            assertThat(web.explain("db:80").toString()).contains("node n1 runs it in plaintext");
         }
     }
 }

@@ -90,7 +90,7 @@ class NodeFileGossipTest {
                 "node.yaml:13: gossip.profile: \"fast\" is not a valid profile: expected one of lan, wan, local");
         assertRejected(
                 GOOD + "gossip: {keyFile: /none/keys}\n",
-                "node.yaml:13: gossip.keyFile: key file /none/keys does not exist: create it with \"overlay-node keys create FILE\"");
+                "node.yaml:13: gossip.keyFile: key file /none/keys does not exist: copy it from a member, or for a new cluster, create it with \"overlay-node keys create FILE\"");
         assertRejected(
                 GOOD + "gossip: {seeds: []}\n",
                 "node.yaml:13: unknown key \"gossip.seeds\": allowed here: listen, advertise, join, keyFile, profile, gracePeriod,"

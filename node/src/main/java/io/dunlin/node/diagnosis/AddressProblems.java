@@ -10,6 +10,7 @@ import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.ServiceRecord;
+import io.dunlin.node.state.security.KeyPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -78,9 +79,9 @@ public record AddressProblems(NodeLock lock, NodeMembership membership, NodeNetw
                 .addresses()
                 .missingOwner(name)
                 .ifPresent(detail -> problems.add(new Problem(Problem.NODE, "network " + name, detail)));
-        membership
-                .addresses()
-                .plaintextMember(name)
+        membership.addresses().plaintextMembers(name).stream()
+                .findFirst()
+                .map(node -> KeyPolicy.plaintextPeer(node) + ": " + KeyPolicy.PLAINTEXT_PEER_REMEDY)
                 .ifPresent(detail -> problems.add(new Problem(Problem.SECURITY, "network " + name, detail)));
         problems.addAll(network.dialed().problems());
     }

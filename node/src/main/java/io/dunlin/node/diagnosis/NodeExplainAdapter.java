@@ -112,6 +112,11 @@ public record NodeExplainAdapter(
     }
 
     @Override
+    public boolean runsPlaintext(String node, String network) {
+        return membership.addresses().plaintextMembers(network).contains(node);
+    }
+
+    @Override
     public Optional<String> addressLoss(int vni, String name) {
         return attached.find(vni).flatMap(network -> {
             NetworkState state = network.state();

@@ -226,6 +226,9 @@ public final class Member implements Closeable {
             if (problem.kind().equals(Problem.FATAL)) {
                 throw new IOException(problem.subject() + ": " + problem.detail());
             }
+            if (problem.kind().equals(Problem.SECURITY)) {
+                LOG.warn("node {}: {}: {}", attached.node().name(), problem.subject(), problem.detail());
+            }
         }
         if (rules.afterStart(attached.network())) {
             // The change must outlive a program that exits at once.

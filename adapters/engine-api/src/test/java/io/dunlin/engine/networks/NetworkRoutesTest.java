@@ -81,7 +81,8 @@ class NetworkRoutesTest {
     @Test
     void aNetworkIsEncryptedByDefaultButShowsOnlyTheOptionsThatItWasGiven() throws IOException {
         for (String name : List.of("silent", "explicit")) {
-            create(name, name.equals("silent") ? "'Options':{}" : "'Options':{'encrypted':''}").expect(201);
+            create(name, name.equals("silent") ? "'Options':{}" : "'Options':{'encrypted':''}")
+                    .expect(201);
             JsonNode read = api.get("/networks/" + name).expect(200).json();
 
             assertThat(api.swarm().network(name).isEncrypted()).isTrue();

@@ -9,6 +9,7 @@ import io.dunlin.node.PeerStatus;
 import io.dunlin.node.diagnosis.explain.Attempt.Outcome;
 import io.dunlin.node.diagnosis.explain.BackendAnswer.Access;
 import io.dunlin.node.diagnosis.explain.BackendAnswer.Listener;
+import io.dunlin.node.state.security.KeyPolicy;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.net.InetSocketAddress;
@@ -192,6 +193,8 @@ final class FlowCheck {
             report.ok(Stage.KEYS, isLocal() ? "none are needed within a node" : "the network is not encrypted");
         } else if (roundTrip.isAnswered()) {
             report.ok(Stage.KEYS, "encrypted packets pass in both directions");
+        } else if (node.runsPlaintext(peer, flow.source().network().name())) {
+            report.fail(Stage.KEYS, KeyPolicy.plaintextPeer(peer), KeyPolicy.PLAINTEXT_PEER_REMEDY);
         } else if (report.hasFailed() || roundTrip.outcome() != Outcome.SILENT) {
             report.unchecked(Stage.KEYS, "no encrypted packet has made the round trip");
         } else {

@@ -61,6 +61,9 @@ public interface NodeView {
     /** Returns why a known endpoint or service has no address, if it has lost it to another. */
     Optional<String> addressLoss(int vni, String name);
 
+    /** Returns whether another node runs a network in plaintext although it is encrypted here. */
+    boolean runsPlaintext(String node, String network);
+
     /** Returns a problem that has cost this node its place in the cluster. */
     Optional<Problem> fatalProblem();
 

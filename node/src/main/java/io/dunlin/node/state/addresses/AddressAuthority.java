@@ -131,9 +131,9 @@ public interface AddressAuthority {
         return Optional.empty();
     }
 
-    /** Returns the problem if another node runs an encrypted network in plaintext. Does not block. */
-    default Optional<String> plaintextMember(String network) {
-        return Optional.empty();
+    /** Returns the other nodes that run a network in plaintext although it is encrypted here. Does not block. */
+    default List<String> plaintextMembers(String network) {
+        return List.of();
     }
 
     /** Releases the addresses of an endpoint that has been removed. */

@@ -443,8 +443,8 @@ public final class GossipedAddresses implements AddressAuthority {
     }
 
     @Override
-    public Optional<String> plaintextMember(String network) {
-        return protocol.definitions().plaintextMember(network);
+    public List<String> plaintextMembers(String network) {
+        return protocol.definitions().plaintextMembers(network);
     }
 
     @Override

@@ -12,6 +12,8 @@ import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.node.state.records.RowKey;
+import io.dunlin.node.state.security.KeyPolicy;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -45,10 +47,6 @@ import org.jspecify.annotations.Nullable;
 final class NetworkDefinitions {
     private static final PrintableLog LOG = PrintableLog.of(NetworkDefinitions.class);
 
-    private static final String PLAINTEXT_REMEDY =
-            "mark the network as plaintext here, or restart its other nodes with this"
-                    + " version and without that mark (upgrade step \"Mark plaintext networks\")";
-
     private final String self;
     private final AddressLedger ledger;
     private final AddressCluster cluster;
@@ -60,8 +58,8 @@ final class NetworkDefinitions {
     private final Map<String, Open> open = new ConcurrentSkipListMap<>();
     private final Map<String, String> supersessions = new ConcurrentHashMap<>();
     private final Map<String, NetworkRecord> remoteRecords = new HashMap<>();
-    /** For each network's name, one other node that announces it in plaintext. Replaced as a whole. */
-    private volatile Map<String, String> plaintextMembers = Map.of();
+    /** For each network's name, the other nodes that announce it in plaintext. Replaced as a whole. */
+    private volatile Map<String, List<String>> plaintextMembers = Map.of();
 
     private final Map<String, NetworkRecord> announced = new HashMap<>();
     private final Map<String, Long> unusedSince = new HashMap<>();
@@ -168,13 +166,12 @@ final class NetworkDefinitions {
         return Optional.ofNullable(supersessions.get(network));
     }
 
-    /** Implements {@link AddressAuthority#plaintextMember}. Thread-safe. */
-    Optional<String> plaintextMember(String network) {
+    /** Implements {@link AddressAuthority#plaintextMembers}. Thread-safe. */
+    List<String> plaintextMembers(String network) {
         return find(network)
                 .filter(NetworkRecord::isEncrypted)
                 .map(_ -> plaintextMembers.get(network))
-                .map(node -> "it is encrypted here, but node " + node + " runs it in plaintext, so no traffic passes: "
-                        + PLAINTEXT_REMEDY);
+                .orElse(List.of());
     }
 
     /** Returns the definition of a network that this node is attached to or owns, or else null. */
@@ -314,19 +311,30 @@ final class NetworkDefinitions {
         lastSnapshot = rows;
         remoteRecords.clear();
         rivals.resetCounts();
-        var plaintext = new HashMap<String, String>();
+        var plaintext = new HashMap<String, List<String>>();
         for (Row row : rows) {
             if (!row.owner().equals(self) && LegalName.isLegal(row.key())) {
                 NetworkRecord.decode(row.value()).ifPresent(record -> {
                     remoteRecords.merge(row.key(), record, (one, two) -> one.isOlderThan(two) ? one : two);
                     rivals.count(row.key(), record);
                     if (!record.isEncrypted()) {
-                        plaintext.putIfAbsent(row.key(), row.owner());
+                        plaintext
+                                .computeIfAbsent(row.key(), _ -> new ArrayList<>())
+                                .add(row.owner());
                     }
                 });
             }
         }
         plaintextMembers = plaintext;
+        for (String network : plaintext.keySet()) {
+            for (String node : plaintextMembers(network)) {
+                warnOnce(
+                        "plaintext " + network,
+                        "network {}: {}",
+                        network,
+                        KeyPolicy.plaintextPeer(node) + ": " + KeyPolicy.PLAINTEXT_PEER_REMEDY);
+            }
+        }
         remoteRecords.forEach((network, record) -> {
             if (open.containsKey(network)) {
                 return;
@@ -449,7 +457,9 @@ final class NetworkDefinitions {
                 + (requested.isEncrypted() ? " encrypted" : " not encrypted")
                 + (requested.isInternal() ? ", internal" : "")
                 + (options.hasMulticast() ? ", multicast" : "")
-                + (requested.isEncrypted() && !existing.isEncrypted() ? ". To join it, " + PLAINTEXT_REMEDY : "");
+                + (requested.isEncrypted() && !existing.isEncrypted()
+                        ? ". To join it, " + KeyPolicy.PLAINTEXT_PEER_REMEDY
+                        : "");
     }
 
     private void finish(PendingJoin opening, NetworkRecord record, long now) {

@@ -16,6 +16,16 @@ import java.util.Optional;
  * also applies them to a file before it starts anything.
  */
 public record KeyPolicy(NodeConfig config, NodeOptions options) {
+    /** What to do about a {@link #plaintextPeer}. */
+    public static final String PLAINTEXT_PEER_REMEDY =
+            "mark the network as plaintext here, or restart its other nodes with this"
+                    + " version and without that mark (upgrade step \"Mark plaintext networks\")";
+
+    /** Describes a node that disagrees with this one about a network's encryption. */
+    public static String plaintextPeer(String node) {
+        return "the network is encrypted here, but node " + node + " runs it in plaintext, so no traffic passes";
+    }
+
     /** Returns why the node must not start, if it would let strangers join. */
     public Optional<String> refusalToStart() {
         GossipConfig gossip = config.gossip();

@@ -37,7 +37,10 @@ public final class KeyFileReader {
      * @throws IllegalArgumentException if the file cannot be read, is accessible to other users, or is malformed
      */
     public static KeyRing read(Path file) {
-        byte[] bytes = SecretFileReader.read(file, MAX_BYTES, "create it with \"overlay-node keys create FILE\"");
+        byte[] bytes = SecretFileReader.read(
+                file,
+                MAX_BYTES,
+                "copy it from a member, or for a new cluster, create it with \"overlay-node keys create FILE\"");
         if (bytes.length > MAX_BYTES) {
             throw new IllegalArgumentException("key file " + file + " is too long: the limit is " + MAX_BYTES
                     + " bytes, and one key needs at most 44");

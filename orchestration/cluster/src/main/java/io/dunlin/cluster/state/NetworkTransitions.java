@@ -34,7 +34,8 @@ record NetworkTransitions(StateData data) {
                                 + ", whose tasks have not stopped yet: wait for them, or remove their node if it is down");
             }
         }
-        NetworkEntry stored = data.encryptsByDefault() && network.awaitsEncryption() ? network.encryptedByDefault() : network;
+        NetworkEntry stored =
+                data.encryptsByDefault() && network.awaitsEncryption() ? network.encryptedByDefault() : network;
         Outcome outcome = data.networks.create(stored, data.isExtended(), data.nowMillis);
         if (outcome instanceof Outcome.Done) {
             data.revisions.onNetworkChanged(network.id());
