@@ -131,7 +131,7 @@ public final class NetworkEgress {
     }
 
     /**
-     * Returns the endpoint with the default routes that its device got from an earlier node. To choose them anew would
+     * Returns the endpoint with the default routes that its device got from an earlier node. To choose them again would
      * override a route that the workload has added since, and send the traffic of its VPN through the host.
      */
     private EndpointSpec withEarlierRoutes(EndpointSpec endpoint) throws IOException {

@@ -26,7 +26,7 @@ public record KeyPolicy(NodeConfig config, NodeOptions options) {
         return "the network is encrypted here, but node " + node + " runs it in plaintext, so no traffic passes";
     }
 
-    /** Returns why the node must not start, if it would let strangers join. */
+    /** Returns why the node must not start, if it would let unauthenticated hosts join. */
     public Optional<String> refusalToStart() {
         GossipConfig gossip = config.gossip();
         if (gossip == null || hasClusterKey() || gossip.isPlaintext() || isOnLoopback()) {
