@@ -149,14 +149,14 @@ class DispatcherTest {
         assertThat(decide(view(), at(A))).isInstanceOf(Decision.Undecided.class);
         assertThat(decide(view(), at(B))).isInstanceOf(Decision.Refused.class);
         assertThat(decide(view(backend(A), backend(B)), WEB)).isInstanceOf(Decision.Undecided.class);
-        assertThat(spread(view(backend(A), backend(B), backend(STRICT)), WEB)).containsOnlyKeys("Encrypted 10.1.0.4");
+        assertThat(spread(view(backend(A), backend(B), backend(STRICT)), WEB)).containsOnlyKeys("encrypted 10.1.0.4");
     }
 
     private static Answer unserved(Obstacle obstacle, boolean isTransient) {
         return new Answer.Unserved(obstacle, "it is so", isTransient);
     }
 
-    /** Counts where six connections go, such as "Encrypted 10.1.0.2". */
+    /** Counts where six connections go, such as "encrypted 10.1.0.2". */
     private Map<String, Long> spread(ClusterView view, InetSocketAddress destination) {
         return Stream.generate(() -> decide(view, destination))
                 .limit(6)
