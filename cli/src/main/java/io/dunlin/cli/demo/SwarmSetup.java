@@ -17,8 +17,8 @@ record SwarmSetup(Lab lab, Topology topology, HostNodes nodes, Console console) 
         console.type(first, "swarm init");
         console.type(
                 first,
-                "network create --attachable --vni " + Topology.VNI + " --subnet " + Topology.SUBNET + " --subnet "
-                        + Topology.SUBNET6 + " " + Topology.OPEN);
+                "network create --attachable --plaintext --vni " + Topology.VNI + " --subnet " + Topology.SUBNET
+                        + " --subnet " + Topology.SUBNET6 + " " + Topology.OPEN);
         var managers = topology.managers();
         var joining = new ArrayList<>(join("manager", managers.subList(1, managers.size())));
         joining.addAll(join("worker", topology.workers()));

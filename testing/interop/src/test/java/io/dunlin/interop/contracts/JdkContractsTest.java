@@ -69,6 +69,12 @@ class JdkContractsTest {
 
     private static final Pattern LIST_OF_OPTIONS = accepted("(Server)?Socket .* supportedOptions.*", ".*", ".*");
 
+    /** A private JVM listens only on the overlay if its port is taken on loopback, so that JVMs can share a host. */
+    private static final Pattern TAKEN_ON_LOOPBACK = accepted(
+            "ServerSocketFactory .* createServerSocket\\(peer's port.*",
+            "throws BindException",
+            "an object; open, bound");
+
     /** Later JDKs have corrected these results, and the agent gives the corrected ones on every JDK. */
     private static final List<Pattern> CORRECTED_BY_JDK_25 = List.of(
             accepted(".*\\[closed.*", "throws AsynchronousCloseException.*", "throws ClosedChannelException.*"),
@@ -144,7 +150,7 @@ class JdkContractsTest {
     @Test
     void theAgentFollowsTheJdk() throws IOException {
         Map<String, String> jdk = recordInJvm(false, "127.0.0.1");
-        compare(jdk, recordInJvm(true, "127.0.0.1"));
+        compare(jdk, recordInJvm(true, "127.0.0.1"), TAKEN_ON_LOOPBACK);
         compare(jdk, recordInJvm(true, "own"), URGENT_DATA, OVERSIZED_DATAGRAM, NULL_TIME_UNIT, WRONG_CLASS_OF_VALUE);
     }
 
