@@ -42,6 +42,8 @@ class ServiceContainersNamespaceTest {
                     "create",
                     "--name",
                     "web",
+                    "--network",
+                    "ingress",
                     "--replicas",
                     "2",
                     "--publish",
