@@ -60,6 +60,10 @@ class BalancedDunlin(Balanced, EncryptedDunlin):
             self.daemon(host, *self.program(self.settings), "run", "--config", str(directory / f"{host}.yaml"),
                         "--state", str(directory / f"{host}.state"))
 
+    def await_ready(self, must_be_warm: bool) -> None:
+        """One connection proves only one backend, so even a smoke test lets all nodes finish their start."""
+        super().await_ready(True)
+
     def is_warm(self) -> bool:
         return all("is warm" in self.hosts.log(f"{host}.log") for host in HOSTS)
 
