@@ -3,6 +3,7 @@
 import dataclasses
 import json
 import os
+import re
 import pathlib
 import sys
 
@@ -150,6 +151,9 @@ class Dunlin(Overlay):
     def program(cls, settings: Settings) -> list[str]:
         return programs.checkout()
 
+    def encryption(self) -> dict[str, bool]:
+        return {"encrypted" if self.is_encrypted else "plaintext": True}
+
     def start(self) -> None:
         directory = self.hosts.directory
         associations = {host: {"spi": 0x80000001 + i, "keyFile": str(directory / f"{host}.key")} for i, host in enumerate(UNDERLAY)}
@@ -160,7 +164,7 @@ class Dunlin(Overlay):
                 "node": f"lab-{host.lower()}",
                 "dataPath": {"address": self.addresses[host], "mtu": 1500, **self.settings.data_path},
                 "control": str(directory / f"{host}.sock"),
-                "networks": [{"name": "lab", "vni": 4096, "encrypted" if self.is_encrypted else "plaintext": True, "subnets": ["10.78.0.0/24"],
+                "networks": [{"name": "lab", "vni": 4096, **self.encryption(), "subnets": ["10.78.0.0/24"],
                               "endpoints": [{"name": host.lower(), "addresses": [OVERLAY[host]], "device": DUNLIN_DEVICE}],
                               "remotes": [{"name": other.lower(), "addresses": [OVERLAY[other]], "vtep": self.addresses[other]}]}],
             }
@@ -187,6 +191,10 @@ class EarlierDunlin(Dunlin):
         if not settings.before:
             raise RuntimeError("an earlier version of Dunlin is to be measured: name it with --before")
         return programs.earlier(settings.before)
+
+    def encryption(self) -> dict[str, bool]:
+        lacks_plaintext = re.fullmatch(r"0\.[1-7]\.\d+", self.settings.before or "")
+        return {"encrypted": self.is_encrypted} if lacks_plaintext else super().encryption()
 
 
 class EarlierEncryptedDunlin(EarlierDunlin):
