@@ -18,12 +18,15 @@
   <modules>
     <module>packaging/bom</module>
     <module>tools/class-files</module>
+    <module>testing/shortages</module>
+    <module>support/common</module>
     <module>vxlan-core</module>
     <module>gossip</module>
+    <module>support/links</module>
     <module>ipsec-gcm</module>
     <module>ipam</module>
     <module>orchestration/cluster</module>
-    <module>tcp</module>
+    <module>support/tcp</module>
     <module>lb</module>
     <module>testing/testkit</module>
     <module>node</module>

@@ -26,12 +26,18 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
+      <groupId>io.dunlin</groupId>
+      <artifactId>common</artifactId>
     </dependency>
     <dependency>
       <groupId>org.pcollections</groupId>
       <artifactId>pcollections</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>shortages</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -53,13 +59,6 @@
       <artifactId>jazzer-junit</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <!-- Instruments the allocations, for the tests of a full heap. -->
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
-      <version>${asm.version}</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -73,6 +72,25 @@
               <!-- Tests are compiled on the class path, as they are run, because some read management beans that
                    the module does not require. -->
               <useModulePath>false</useModulePath>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- The simulations of links use the simulated network of these tests. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Maven resolves this jar even in a build without tests, where it is empty. -->
+              <skip>false</skip>
+              <excludes>
+                <exclude>junit-platform.properties</exclude>
+              </excludes>
             </configuration>
           </execution>
         </executions>

@@ -43,6 +43,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>shortages</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -62,13 +68,6 @@
       <artifactId>jazzer-junit</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <!-- Instruments the allocations, for the tests of a full heap. -->
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
-      <version>${asm.version}</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -82,11 +81,6 @@
               <!-- Tests are compiled on the class path, as they are run, because some read management beans that
                    the module does not require. -->
               <useModulePath>false</useModulePath>
-              <!-- This test support is not in testkit, whose API is released. -->
-              <compileSourceRoots>
-                <root>${project.build.testSourceDirectory}</root>
-                <root>${project.basedir}/../gossip/src/test/java/io/dunlin/gossip/heap</root>
-              </compileSourceRoots>
             </configuration>
           </execution>
         </executions>

@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>io.dunlin</groupId>
+      <artifactId>links</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
       <artifactId>ipam</artifactId>
     </dependency>
     <dependency>
@@ -52,6 +56,12 @@
     <dependency>
       <groupId>io.dunlin</groupId>
       <artifactId>testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>shortages</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -91,13 +101,6 @@
       <artifactId>postgresql</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <!-- Instruments the allocations, for the tests of a full heap. -->
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
-      <version>${asm.version}</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -112,11 +115,6 @@
               <!-- Tests are compiled on the class path, as they are run, because some read management beans that
                    the module does not require. -->
               <useModulePath>false</useModulePath>
-              <!-- This test support is not in testkit, whose API is released. -->
-              <compileSourceRoots>
-                <root>${project.build.testSourceDirectory}</root>
-                <root>${project.basedir}/../gossip/src/test/java/io/dunlin/gossip/heap</root>
-              </compileSourceRoots>
             </configuration>
           </execution>
         </executions>

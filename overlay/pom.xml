@@ -46,13 +46,6 @@
       <artifactId>jazzer-junit</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <!-- Instruments the allocations, for the tests of a full heap. -->
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
-      <version>${asm.version}</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -66,11 +59,6 @@
               <!-- Tests are compiled on the class path, as they are run, because they use internal packages that
                    are not exported to this module. -->
               <useModulePath>false</useModulePath>
-              <!-- This test support is not in testkit, whose API is released. -->
-              <compileSourceRoots>
-                <root>${project.build.testSourceDirectory}</root>
-                <root>${project.basedir}/../gossip/src/test/java/io/dunlin/gossip/heap</root>
-              </compileSourceRoots>
             </configuration>
           </execution>
         </executions>

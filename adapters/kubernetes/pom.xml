@@ -9,7 +9,7 @@
   </parent>
   <artifactId>kubernetes</artifactId>
   <name>Dunlin: kubernetes</name>
-  <description>A pod's read-only view of Services and EndpointSlices. Published only inside the agent's jar</description>
+  <description>A pod's view of Services, and its pairing with other pods. Published only inside the agent's jar</description>
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -20,11 +20,22 @@
     </dependency>
     <dependency>
       <groupId>io.dunlin</groupId>
-      <artifactId>overlay</artifactId>
+      <artifactId>node</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>shortages</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -42,4 +53,21 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <!-- Tests are compiled on the class path, as they are run, because they use packages that are not exported. -->
+              <useModulePath>false</useModulePath>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -21,7 +21,7 @@
     </dependency>
     <dependency>
       <groupId>io.dunlin</groupId>
-      <artifactId>vxlan-core</artifactId>
+      <artifactId>common</artifactId>
     </dependency>
     <dependency>
       <!-- The JDK can read certificates but cannot create them. -->

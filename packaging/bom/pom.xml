@@ -20,12 +20,22 @@
     <dependencies>
       <dependency>
         <groupId>io.dunlin</groupId>
+        <artifactId>common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dunlin</groupId>
         <artifactId>vxlan-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.dunlin</groupId>
         <artifactId>gossip</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dunlin</groupId>
+        <artifactId>links</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

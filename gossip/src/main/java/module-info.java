@@ -1,36 +1,25 @@
 /**
  * Cluster membership and eventually consistent tables for thousands of nodes, wire-compatible with
- * hashicorp/memberlist. This module depends on no other Dunlin module.
+ * hashicorp/memberlist.
  */
 @SuppressWarnings("module") // the qualified exports name modules that are compiled later
 module io.dunlin.gossip {
+    requires transitive io.dunlin.common;
     requires static transitive org.jspecify;
     requires org.pcollections;
-    requires org.slf4j;
 
     exports io.dunlin.gossip;
-    exports io.dunlin.gossip.links to
+    exports io.dunlin.gossip.hooks to
             io.dunlin.daemon,
+            io.dunlin.links,
             io.dunlin.node,
             io.dunlin.overlay,
             io.dunlin.swarm;
-    exports io.dunlin.gossip.links.protocol to
+    exports io.dunlin.gossip.loop to
+            io.dunlin.links;
+    exports io.dunlin.gossip.sockets to
+            io.dunlin.links,
             io.dunlin.overlay;
-    exports io.dunlin.gossip.links.streams to
-            io.dunlin.overlay;
-    exports io.dunlin.gossip.log to
-            io.dunlin.daemon,
-            io.dunlin.docker,
-            io.dunlin.engine,
-            io.dunlin.node,
-            io.dunlin.overlay,
-            io.dunlin.runners,
-            io.dunlin.swarm;
-    exports io.dunlin.gossip.routing to
-            io.dunlin.daemon,
-            io.dunlin.node,
-            io.dunlin.overlay,
-            io.dunlin.swarm;
     exports io.dunlin.gossip.transport;
     exports io.dunlin.gossip.wire;
 }

@@ -14,9 +14,11 @@ module io.dunlin.ipsec {
     exports io.dunlin.ipsec.aead;
     exports io.dunlin.ipsec.endpoint;
     exports io.dunlin.ipsec.exchange to
+            io.dunlin.kubernetes,
             io.dunlin.overlay;
     exports io.dunlin.ipsec.rotation;
     exports io.dunlin.ipsec.secret to
+            io.dunlin.kubernetes,
             io.dunlin.node,
             io.dunlin.overlay;
     exports io.dunlin.ipsec.wire;

@@ -5,6 +5,7 @@ module io.dunlin.node {
     requires transitive io.dunlin.ipam;
     requires transitive io.dunlin.ipsec;
     requires transitive io.dunlin.lb;
+    requires transitive io.dunlin.links;
     requires transitive io.dunlin.tcp;
     requires transitive io.dunlin.vxlan;
     requires jdk.jfr;
@@ -43,6 +44,7 @@ module io.dunlin.node {
             io.dunlin.daemon,
             io.dunlin.docker,
             io.dunlin.engine,
+            io.dunlin.kubernetes,
             io.dunlin.overlay,
             io.dunlin.runners,
             io.dunlin.swarm;

@@ -13,8 +13,6 @@ module io.dunlin.overlay {
             io.dunlin.daemon;
     exports io.dunlin.overlay.join to
             io.dunlin.daemon;
-    exports io.dunlin.overlay.pairs to
-            io.dunlin.kubernetes;
     exports io.dunlin.overlay.ready to
             io.dunlin.daemon;
     exports io.dunlin.overlay.seeds to

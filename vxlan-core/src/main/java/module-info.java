@@ -4,6 +4,7 @@
  */
 @SuppressWarnings("module") // the qualified export names modules that are compiled later
 module io.dunlin.vxlan {
+    requires transitive io.dunlin.common;
     requires static transitive org.jspecify;
 
     exports io.dunlin.vxlan;
@@ -12,31 +13,8 @@ module io.dunlin.vxlan {
             io.dunlin.node;
     exports io.dunlin.vxlan.grouping to
             io.dunlin.node;
-    exports io.dunlin.vxlan.host to
-            io.dunlin.cluster,
-            io.dunlin.daemon,
-            io.dunlin.engine,
-            io.dunlin.ipsec,
-            io.dunlin.node,
-            io.dunlin.overlay,
-            io.dunlin.swarm;
     exports io.dunlin.vxlan.io;
     exports io.dunlin.vxlan.io.linux;
     exports io.dunlin.vxlan.packet;
-    exports io.dunlin.vxlan.threads to
-            io.dunlin.cluster,
-            io.dunlin.daemon,
-            io.dunlin.docker,
-            io.dunlin.engine,
-            io.dunlin.ipsec,
-            io.dunlin.kubernetes,
-            io.dunlin.lb,
-            io.dunlin.netty,
-            io.dunlin.nio,
-            io.dunlin.node,
-            io.dunlin.overlay,
-            io.dunlin.runners,
-            io.dunlin.swarm,
-            io.dunlin.tcp;
     exports io.dunlin.vxlan.wire;
 }

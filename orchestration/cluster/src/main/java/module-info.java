@@ -18,8 +18,8 @@ module io.dunlin.cluster {
     exports io.dunlin.cluster.raft to
             io.dunlin.swarm;
 
+    requires transitive io.dunlin.common;
     requires io.dunlin.ipam;
-    requires io.dunlin.vxlan;
     requires org.bouncycastle.pkix;
     requires org.bouncycastle.provider;
     requires static org.jspecify;

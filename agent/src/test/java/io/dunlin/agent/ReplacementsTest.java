@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.agent.java17.Segment;
 import io.dunlin.classfiles.Java17Task;
-import io.dunlin.vxlan.host.DirectBuffers;
+import io.dunlin.common.host.DirectBuffers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;

@@ -5,8 +5,8 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.dunlin.cli.output.Terminal;
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.vxlan.host.PrivateFiles;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.dunlin.cli;
 
-import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.common.log.PrintableText;
 import java.io.PrintWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;

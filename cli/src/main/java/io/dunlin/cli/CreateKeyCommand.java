@@ -2,10 +2,10 @@ package io.dunlin.cli;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.vxlan.host.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;

@@ -3,7 +3,7 @@ package io.dunlin.cli;
 import io.dunlin.cli.log.LogFormat;
 import io.dunlin.cli.log.LogLevel;
 import io.dunlin.cli.log.ProgramLog;
-import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.common.log.PrintableText;
 import java.io.PrintWriter;
 import java.time.InstantSource;
 import java.util.function.Consumer;

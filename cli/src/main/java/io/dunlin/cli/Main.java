@@ -2,10 +2,10 @@ package io.dunlin.cli;
 
 import io.dunlin.cli.output.Terminal;
 import io.dunlin.cli.service.ImageArguments;
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;

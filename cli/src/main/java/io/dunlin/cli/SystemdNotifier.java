@@ -2,7 +2,7 @@ package io.dunlin.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.common.log.PrintableText;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.vxlan.io.linux.Linux;
 import io.dunlin.vxlan.io.linux.UnixDatagram;

@@ -6,12 +6,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Program;
@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CaptureCommandTest {
     private static final String ADDRESS = "127.0.207.11";
 
-    private final ReconcileLoop loop = new ReconcileLoop(Supervision.outsideNode());
+    private final ReconcileLoop loop = new ReconcileLoop(Supervisor.standalone());
     private final StringWriter err = new StringWriter();
     private final List<Process> processes = new ArrayList<>();
 

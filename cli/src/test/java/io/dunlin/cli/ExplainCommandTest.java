@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -45,7 +45,7 @@ class ExplainCommandTest {
                 .underlayMtu(1500)
                 .socket(NodeConfig.SocketKind.PORTABLE));
         OPEN.push(node);
-        var loop = new ReconcileLoop(Supervision.outsideNode());
+        var loop = new ReconcileLoop(Supervisor.standalone());
         OPEN.push(loop);
         OPEN.push(StandaloneControl.serve(node, loop, false, socket()));
         OverlayNetwork red = node.network(NetworkSpec.named("red").vni(1).subnet("10.0.1.0/24"));

@@ -2,6 +2,7 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.metrics.Exposition;
 import io.dunlin.metrics.TextFormat;
@@ -9,7 +10,6 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.EndpointReconciler;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
@@ -33,7 +33,7 @@ import picocli.CommandLine;
 class HealthReportTest {
     private record Result(int exitCode, String output) {}
 
-    private final ReconcileLoop loop = new ReconcileLoop(Supervision.outsideNode());
+    private final ReconcileLoop loop = new ReconcileLoop(Supervisor.standalone());
     private Path path;
     private OverlayNode node;
     private ControlServer server;

@@ -2,11 +2,11 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.swarm.MemorySwarm;
 import io.dunlin.swarm.RunningTask;
@@ -36,7 +36,7 @@ final class MemoryCommands implements AutoCloseable {
     final List<TaskOrder> started = new CopyOnWriteArrayList<>();
 
     private final MemorySwarm memory = MemorySwarm.start().runs(new Images());
-    private final ReconcileLoop loop = new ReconcileLoop(Supervision.outsideNode());
+    private final ReconcileLoop loop = new ReconcileLoop(Supervisor.standalone());
     private final SwarmNode manager;
     private final Path socket;
     private final ControlServer server;

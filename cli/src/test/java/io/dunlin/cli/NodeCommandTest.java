@@ -2,13 +2,13 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.api.reply.NodesReply;
 import io.dunlin.daemon.api.request.MemberRequests.RemoveNode;
 import io.dunlin.daemon.api.request.MemberRequests.UpdateNode;
-import io.dunlin.node.background.Supervision;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -45,7 +45,7 @@ class NodeCommandTest {
         var out = new StringWriter();
         var err = new StringWriter();
         try (var _ = ControlServer.start(
-                Supervision.outsideNode(),
+                Supervisor.standalone(),
                 RouteTable.of(
                         Route.of(UpdateNode.class, _ -> reply(role)), Route.of(RemoveNode.class, _ -> reply(role))),
                 socket)) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.request.NodeRequests.GetMetrics;
 import io.dunlin.gossip.GossipConfig;
@@ -20,7 +21,6 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.RelayOptions;
 import io.dunlin.node.RemoteSpec;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -82,7 +82,7 @@ class PathCommandsTest {
                         .gossip(host == 3 ? gossip.advertise(PREFIX + 33) : gossip),
                 options);
         OPEN.push(node);
-        var loop = new ReconcileLoop(Supervision.outsideNode());
+        var loop = new ReconcileLoop(Supervisor.standalone());
         OPEN.push(loop);
         OPEN.push(StandaloneControl.serve(node, loop, false, socket(host)));
         OverlayNetwork network = node.network(

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
@@ -18,7 +19,6 @@ import io.dunlin.node.KeysConfig;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.NamespaceLab;
@@ -123,8 +123,8 @@ class ShownKeysLiveTest {
         var carried = new ArrayList<String>();
         try (var a = start("a", A);
                 var b = start("b", B, A);
-                var _ = StandaloneControl.serve(a, new ReconcileLoop(Supervision.outsideNode()), true, onA);
-                var _ = StandaloneControl.serve(b, new ReconcileLoop(Supervision.outsideNode()), false, onB)) {
+                var _ = StandaloneControl.serve(a, new ReconcileLoop(Supervisor.standalone()), true, onA);
+                var _ = StandaloneControl.serve(b, new ReconcileLoop(Supervisor.standalone()), false, onB)) {
             Endpoint atA = a.network(SECRET)
                     .attach(EndpointSpec.named("ea").address("10.0.0.2").inMemory());
             Endpoint atB = b.network(SECRET)

@@ -1,5 +1,6 @@
 package io.dunlin.cli;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
@@ -8,7 +9,6 @@ import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
@@ -40,8 +40,6 @@ final class StandaloneControl {
                 List.of());
         var reload = FileReload.of(node, plan, () -> plan, loop, _ -> {});
         return ControlServer.start(
-                Supervision.outsideNode(),
-                Routes.forNode(node, reload, mayRevealKeys, JoinPolicy.STATIC, swarm),
-                socket);
+                Supervisor.standalone(), Routes.forNode(node, reload, mayRevealKeys, JoinPolicy.STATIC, swarm), socket);
     }
 }

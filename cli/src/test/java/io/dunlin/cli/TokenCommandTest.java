@@ -2,10 +2,10 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.node.NodeConfig;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.swarm.SwarmNetworkSpec;
@@ -41,7 +41,7 @@ class TokenCommandTest {
         manager =
                 SwarmNode.init(SwarmConfig.of(node, directory.resolve("state")).listen(ADDRESS));
         manager.swarm().createNetwork(SwarmNetworkSpec.named("backend"));
-        loop = new ReconcileLoop(Supervision.outsideNode());
+        loop = new ReconcileLoop(Supervisor.standalone());
         var control = new SwarmControl(manager.swarm(), () -> true);
         server = StandaloneControl.serve(manager.overlay(), loop, false, Optional.of(control), directory.resolve("s"));
     }

@@ -3,6 +3,7 @@ package io.dunlin.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
@@ -11,7 +12,6 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.RemoteSpec;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -44,7 +44,7 @@ class WhoisCommandTest {
                 .underlayMtu(1500)
                 .socket(NodeConfig.SocketKind.PORTABLE));
         OPEN.push(node);
-        var loop = new ReconcileLoop(Supervision.outsideNode());
+        var loop = new ReconcileLoop(Supervisor.standalone());
         OPEN.push(loop);
         OPEN.push(StandaloneControl.serve(node, loop, false, socket()));
         OverlayNetwork backend = node.network(

@@ -2,12 +2,12 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.lifecycle.RunningNode;
 import io.dunlin.daemon.swarm.ClusterMode;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,8 +77,7 @@ class WorkloadsNamespaceTest {
                         NodeFile.read(file),
                         () -> NodeFile.read(file),
                         ClusterMode.STANDALONE,
-                        new ControlSocket(
-                                Supervision.outsideNode(), directory.resolve("control.sock"), RouteTable.of()),
+                        new ControlSocket(Supervisor.standalone(), directory.resolve("control.sock"), RouteTable.of()),
                         false,
                         lines::add)
                 .orElseThrow();

@@ -1,6 +1,8 @@
 package io.dunlin.daemon;
 
 import com.fasterxml.jackson.core.JacksonException;
+import io.dunlin.common.log.DefaultListener;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.config.EngineApiSetting;
 import io.dunlin.daemon.config.ListenerCheck;
@@ -12,8 +14,6 @@ import io.dunlin.daemon.lifecycle.MonitoringPorts;
 import io.dunlin.daemon.lifecycle.NodeHost;
 import io.dunlin.daemon.lifecycle.NodeSupervisor;
 import io.dunlin.daemon.lifecycle.StateDirectory;
-import io.dunlin.gossip.log.DefaultListener;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.background.NodeClosing;
 import io.dunlin.overlay.input.BadInput;

@@ -1,5 +1,6 @@
 package io.dunlin.daemon;
 
+import io.dunlin.common.log.DefaultListener;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.api.Route;
@@ -11,7 +12,6 @@ import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
 import io.dunlin.daemon.handlers.plane.LocalServices;
 import io.dunlin.daemon.web.StatusSite;
 import io.dunlin.daemon.web.WebServer;
-import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.metrics.Exposition;
 import io.dunlin.metrics.TextFormat;

@@ -1,6 +1,6 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.envelope.NodeIds;
+import io.dunlin.gossip.hooks.NodeIds;
 import io.dunlin.gossip.wire.Message.NodeState;
 import java.net.InetSocketAddress;
 import java.util.Collections;

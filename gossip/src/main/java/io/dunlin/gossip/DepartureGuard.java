@@ -1,7 +1,7 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.Departures.Departure;
-import io.dunlin.gossip.envelope.NodeIds;
+import io.dunlin.gossip.hooks.NodeIds;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.wire.Message;
 import io.dunlin.gossip.wire.Message.Dead;

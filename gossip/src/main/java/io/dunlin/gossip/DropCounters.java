@@ -1,6 +1,6 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.forwarding.RoutingDrop;
+import io.dunlin.gossip.hooks.RoutingDrop;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.wire.Refused;
 import java.net.InetAddress;

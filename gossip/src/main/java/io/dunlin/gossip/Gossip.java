@@ -2,10 +2,8 @@ package io.dunlin.gossip;
 
 import static java.util.Objects.requireNonNull;
 
-import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.gossip.routing.Router;
-import io.dunlin.gossip.routing.Routing;
-import io.dunlin.gossip.routing.RoutingOptions;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.gossip.hooks.HookedTransport;
 import io.dunlin.gossip.sockets.TransportCounters;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.transport.MemoryNetwork;
@@ -50,7 +48,6 @@ public final class Gossip implements AutoCloseable {
     private final UserMessages messages;
     private final @Nullable Tables tables;
     private final @Nullable TurningKeys keys;
-    private final @Nullable Router router;
     private final Protocol protocol;
     private volatile boolean hasCalledSeeds;
 
@@ -113,17 +110,14 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
-     * Starts the member of an overlay node, which also works with members that cannot be dialed.
-     * This method serves Dunlin's own modules, and may change in any version.
+     * Starts a member with the transport of an overlay node, whose type is not exported.
      *
-     * @deprecated Its options are not exported. For a member that cannot be dialed, use {@code
-     *     io.dunlin.overlay.Overlay}, or an {@code io.dunlin.node.OverlayNode} with {@code NodeOptions.links}.
+     * @hidden
      */
-    @Deprecated(since = "0.4.0")
     @SuppressWarnings("exports")
-    public static Gossip startRouted(GossipConfig config, GossipListener listener, RoutingOptions routing)
+    public static Gossip startWith(GossipConfig config, GossipListener listener, HookedTransport.Factory transport)
             throws IOException {
-        return start(config, listener, null, null, routing.forMeta(config.meta()));
+        return start(config, listener, null, null, transport);
     }
 
     private static Gossip start(
@@ -131,14 +125,11 @@ public final class Gossip implements AutoCloseable {
             GossipListener listener,
             @Nullable GossipThreads threads,
             @Nullable MemoryNetwork network,
-            @Nullable RoutingOptions routing)
+            HookedTransport.@Nullable Factory routing)
             throws IOException {
         var thread = new ProtocolThread(config.name(), threads, requireNonNull(listener, "listener"));
         try {
             thread.runAfterStop(config.retainKeyRing());
-            if (routing != null) {
-                routing.host().failureLog().ifPresent(thread.loop()::reportTo);
-            }
             GossipAssembly parts = GossipAssembly.of(config, listener, thread, network, routing);
             var gossip = new Gossip(config, thread, parts);
             thread.start(parts.protocol()::start, parts::stop);
@@ -160,7 +151,6 @@ public final class Gossip implements AutoCloseable {
         this.messages = parts.messages();
         this.tables = parts.tables();
         this.keys = parts.keys();
-        this.router = parts.router();
         this.protocol = parts.protocol();
     }
 
@@ -274,12 +264,12 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
-     * Returns the routing of a member that was started with {@link #startRouted}.
-     * This method serves Dunlin's own modules, and may change in any version.
+     * Returns the address of this member's sockets, which can differ from the one that it advertises.
+     *
+     * @since 0.8.0
      */
-    @SuppressWarnings("exports")
-    public Optional<Routing> routing() {
-        return Optional.ofNullable(router);
+    public InetSocketAddress boundAddress() {
+        return protocol.boundAddress();
     }
 
     /** Returns a snapshot of this member's transport counters, drop counters and local health. */
@@ -353,26 +343,6 @@ public final class Gossip implements AutoCloseable {
      */
     public long encryptedWithNewestKey() {
         return keys == null ? 0 : keys.sealedByNewest();
-    }
-
-    /**
-     * Rotates the encryption keys.
-     *
-     * @deprecated Renamed to {@link #rotateKeys}.
-     */
-    @Deprecated(since = "0.7.0")
-    public void turnKeys(List<byte[]> newestFirst) {
-        rotateKeys(newestFirst);
-    }
-
-    /**
-     * Returns how many packets and stream messages this member has encrypted with its newest rotating key.
-     *
-     * @deprecated Renamed to {@link #encryptedWithNewestKey}.
-     */
-    @Deprecated(since = "0.7.0")
-    public long sealedByNewestKey() {
-        return encryptedWithNewestKey();
     }
 
     /**

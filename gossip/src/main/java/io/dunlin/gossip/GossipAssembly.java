@@ -1,11 +1,9 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.links.Links;
-import io.dunlin.gossip.routing.NonBlocking;
-import io.dunlin.gossip.routing.ProtocolHooks;
-import io.dunlin.gossip.routing.Router;
-import io.dunlin.gossip.routing.RoutingOptions;
-import io.dunlin.gossip.routing.SocketLinks;
+import io.dunlin.common.threads.Supervised;
+import io.dunlin.gossip.hooks.HookedTransport;
+import io.dunlin.gossip.hooks.NonBlocking;
+import io.dunlin.gossip.hooks.ProtocolHooks;
 import io.dunlin.gossip.sockets.SocketTransport;
 import io.dunlin.gossip.sockets.TransportCounters;
 import io.dunlin.gossip.transport.Clock;
@@ -19,6 +17,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +28,7 @@ record GossipAssembly(
         TransportCounters counters,
         UserMessages messages,
         @Nullable Tables tables,
-        @Nullable TurningKeys keys,
-        @Nullable Router router) {
+        @Nullable TurningKeys keys) {
     /**
      * The secure random source for encryption nonces. It also seeds a faster generator that supplies all other
      * randomness.
@@ -43,7 +41,7 @@ record GossipAssembly(
             GossipListener listener,
             ProtocolThread thread,
             @Nullable MemoryNetwork network,
-            @Nullable RoutingOptions routing)
+            HookedTransport.@Nullable Factory routing)
             throws IOException {
         InetSocketAddress listen = resolve("listen", config.listen());
         HostPort advertised = config.advertise();
@@ -65,8 +63,12 @@ record GossipAssembly(
         Transport transport = network == null
                 ? new SocketTransport(thread.loop(), listen, config.profile().streamTimeout(), counters, maxHeap)
                 : network.transport(clock, listen);
-        var dispatcher =
-                new ListenerDispatcher(config.name(), listener, thread.callbacks(), thread.loop()::reportToOwner);
+        // The dispatcher logs a failure itself, but only a node's supervisor makes it a problem.
+        Consumer<Throwable> failures = listener instanceof Supervised owner
+                ? failure ->
+                        owner.supervisor().reportTask(Thread.currentThread().getName(), failure)
+                : _ -> {};
+        var dispatcher = new ListenerDispatcher(config.name(), listener, thread.callbacks(), failures);
         var messages = new UserMessages(dispatcher::message);
         SecureRandom entropy = ENTROPY.get();
         // Before Java 23, the generators of RandomGeneratorFactory are services that some class loaders cannot see.
@@ -77,13 +79,9 @@ record GossipAssembly(
                 ? null
                 : new Tables(config.name(), clock, random, limits.within(maxHeap), thread.callbacks(), node);
         TurningKeys keys = config.keyRing() == null ? null : new TurningKeys(config.keyRing());
-        Router router = null;
-        if (routing != null && transport instanceof SocketTransport sockets) {
-            var identity = new Links.Identity(config.name(), config.label(), config.keyRing());
-            var links =
-                    new SocketLinks(identity, routing.links(), clock::nanoTime, entropy, maxHeap, sockets::acceptLinks);
-            router = new Router(identity, routing, clock, random, sockets, links, maxHeap);
-        }
+        HookedTransport router = routing != null && transport instanceof SocketTransport sockets
+                ? routing.create(sockets, sockets::sharePort, clock, random, entropy)
+                : null;
         var protocol = new Protocol(
                 ProtocolConfig.of(config, advertise, maxHeap),
                 clock,
@@ -97,7 +95,7 @@ record GossipAssembly(
                 tables == null ? messages : new LayerPair(tables.layer(), messages),
                 dispatcher,
                 router == null ? ProtocolHooks.NONE : router);
-        return new GossipAssembly(protocol, counters, messages, tables, keys, router);
+        return new GossipAssembly(protocol, counters, messages, tables, keys);
     }
 
     private static InetSocketAddress resolve(String what, HostPort where) throws IOException {

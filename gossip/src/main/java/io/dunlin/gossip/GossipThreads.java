@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.callbacks.CallbackThread;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.loop.LoopClock;
@@ -50,9 +51,10 @@ public final class GossipThreads implements AutoCloseable {
             throw new IllegalArgumentException("invalid thread count " + count + ": expected 1 to " + MAX_THREADS);
         }
         var pairs = new ArrayList<Pair>();
+        var supervisor = Supervisor.standalone();
         try {
             while (pairs.size() < count) {
-                pairs.add(startPair(Integer.toString(pairs.size())));
+                pairs.add(startPair(Integer.toString(pairs.size()), supervisor));
             }
             return new GossipThreads(pairs);
         } catch (IOException e) {
@@ -65,15 +67,18 @@ public final class GossipThreads implements AutoCloseable {
     }
 
     /** Starts a pool with one thread for a single member. */
-    static GossipThreads of(String member) throws IOException {
-        return new GossipThreads(List.of(startPair(member)));
+    static GossipThreads of(String member, Supervisor supervisor) throws IOException {
+        return new GossipThreads(List.of(startPair(member, supervisor)));
     }
 
-    private static Pair startPair(String suffix) throws IOException {
+    private static Pair startPair(String suffix, Supervisor supervisor) throws IOException {
         String name = "dunlin-gossip-" + suffix;
-        EventLoop loop = EventLoop.start(name, System::nanoTime);
+        EventLoop loop = EventLoop.start(name, System::nanoTime, supervisor);
         var clock = new LoopClock(loop, System::currentTimeMillis);
-        return new Pair(loop, clock, new CallbackThread(name + "-listener", clock, LISTENER_BUDGET, LISTENER_TIMEOUT));
+        return new Pair(
+                loop,
+                clock,
+                new CallbackThread(name + "-listener", clock, supervisor, LISTENER_BUDGET, LISTENER_TIMEOUT));
     }
 
     /** Returns the threads to assign to the next member. */

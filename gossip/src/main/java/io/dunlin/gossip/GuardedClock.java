@@ -1,6 +1,6 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.log.Failures;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.transport.Clock;
 import java.util.function.BooleanSupplier;
 
@@ -55,7 +55,7 @@ final class GuardedClock implements Clock {
                 task.run();
             }
         } catch (RuntimeException | VirtualMachineError e) {
-            if (isTimer && Failures.isOutOfMemory(e)) {
+            if (isTimer && Supervisor.isOutOfMemory(e)) {
                 throw e; // The event loop must see this error to repeat the timer, and a report could replace it.
             }
             drops.countFailure(e); // The counter limits the log, which a peer that triggers a bug could flood.

@@ -2,9 +2,9 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.ClusterEvidence.Sighting;
 import io.dunlin.gossip.PushPuller.Exchange;
-import io.dunlin.gossip.envelope.NodeIds;
-import io.dunlin.gossip.routing.ClusterScope;
-import io.dunlin.gossip.routing.ProtocolHooks;
+import io.dunlin.gossip.hooks.ClusterScope;
+import io.dunlin.gossip.hooks.NodeIds;
+import io.dunlin.gossip.hooks.ProtocolHooks;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.wire.Message.NodeState;
 import io.dunlin.gossip.wire.Message.PushPull;

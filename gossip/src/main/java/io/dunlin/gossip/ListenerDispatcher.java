@@ -1,10 +1,10 @@
 package io.dunlin.gossip;
 
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.callbacks.Callback;
 import io.dunlin.gossip.callbacks.Callbacks;
-import io.dunlin.gossip.forwarding.RoutingDrop;
-import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.gossip.routing.NonBlocking;
+import io.dunlin.gossip.hooks.NonBlocking;
+import io.dunlin.gossip.hooks.RoutingDrop;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Refused;

@@ -1,6 +1,6 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.envelope.RoutingAnnouncement;
+import io.dunlin.gossip.hooks.RoutingAnnouncement;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.TurningKeys;
 import org.jspecify.annotations.Nullable;

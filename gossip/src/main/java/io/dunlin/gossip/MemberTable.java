@@ -1,6 +1,6 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.envelope.RoutingAnnouncement;
+import io.dunlin.gossip.hooks.RoutingAnnouncement;
 import io.dunlin.gossip.wire.Message.NodeState;
 import io.dunlin.gossip.wire.Message.State;
 import io.dunlin.gossip.wire.RunAddress;

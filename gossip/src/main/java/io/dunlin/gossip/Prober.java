@@ -1,6 +1,6 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.routing.ProtocolHooks;
+import io.dunlin.gossip.hooks.ProtocolHooks;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.wire.Message.IndirectPing;
 import io.dunlin.gossip.wire.Message.NodeState;

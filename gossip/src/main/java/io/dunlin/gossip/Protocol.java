@@ -1,6 +1,6 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.routing.ProtocolHooks;
+import io.dunlin.gossip.hooks.ProtocolHooks;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.Transport;
 import io.dunlin.gossip.wire.Bytes;
@@ -27,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -71,6 +72,7 @@ final class Protocol {
     private final LocalMeta meta;
     private final ProtocolHooks routing;
     private long firstIncarnation;
+    private volatile @Nullable InetSocketAddress boundAddress;
     private boolean stopped;
 
     Protocol(
@@ -238,6 +240,7 @@ final class Protocol {
      */
     InetSocketAddress start() throws IOException {
         InetSocketAddress bound = transport.start(new Incoming());
+        boundAddress = bound;
         InetSocketAddress address = advertised(bound);
         layer.start(membership);
         firstIncarnation = Incarnations.initial(clock.currentTimeMillis());
@@ -248,6 +251,11 @@ final class Protocol {
         pushPuller.start();
         rejoin.start();
         return address;
+    }
+
+    /** Returns the address of the transport, once the member has started. Thread-safe. */
+    InetSocketAddress boundAddress() {
+        return Objects.requireNonNull(boundAddress, "the member has not been started");
     }
 
     private InetSocketAddress advertised(InetSocketAddress bound) {

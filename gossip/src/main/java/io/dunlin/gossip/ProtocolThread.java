@@ -1,8 +1,9 @@
 package io.dunlin.gossip;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.callbacks.Callbacks;
+import io.dunlin.gossip.hooks.NonBlocking;
 import io.dunlin.gossip.loop.EventLoop;
-import io.dunlin.gossip.routing.NonBlocking;
 import io.dunlin.gossip.transport.Clock;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -34,7 +35,7 @@ final class ProtocolThread {
     /** Uses a thread of the shared pool or, if there is none, starts one for this member. */
     ProtocolThread(String member, @Nullable GossipThreads shared, GossipListener listener) throws IOException {
         this.member = member;
-        this.threads = shared == null ? GossipThreads.of(member) : shared;
+        this.threads = shared == null ? GossipThreads.of(member, Supervisor.of(listener)) : shared;
         this.ownsThreads = shared == null;
         GossipThreads.Pair pair = threads.next();
         this.loop = pair.loop();

@@ -1,6 +1,6 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.routing.ClusterScope;
+import io.dunlin.gossip.hooks.ClusterScope;
 import io.dunlin.gossip.wire.Message;
 import io.dunlin.gossip.wire.Message.Ping;
 import io.dunlin.gossip.wire.Message.Suspect;

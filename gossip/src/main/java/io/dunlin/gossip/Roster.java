@@ -1,7 +1,7 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.envelope.NodeIds;
-import io.dunlin.gossip.routing.ProtocolHooks;
+import io.dunlin.gossip.hooks.NodeIds;
+import io.dunlin.gossip.hooks.ProtocolHooks;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Message.Alive;

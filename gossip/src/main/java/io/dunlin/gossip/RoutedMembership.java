@@ -1,8 +1,8 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.envelope.RoutingAnnouncement;
-import io.dunlin.gossip.forwarding.RoutingDrop;
-import io.dunlin.gossip.routing.ProtocolHooks;
+import io.dunlin.gossip.hooks.ProtocolHooks;
+import io.dunlin.gossip.hooks.RoutingAnnouncement;
+import io.dunlin.gossip.hooks.RoutingDrop;
 import io.dunlin.gossip.wire.Refused;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;

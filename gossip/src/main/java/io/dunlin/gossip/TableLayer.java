@@ -1,7 +1,7 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.envelope.NodeIds;
-import io.dunlin.gossip.routing.NonBlocking;
+import io.dunlin.gossip.hooks.NodeIds;
+import io.dunlin.gossip.hooks.NonBlocking;
 import io.dunlin.gossip.table.RowRange;
 import io.dunlin.gossip.table.TableCodec;
 import io.dunlin.gossip.table.TableMessage;

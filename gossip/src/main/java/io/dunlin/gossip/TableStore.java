@@ -1,7 +1,7 @@
 package io.dunlin.gossip;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.RowChange.Cause;
-import io.dunlin.gossip.log.Failures;
 import io.dunlin.gossip.table.OwnerDigest;
 import io.dunlin.gossip.table.RowRange;
 import io.dunlin.gossip.table.TableMessage;
@@ -350,7 +350,8 @@ final class TableStore {
                 views.values().forEach(view -> view.forgot(name));
             }
         } catch (Error e) {
-            forgotten = Failures.isOutOfMemory(e) ? name : null; // A watcher's bug would recur, and block all changes.
+            forgotten =
+                    Supervisor.isOutOfMemory(e) ? name : null; // A watcher's bug would recur, and block all changes.
             throw e;
         }
     }

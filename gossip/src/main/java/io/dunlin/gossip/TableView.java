@@ -1,10 +1,10 @@
 package io.dunlin.gossip;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.RowChange.Added;
 import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.gossip.RowChange.Removed;
 import io.dunlin.gossip.RowChange.Updated;
-import io.dunlin.gossip.log.Failures;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -51,7 +51,7 @@ final class TableView {
                 dispatch(new Removed(before, cause));
             }
         } catch (Error e) {
-            if (Failures.isOutOfMemory(e)) {
+            if (Supervisor.isOutOfMemory(e)) {
                 rows = unchanged;
             }
             throw e;

@@ -3,7 +3,7 @@ package io.dunlin.gossip;
 import static java.util.Objects.requireNonNull;
 
 import io.dunlin.gossip.callbacks.Callbacks;
-import io.dunlin.gossip.routing.NonBlocking;
+import io.dunlin.gossip.hooks.NonBlocking;
 import io.dunlin.gossip.table.TableCodec;
 import io.dunlin.gossip.transport.Clock;
 import java.util.concurrent.CompletableFuture;

@@ -2,9 +2,10 @@ package io.dunlin.gossip;
 
 import static io.dunlin.gossip.transport.TestAddresses.literal;
 
+import io.dunlin.common.threads.Supervisor;
+import io.dunlin.gossip.hooks.ProtocolHooks;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.loop.LoopClock;
-import io.dunlin.gossip.routing.ProtocolHooks;
 import io.dunlin.gossip.sockets.SocketTransport;
 import io.dunlin.gossip.sockets.TransportCounters;
 import io.dunlin.gossip.transport.HostPort;
@@ -46,7 +47,7 @@ final class BareMember implements AutoCloseable {
             throws Exception {
         this.name = name;
         this.events = new EventLog(name);
-        this.threads = GossipThreads.of(name);
+        this.threads = GossipThreads.of(name, Supervisor.standalone());
         this.loop = threads.next().loop();
         ProtocolConfig usual = ProtocolConfig.of(name, JavaMember.profile());
         var config = new ProtocolConfig(

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.gossip.Departures.Departure;
 import io.dunlin.gossip.SimulatedCluster.Node;
 import io.dunlin.gossip.SimulatedCluster.Options;
-import io.dunlin.gossip.envelope.NodeIds;
+import io.dunlin.gossip.hooks.NodeIds;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Message;
 import io.dunlin.gossip.wire.Message.Ack;

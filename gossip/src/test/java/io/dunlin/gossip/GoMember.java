@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +40,15 @@ final class GoMember implements AutoCloseable {
     static synchronized Path program() throws IOException, InterruptedException {
         if (program == null && unavailable == null) {
             Path built = Path.of("target", "go", "memberlist-agent").toAbsolutePath();
-            var build = new ProcessBuilder("bash", "src/test/go/build.bash", built.toString())
+            // The tests of links run in another directory, so the script is found from this class's jar or folder.
+            Path script = Path.of(URI.create(GoMember.class
+                            .getProtectionDomain()
+                            .getCodeSource()
+                            .getLocation()
+                            .toString()))
+                    .getParent()
+                    .resolveSibling("src/test/go/build.bash");
+            var build = new ProcessBuilder("bash", script.toString(), built.toString())
                     .redirectErrorStream(true)
                     .start();
             String said = new String(build.getInputStream().readAllBytes(), UTF_8).strip();

@@ -98,24 +98,6 @@ class GoMemberlistLiveTest {
     }
 
     @Test
-    void aMemberWithRoutingJoinsAGoSeedAndIsOneItself() throws Exception {
-        byte[] key = key(32, 1);
-        var seed = go("seed", "-keys", base64(key));
-        var ours = JavaMember.startRouted("ours", config -> config.encrypted(KeyRing.of(key)));
-        members.push(ours);
-
-        assertThat(joined(ours, seed).errors()).isEmpty();
-        var joiner = go("joiner", "-keys", base64(key), "-join", ours.address());
-
-        seed.awaitJoin("ours");
-        joiner.awaitJoin("seed");
-        ours.await("joined joiner");
-        ours.gossip().send("joiner", Bytes.utf8("hello"));
-        joiner.awaitMessage("hello");
-        assertThat(ours.gossip().routing().orElseThrow().supports("seed")).isFalse();
-    }
-
-    @Test
     void fourGoMembersJoinAJavaMember() throws Exception {
         var ours = ours("ours");
 

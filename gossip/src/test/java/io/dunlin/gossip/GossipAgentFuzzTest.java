@@ -3,7 +3,7 @@ package io.dunlin.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.dunlin.gossip.routing.ProtocolHooks;
+import io.dunlin.gossip.hooks.ProtocolHooks;
 import io.dunlin.gossip.transport.Transport;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Message;

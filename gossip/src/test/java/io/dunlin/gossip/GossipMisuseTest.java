@@ -186,13 +186,12 @@ class GossipMisuseTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void theDeprecatedNamesStillRotateKeysAndCountTheirUse() throws InterruptedException {
+    void aRotatedKeyIsUsedAndCounted() throws InterruptedException {
         List<byte[]> keys = List.of(Bytes.utf8("fedcba9876543210").array());
-        assertThat(a.sealedByNewestKey()).isZero();
-        a.turnKeys(keys);
+        assertThat(a.encryptedWithNewestKey()).isZero();
+        a.rotateKeys(keys);
         b.rotateKeys(keys);
-        while (a.sealedByNewestKey() == 0) { // The key is used once b's announcement has arrived.
+        while (a.encryptedWithNewestKey() == 0) { // The key is used once b's announcement has arrived.
             a.sendReliably("b", DATA).join();
             assertThat(receivedByB.take()).isEqualTo("data");
         }

@@ -2,6 +2,7 @@ package io.dunlin.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.loop.LoopClock;
 import java.net.InetSocketAddress;
@@ -53,7 +54,7 @@ class GuardTest {
                 throw new BootstrapMethodError(full);
             }
         };
-        EventLoop loop = EventLoop.start("loop", now::get);
+        EventLoop loop = EventLoop.start("loop", now::get, Supervisor.standalone());
         try {
             var drops = new DropCounters(host, failingObserver, _ -> false);
             new GuardedClock(new LoopClock(loop, () -> 0), drops, () -> false).schedule(0, () -> {

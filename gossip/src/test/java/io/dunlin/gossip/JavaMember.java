@@ -1,13 +1,10 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.links.LinkSettings;
-import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A Dunlin member on a free port of 127.0.0.1 that records its listener events, such as "joined NAME" and "message
@@ -30,15 +27,17 @@ final class JavaMember implements AutoCloseable {
 
     /** Starts a member with {@link #profile}, unless {@code change} overrides it. */
     static JavaMember start(String name, UnaryOperator<GossipConfig> change) throws IOException {
-        return new JavaMember(
-                change.apply(GossipConfig.named(name).listen("127.0.0.1:0").profile(profile())), null);
+        return start(name, change, Gossip::start);
     }
 
-    /** Starts a member with routing, as an overlay node does. */
-    static JavaMember startRouted(String name, UnaryOperator<GossipConfig> change) throws IOException {
+    /** One of the ways to start a member. */
+    interface Starter {
+        Gossip start(GossipConfig config, GossipListener listener) throws IOException;
+    }
+
+    static JavaMember start(String name, UnaryOperator<GossipConfig> change, Starter starter) throws IOException {
         return new JavaMember(
-                change.apply(GossipConfig.named(name).listen("127.0.0.1:0").profile(profile())),
-                RoutingOptions.withoutDataPath(LinkSettings.NONE));
+                change.apply(GossipConfig.named(name).listen("127.0.0.1:0").profile(profile())), starter);
     }
 
     static JavaMember start(String name, GoMember... seeds) throws IOException {
@@ -68,8 +67,7 @@ final class JavaMember implements AutoCloseable {
                 RETRANSMIT);
     }
 
-    @SuppressWarnings("deprecation") // startRouted is deprecated only for applications.
-    private JavaMember(GossipConfig config, @Nullable RoutingOptions routing) throws IOException {
+    private JavaMember(GossipConfig config, Starter starter) throws IOException {
         this.events = new EventLog(config.name());
         var listener = new GossipListener() {
             @Override
@@ -97,7 +95,7 @@ final class JavaMember implements AutoCloseable {
                 events.add("message " + data.text());
             }
         };
-        this.gossip = routing == null ? Gossip.start(config, listener) : Gossip.startRouted(config, listener, routing);
+        this.gossip = starter.start(config, listener);
     }
 
     Gossip gossip() {

@@ -6,7 +6,7 @@ import static io.dunlin.gossip.ScriptedMember.addressOf;
 import static io.dunlin.gossip.ScriptedMember.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.gossip.envelope.NodeIds;
+import io.dunlin.gossip.hooks.NodeIds;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Message.Alive;
 import io.dunlin.gossip.wire.Message.Dead;

@@ -1,6 +1,6 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.routing.ProtocolHooks;
+import io.dunlin.gossip.hooks.ProtocolHooks;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.Message.NodeState;
 import io.dunlin.gossip.wire.Message.State;

@@ -2,6 +2,7 @@ package io.dunlin.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.RowChange.Added;
 import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.gossip.RowChange.Removed;
@@ -184,7 +185,7 @@ class SlowListenerTest {
         final WatcherDispatcher watcher;
 
         Blocked(long budget, Duration timeout) {
-            thread = new CallbackThread("listener", clock, budget, timeout);
+            thread = new CallbackThread("listener", clock, Supervisor.standalone(), budget, timeout);
             callbacks = new Callbacks("a", clock, thread);
             listener = new ListenerDispatcher("a", new Recorder(events), callbacks, _ -> {});
             watcher = new WatcherDispatcher(events::add, callbacks);

@@ -2,9 +2,9 @@ package io.dunlin.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.gossip.heap.FailingAllocations;
-import io.dunlin.gossip.heap.HeapShortage;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.shortages.FailingAllocations;
+import io.dunlin.shortages.HeapShortage;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

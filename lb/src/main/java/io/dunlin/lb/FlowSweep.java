@@ -1,7 +1,7 @@
 package io.dunlin.lb;
 
+import io.dunlin.common.threads.OverlapCheck;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;

@@ -1,11 +1,11 @@
 package io.dunlin.lb;
 
+import io.dunlin.common.threads.OverlapCheck;
 import io.dunlin.lb.Handshake.Attempt;
 import io.dunlin.lb.Handshake.Outcome;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.TcpHeader;

@@ -1,8 +1,8 @@
 package io.dunlin.node;
 
-import io.dunlin.lb.dns.NamespaceResolvConf;
 import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
+import io.dunlin.node.edge.dns.NamespaceResolvConf;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package io.dunlin.node;
 
 import static java.util.Objects.requireNonNull;
 
+import io.dunlin.common.log.DefaultListener;
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.ipsec.aead.AeadEngines;

@@ -1,12 +1,12 @@
 package io.dunlin.node;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.assembly.NodeAssembly;
 import io.dunlin.node.network.AttachedNetwork;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.EndpointRequest;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.vxlan.io.Traffic;
-import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;

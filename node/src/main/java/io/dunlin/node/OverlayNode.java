@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.rotation.KeyProtection;
@@ -15,7 +16,6 @@ import io.dunlin.node.state.keys.ClusterKeys;
 import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.services.ServiceWatches;
 import io.dunlin.tcp.BufferBudget;
-import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.lb.dns.NamespaceResolvConf;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
+import io.dunlin.node.edge.dns.NamespaceResolvConf;
 import io.dunlin.node.packet.path.Associations;
 import io.dunlin.testkit.Await;
 import io.dunlin.testkit.NamespaceLab;

@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.common.threads.Loop;
 import io.dunlin.gossip.Table;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.testkit.ThreadShortage;
-import io.dunlin.vxlan.threads.Loop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

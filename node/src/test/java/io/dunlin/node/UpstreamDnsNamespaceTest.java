@@ -3,7 +3,7 @@ package io.dunlin.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.dunlin.lb.dns.NamespaceResolvConf;
+import io.dunlin.node.edge.dns.NamespaceResolvConf;
 import io.dunlin.testkit.Await;
 import io.dunlin.testkit.NameServer;
 import io.dunlin.testkit.NamespaceLab;

@@ -1,13 +1,13 @@
 package io.dunlin.overlay;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Flag;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.Problem;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.attach.ProgramReadiness;
-import io.dunlin.vxlan.threads.Flag;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.Closeable;
 import java.net.InetAddress;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.dunlin.overlay;
 
-import io.dunlin.gossip.log.DefaultListener;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.DefaultListener;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.nio.OverlaySelectorProvider;

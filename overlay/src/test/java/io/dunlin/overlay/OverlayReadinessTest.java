@@ -4,12 +4,12 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.common.threads.Loop;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.Readiness;
 import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeOptions;
-import io.dunlin.vxlan.threads.Loop;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.ServerSocket;

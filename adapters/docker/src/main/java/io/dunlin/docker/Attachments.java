@@ -1,6 +1,6 @@
 package io.dunlin.docker;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.vxlan.io.linux.Linux;
 import io.dunlin.vxlan.io.linux.TunDevice;

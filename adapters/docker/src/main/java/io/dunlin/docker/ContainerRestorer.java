@@ -1,11 +1,11 @@
 package io.dunlin.docker;
 
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineException;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.EndpointSpec;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

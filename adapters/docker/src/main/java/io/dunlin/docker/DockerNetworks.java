@@ -1,12 +1,12 @@
 package io.dunlin.docker;
 
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Flag;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.docker.engine.Engine;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.vxlan.threads.Flag;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,14 +3,13 @@ package io.dunlin.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.docker.dns.ContainerDns;
 import io.dunlin.docker.dns.DockerForwarding;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineClient;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.node.background.Supervision;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,7 +62,7 @@ public final class DockerPlugin implements AutoCloseable {
     private DockerPlugin(
             Participation participation, Path run, Path file, RandomGenerator random, Consumer<String> lines)
             throws IOException {
-        Supervisor supervisor = Supervision.of(participation);
+        Supervisor supervisor = Supervisor.of(participation);
         this.log = lines;
         this.state = new DockerState(file);
         var engine = new Engine(new EngineClient(run.resolve("docker.sock")));

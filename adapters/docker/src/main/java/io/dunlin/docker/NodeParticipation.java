@@ -1,11 +1,11 @@
 package io.dunlin.docker;
 
+import io.dunlin.common.threads.Supervised;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.vxlan.threads.Supervised;
-import io.dunlin.vxlan.threads.Supervisor;
 
 /** Creates Docker's networks directly on a node, and never leaves them. Thread-safe. */
 record NodeParticipation(OverlayNode node) implements Participation, Supervised {

@@ -6,12 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervised;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.node.background.Supervision;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervised;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -105,7 +104,7 @@ class DockerPluginTest {
             @Override
             public void leave(String network) {}
         }
-        var supervisor = Supervision.outsideNode();
+        var supervisor = Supervisor.standalone();
         plugin.close();
         plugin = DockerPlugin.start(
                 new Supervising(supervisor), directory, directory.resolve("other.json"), new Random(1), _ -> {});

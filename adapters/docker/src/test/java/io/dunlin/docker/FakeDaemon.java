@@ -1,6 +1,6 @@
 package io.dunlin.docker;
 
-import io.dunlin.node.background.Supervision;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.local.HttpRequest;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.node.local.LocalServer;
@@ -35,7 +35,7 @@ final class FakeDaemon implements AutoCloseable {
      */
     FakeDaemon(Path run) throws IOException {
         server = LocalServer.start(
-                Supervision.outsideNode(),
+                Supervisor.standalone(),
                 "daemon",
                 run.resolve("docker.sock"),
                 new SocketFile.Purpose("socket", "", ""),

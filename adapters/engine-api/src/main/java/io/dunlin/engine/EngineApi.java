@@ -1,8 +1,8 @@
 package io.dunlin.engine;
 
+import io.dunlin.common.log.DefaultListener;
 import io.dunlin.engine.assembly.EngineSocket;
 import io.dunlin.engine.host.EmbeddedHost;
-import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.swarm.SwarmNode;
 import java.io.IOException;
 import java.nio.file.Path;

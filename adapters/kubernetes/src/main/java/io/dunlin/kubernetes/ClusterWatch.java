@@ -1,12 +1,12 @@
 package io.dunlin.kubernetes;
 
+import io.dunlin.common.threads.Flag;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.kubernetes.client.ApiClient;
 import io.dunlin.kubernetes.client.Reflector;
 import io.dunlin.kubernetes.client.TlsSockets;
 import io.dunlin.kubernetes.objects.Resource;
-import io.dunlin.vxlan.threads.Flag;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

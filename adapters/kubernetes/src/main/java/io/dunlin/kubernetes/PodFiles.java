@@ -1,6 +1,6 @@
 package io.dunlin.kubernetes;
 
-import io.dunlin.overlay.pairs.Workload;
+import io.dunlin.kubernetes.pairs.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

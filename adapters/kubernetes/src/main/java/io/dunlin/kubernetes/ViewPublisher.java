@@ -1,10 +1,10 @@
 package io.dunlin.kubernetes;
 
+import io.dunlin.common.threads.Flag;
 import io.dunlin.kubernetes.client.ApiFailure;
 import io.dunlin.kubernetes.objects.ApiObject;
 import io.dunlin.kubernetes.objects.Resource;
 import io.dunlin.kubernetes.objects.SavedView;
-import io.dunlin.vxlan.threads.Flag;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

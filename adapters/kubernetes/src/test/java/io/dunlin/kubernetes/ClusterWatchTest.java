@@ -12,10 +12,10 @@ import static io.dunlin.kubernetes.mock.MockApiServer.ok;
 import static io.dunlin.kubernetes.mock.MockApiServer.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.kubernetes.mock.MockApiServer;
 import io.dunlin.kubernetes.objects.Resource;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.dunlin.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.overlay.pairs.Workload;
+import io.dunlin.kubernetes.pairs.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.dunlin.netty;
 
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.tcp.sockets.TcpSockets;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.ConnectTimeoutException;

@@ -1,8 +1,8 @@
 package io.dunlin.netty;
 
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AbstractChannel;
 import io.netty.channel.ChannelFuture;

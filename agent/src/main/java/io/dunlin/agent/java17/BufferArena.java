@@ -1,6 +1,6 @@
 package io.dunlin.agent.java17;
 
-import io.dunlin.vxlan.host.DirectBuffers;
+import io.dunlin.common.host.DirectBuffers;
 import java.lang.foreign.Arena;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.dunlin.agent.launch;
 
 import io.dunlin.agent.patch.bytecode.JavaBase;
-import io.dunlin.vxlan.host.DirectBuffers;
-import io.dunlin.vxlan.host.JdkModule;
+import io.dunlin.common.host.DirectBuffers;
+import io.dunlin.common.host.JdkModule;
 import java.lang.instrument.Instrumentation;
 import java.lang.module.FindException;
 import java.lang.reflect.InvocationTargetException;

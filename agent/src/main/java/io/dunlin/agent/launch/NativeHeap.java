@@ -2,7 +2,7 @@ package io.dunlin.agent.launch;
 
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import io.dunlin.vxlan.host.NativeCalls;
+import io.dunlin.common.host.NativeCalls;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;

@@ -1,6 +1,6 @@
 package io.dunlin.agent.log;
 
-import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.common.log.PrintableText;
 import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.Map;

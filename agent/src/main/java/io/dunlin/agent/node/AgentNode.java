@@ -6,13 +6,14 @@ import io.dunlin.agent.firewall.EndpointFirewall;
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.options.AgentOptions;
 import io.dunlin.agent.patch.Overlay;
+import io.dunlin.common.log.DefaultListener;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.lifecycle.MonitoringPorts;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.EndpointOptions;
@@ -22,7 +23,6 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.node.Reachability;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
@@ -38,7 +38,6 @@ import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NodeSetup;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.Secret;
-import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -105,7 +104,7 @@ public final class AgentNode {
         started.readiness().startBeforeMain();
         options.ready().ifPresent(started.readiness()::use);
         var warnings = new ComponentWarnings(options, Console::warn);
-        Supervisor early = Supervision.outsideNode(); // The status port opens before the node.
+        Supervisor early = Supervisor.standalone(); // The status port opens before the node.
         if (options.statusPort().isPresent()) {
             new AgentStatus(started, modules, warnings)
                     .open(early, options.statusPort().get());

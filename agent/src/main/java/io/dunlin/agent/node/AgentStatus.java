@@ -1,5 +1,6 @@
 package io.dunlin.agent.node;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.web.StatusSite;
 import io.dunlin.daemon.web.WebServer;
 import io.dunlin.gossip.transport.HostPort;
@@ -8,7 +9,6 @@ import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.Problem;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -2,13 +2,13 @@ package io.dunlin.agent.node;
 
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.options.AgentOptions;
+import io.dunlin.common.host.JdkModule;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.lifecycle.MonitoringPorts;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.vxlan.host.JdkModule;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

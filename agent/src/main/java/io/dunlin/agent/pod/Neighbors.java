@@ -1,6 +1,6 @@
 package io.dunlin.agent.pod;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.ipam.Address;
 import io.dunlin.ipam.Subnet;
 import java.io.IOException;

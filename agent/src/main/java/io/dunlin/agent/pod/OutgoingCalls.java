@@ -1,11 +1,11 @@
 package io.dunlin.agent.pod;
 
 import io.dunlin.agent.log.Console;
+import io.dunlin.common.threads.Flag;
 import io.dunlin.kubernetes.routing.Decision;
 import io.dunlin.kubernetes.routing.UnencryptedPeers;
 import io.dunlin.nio.routing.PendingRoute;
 import io.dunlin.nio.routing.SharedAddress.Choice;
-import io.dunlin.vxlan.threads.Flag;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;

@@ -1,9 +1,9 @@
 package io.dunlin.agent.pod;
 
 import io.dunlin.kubernetes.Pod;
+import io.dunlin.kubernetes.pairs.Answer;
+import io.dunlin.kubernetes.pairs.Pairings;
 import io.dunlin.kubernetes.routing.Dispatcher;
-import io.dunlin.overlay.pairs.Answer;
-import io.dunlin.overlay.pairs.Pairings;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Supplier;

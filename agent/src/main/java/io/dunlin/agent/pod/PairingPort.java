@@ -1,7 +1,7 @@
 package io.dunlin.agent.pod;
 
 import io.dunlin.agent.pod.JvmRoster.Role;
-import io.dunlin.overlay.pairs.Pairings;
+import io.dunlin.kubernetes.pairs.Pairings;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

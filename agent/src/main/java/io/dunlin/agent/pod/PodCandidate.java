@@ -1,14 +1,13 @@
 package io.dunlin.agent.pod;
 
 import io.dunlin.agent.options.PodOptions;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.kubernetes.ApiAccess;
 import io.dunlin.kubernetes.ClusterWatch;
 import io.dunlin.kubernetes.PodFiles;
-import io.dunlin.node.background.Supervision;
+import io.dunlin.kubernetes.pairs.Rehearsal;
+import io.dunlin.kubernetes.pairs.Workload;
 import io.dunlin.overlay.input.KeyFile;
-import io.dunlin.overlay.pairs.Rehearsal;
-import io.dunlin.overlay.pairs.Workload;
-import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -43,7 +42,7 @@ public final class PodCandidate implements Closeable {
     private final long startedAt = System.nanoTime();
 
     /** Supervises the threads that the pod has besides its node's. */
-    private final Supervisor supervisor = Supervision.outsideNode();
+    private final Supervisor supervisor = Supervisor.standalone();
 
     /**
      * What a member takes from the JVM.

@@ -1,13 +1,12 @@
 package io.dunlin.agent.pod;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.nio.routing.HostFirewall;
 import io.dunlin.nio.routing.HostFirewall.Shutdown;
 import io.dunlin.nio.routing.PendingRoute;
 import io.dunlin.nio.routing.RefusedClient;
 import io.dunlin.nio.routing.SharedAddress;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -59,7 +58,7 @@ final class PodGate implements HostFirewall, SharedAddress {
     @Override
     public synchronized Supervisor supervisor() {
         if (supervisor == null) {
-            Supervisor created = Supervision.outsideNode();
+            Supervisor created = Supervisor.standalone();
             membership.whenSettled(() -> membership.member().ifPresent(member -> member.include(created)));
             supervisor = created;
         }

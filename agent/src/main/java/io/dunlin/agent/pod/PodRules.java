@@ -1,8 +1,8 @@
 package io.dunlin.agent.pod;
 
+import io.dunlin.kubernetes.pairs.Workload;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.packet.policy.matching.RuleMatcher;
-import io.dunlin.overlay.pairs.Workload;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.net.InetAddress;

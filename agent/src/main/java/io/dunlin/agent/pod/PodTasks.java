@@ -1,7 +1,7 @@
 package io.dunlin.agent.pod;
 
 import io.dunlin.agent.log.Console;
-import io.dunlin.vxlan.threads.Supervisor;
+import io.dunlin.common.threads.Supervisor;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;

@@ -1,6 +1,6 @@
 package io.dunlin.agent.pod;
 
-import io.dunlin.overlay.pairs.KernelSockets;
+import io.dunlin.kubernetes.pairs.KernelSockets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;

@@ -2,15 +2,15 @@ package io.dunlin.agent.pod;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.common.log.PrintableText;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.reply.ExplainReply;
 import io.dunlin.daemon.text.ExplainText;
 import io.dunlin.daemon.text.JsonText;
-import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.node.Explanation;
 import io.dunlin.node.diagnosis.explain.Target;
 import io.dunlin.node.local.LocalServer;
 import io.dunlin.node.local.SocketFile;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

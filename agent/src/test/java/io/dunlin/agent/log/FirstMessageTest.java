@@ -2,7 +2,7 @@ package io.dunlin.agent.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.testkit.Program;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.dunlin.agent.pod;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.kubernetes.pairs.Workload;
 import io.dunlin.node.AccessPolicy;
-import io.dunlin.overlay.pairs.Workload;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.dunlin.agent.pod;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.vxlan.threads.Supervisor;
+import io.dunlin.common.threads.Supervisor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;

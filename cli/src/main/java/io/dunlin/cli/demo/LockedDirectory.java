@@ -2,7 +2,7 @@ package io.dunlin.cli.demo;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.dunlin.vxlan.host.PrivateFiles;
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.vxlan.io.FileOwner;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.dunlin.cli.demo;
 
-import io.dunlin.lb.dns.NamespaceResolvConf;
+import io.dunlin.node.edge.dns.NamespaceResolvConf;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.dunlin.cli.log;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.common.log.PrintableText;
 import io.dunlin.overlay.input.OneLine;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,8 +1,8 @@
 package io.dunlin.cli.output;
 
+import io.dunlin.common.log.PrintableText;
 import io.dunlin.daemon.api.reply.LogPageReply.Line;
 import io.dunlin.daemon.api.reply.LogSourcesReply.Source;
-import io.dunlin.gossip.wire.PrintableText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

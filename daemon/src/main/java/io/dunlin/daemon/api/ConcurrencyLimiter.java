@@ -1,7 +1,7 @@
 package io.dunlin.daemon.api;
 
+import io.dunlin.common.threads.Flag;
 import io.dunlin.node.local.LocalServer;
-import io.dunlin.vxlan.threads.Flag;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedChannelException;

@@ -1,8 +1,8 @@
 package io.dunlin.daemon.api;
 
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.node.local.SocketFile;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.vxlan.host.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;

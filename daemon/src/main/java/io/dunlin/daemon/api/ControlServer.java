@@ -1,6 +1,7 @@
 package io.dunlin.daemon.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.request.Operation;
 import io.dunlin.daemon.api.request.Request;
 import io.dunlin.daemon.api.request.RequestCodec;
@@ -11,7 +12,6 @@ import io.dunlin.node.local.SocketFile;
 import io.dunlin.node.local.SocketTakenException;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.dunlin.daemon.api;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.request.Request;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

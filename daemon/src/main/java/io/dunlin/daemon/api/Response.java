@@ -1,6 +1,6 @@
 package io.dunlin.daemon.api;
 
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.common.threads.BlockingThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -1,5 +1,8 @@
 package io.dunlin.daemon.engine;
 
+import io.dunlin.common.threads.Flag;
+import io.dunlin.common.threads.Supervised;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.daemon.swarm.SwarmHost;
 import io.dunlin.engine.host.EngineHost;
@@ -9,9 +12,6 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.assembly.MemberStatus;
 import io.dunlin.swarm.assembly.SwarmMembership;
-import io.dunlin.vxlan.threads.Flag;
-import io.dunlin.vxlan.threads.Supervised;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,16 +1,16 @@
 package io.dunlin.daemon.engine;
 
+import io.dunlin.common.host.PrivateFiles;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.config.EngineApiSetting;
 import io.dunlin.daemon.swarm.EngineApiStatus;
 import io.dunlin.daemon.swarm.SwarmHost;
 import io.dunlin.engine.assembly.EngineSocket;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.Problem;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.vxlan.host.PrivateFiles;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

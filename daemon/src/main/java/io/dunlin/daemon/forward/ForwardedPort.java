@@ -1,11 +1,11 @@
 package io.dunlin.daemon.forward;
 
+import io.dunlin.common.threads.AcceptLoop;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.KernelSendBuffer;
-import io.dunlin.vxlan.threads.AcceptLoop;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;

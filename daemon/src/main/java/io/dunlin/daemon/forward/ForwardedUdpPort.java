@@ -1,12 +1,12 @@
 package io.dunlin.daemon.forward;
 
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

@@ -1,12 +1,12 @@
 package io.dunlin.daemon.forward;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.Endpoint;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.input.TypedAddress;
 import io.dunlin.vxlan.errors.SocketError;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

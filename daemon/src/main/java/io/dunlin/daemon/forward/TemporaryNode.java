@@ -1,5 +1,6 @@
 package io.dunlin.daemon.forward;
 
+import io.dunlin.common.threads.Flag;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.AccessPolicy;
@@ -22,7 +23,6 @@ import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.RuleMode;
 import io.dunlin.overlay.settings.Secret;
 import io.dunlin.swarm.assembly.SwarmMembership;
-import io.dunlin.vxlan.threads.Flag;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HashSet;

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.handlers;
 
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.daemon.api.Response;
 import io.dunlin.daemon.api.reply.CaptureReply;
 import io.dunlin.daemon.api.request.CaptureRequests.CapturePackets;
@@ -10,7 +11,6 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PacketCapture;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

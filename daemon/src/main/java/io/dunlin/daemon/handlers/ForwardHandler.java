@@ -1,5 +1,6 @@
 package io.dunlin.daemon.handlers;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.Response;
 import io.dunlin.daemon.api.reply.StreamReply;
 import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
@@ -9,7 +10,6 @@ import io.dunlin.daemon.handlers.plane.LocalNetworks;
 import io.dunlin.node.Endpoint;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;

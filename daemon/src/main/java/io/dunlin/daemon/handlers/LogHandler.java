@@ -1,5 +1,6 @@
 package io.dunlin.daemon.handlers;
 
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.daemon.api.reply.LogPageReply;
 import io.dunlin.daemon.api.reply.LogSourcesReply;
 import io.dunlin.daemon.api.reply.LogSourcesReply.Source;
@@ -16,7 +17,6 @@ import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.SwarmTask;
 import io.dunlin.swarm.TaskOutput;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Clock;

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.handlers;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.api.request.CallerRequests.Whois;
@@ -76,7 +77,6 @@ import io.dunlin.node.Problem;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.swarm.Swarm;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

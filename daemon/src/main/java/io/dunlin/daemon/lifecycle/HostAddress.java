@@ -1,7 +1,7 @@
 package io.dunlin.daemon.lifecycle;
 
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.overlay.input.InterfaceAddress;
 import io.dunlin.vxlan.wire.IpAddress;

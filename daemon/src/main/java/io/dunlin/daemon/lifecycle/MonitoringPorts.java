@@ -1,12 +1,12 @@
 package io.dunlin.daemon.lifecycle;
 
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.daemon.web.MetricsSite;
 import io.dunlin.daemon.web.PageSite;
 import io.dunlin.daemon.web.WebServer;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.GatewayRules;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.dunlin.daemon.lifecycle;
 
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.cni.CniRuntimes;
 import io.dunlin.daemon.config.EngineApiSetting;
@@ -11,14 +13,12 @@ import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.daemon.swarm.EngineApiStatus;
 import io.dunlin.daemon.swarm.SwarmHost;
 import io.dunlin.daemon.swarm.SwarmPlan;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.node.background.Supervision;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -45,7 +45,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
     private final Consumer<String> log;
 
     /** Supervises the threads that outlive a restart of the node. */
-    private final Supervisor supervisor = Supervision.outsideNode();
+    private final Supervisor supervisor = Supervisor.standalone();
 
     private final SwarmHost swarm;
     private final ControlSocket controlSocket;

@@ -1,19 +1,19 @@
 package io.dunlin.daemon.lifecycle;
 
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Flag;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
-import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.gossip.routing.RoutingOptions;
+import io.dunlin.links.routing.RoutedGossip;
+import io.dunlin.links.routing.RoutingOptions;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.Reachability;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.InterfaceAddress;
 import io.dunlin.overlay.seeds.SeedProbe;
-import io.dunlin.vxlan.threads.Flag;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -263,9 +263,8 @@ public final class NodeSupervisor implements AutoCloseable {
      * Briefly joins the gossip cluster from the new address, only to announce that the node has left. Peers do not
      * accept a known node name from a new address until they have marked that node as left or failed.
      */
-    @SuppressWarnings("deprecation") // startRouted is deprecated only for applications.
     private static void leave(GossipConfig config, LinkOptions links) throws InterruptedException {
-        try (var gossip = Gossip.startRouted(
+        try (var gossip = RoutedGossip.start(
                 config, GossipListener.NONE, RoutingOptions.withoutDataPath(SeedProbe.dialSettings(links)))) {
             long begin = System.nanoTime();
             while (gossip.members().size() < 2 && System.nanoTime() - begin < LEAVE_TIMEOUT.toNanos()) {

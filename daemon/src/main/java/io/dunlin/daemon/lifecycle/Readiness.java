@@ -1,6 +1,6 @@
 package io.dunlin.daemon.lifecycle;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

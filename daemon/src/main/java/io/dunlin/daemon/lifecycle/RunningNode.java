@@ -1,5 +1,6 @@
 package io.dunlin.daemon.lifecycle;
 
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.api.reply.ReloadReply;
@@ -8,7 +9,6 @@ import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.daemon.swarm.ClusterMode;
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.OverlayNode;

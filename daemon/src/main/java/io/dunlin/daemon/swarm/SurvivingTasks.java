@@ -1,10 +1,10 @@
 package io.dunlin.daemon.swarm;
 
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.runners.TaskRunners;
 import io.dunlin.runners.containers.ContainerTasks;
 import io.dunlin.runners.programs.Programs;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.dunlin.daemon.swarm;
 
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.LinkOptions;

@@ -1,10 +1,10 @@
 package io.dunlin.daemon.swarm;
 
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.docker.DockerPlugin;
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.DesiredNetwork;

@@ -1,16 +1,16 @@
 package io.dunlin.daemon.web;
 
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.AcceptLoop;
+import io.dunlin.common.threads.BlockingThreads;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.HttpResponse;
 import io.dunlin.daemon.api.HttpStatus;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.local.HttpRequest;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.vxlan.threads.AcceptLoop;
-import io.dunlin.vxlan.threads.BlockingThreads;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;

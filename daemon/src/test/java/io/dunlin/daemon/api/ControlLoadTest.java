@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.request.Operation;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -73,7 +73,7 @@ class ControlLoadTest {
                     throw new UnsupportedOperationException("halfway");
                 }));
         // With this timeout, only eviction can make room within a test's time.
-        server = ControlServer.start(Supervision.outsideNode(), routes, directory.resolve("s"), Duration.ofHours(1));
+        server = ControlServer.start(Supervisor.standalone(), routes, directory.resolve("s"), Duration.ofHours(1));
     }
 
     @AfterEach

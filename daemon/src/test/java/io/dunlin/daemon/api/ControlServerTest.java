@@ -3,9 +3,9 @@ package io.dunlin.daemon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.request.NodeRequests.GetStats;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -50,7 +50,7 @@ class ControlServerTest extends NodeUnderControl {
 
     @Test
     void refusesToTakeALiveNodesSocket() {
-        assertThatThrownBy(() -> ControlServer.start(Supervision.outsideNode(), requests(node, false), path))
+        assertThatThrownBy(() -> ControlServer.start(Supervisor.standalone(), requests(node, false), path))
                 .isInstanceOf(BadInput.class)
                 .hasMessage("a running node listens on the control socket " + path
                         + ": stop it, or give this one another name or \"control\" path");
@@ -67,7 +67,7 @@ class ControlServerTest extends NodeUnderControl {
                 .isInstanceOf(BadInput.class)
                 .hasMessageStartingWith("no node listens on the control socket " + left);
 
-        try (var _ = ControlServer.start(Supervision.outsideNode(), requests(node, false), left);
+        try (var _ = ControlServer.start(Supervisor.standalone(), requests(node, false), left);
                 var client = ControlClient.connect(left)) {
             assertThat(client.send(new GetStats()).node()).isEqualTo("n");
         }
@@ -82,7 +82,7 @@ class ControlServerTest extends NodeUnderControl {
         try (var dead = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             dead.bind(UnixDomainSocketAddress.of(left));
         }
-        try (var _ = ControlServer.start(Supervision.outsideNode(), requests(node, false), live)) {
+        try (var _ = ControlServer.start(Supervisor.standalone(), requests(node, false), live)) {
             assertThat(ControlPath.live(directory)).containsExactly(live);
         }
         assertThat(left).doesNotExist();
@@ -94,7 +94,7 @@ class ControlServerTest extends NodeUnderControl {
     void keepsAFileThatIsNotASocket() throws IOException {
         Path file = Files.writeString(directory.resolve("precious"), "data");
 
-        assertThatThrownBy(() -> ControlServer.start(Supervision.outsideNode(), requests(node, false), file))
+        assertThatThrownBy(() -> ControlServer.start(Supervisor.standalone(), requests(node, false), file))
                 .isInstanceOf(BadInput.class)
                 .hasMessage(
                         "control socket path " + file + " is occupied by a file: remove it, or specify another path");
@@ -140,8 +140,7 @@ class ControlServerTest extends NodeUnderControl {
     @Test
     void closesAnIdleConnection() throws IOException {
         Path other = directory.resolve("impatient.sock");
-        try (var _ = ControlServer.start(
-                        Supervision.outsideNode(), requests(node, false), other, Duration.ofMillis(50));
+        try (var _ = ControlServer.start(Supervisor.standalone(), requests(node, false), other, Duration.ofMillis(50));
                 var channel = SocketChannel.open(UnixDomainSocketAddress.of(other))) {
             assertThat(everything(channel)).isEmpty();
         }

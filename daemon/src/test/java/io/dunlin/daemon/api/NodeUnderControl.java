@@ -2,6 +2,7 @@ package io.dunlin.daemon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.handlers.Routes;
@@ -10,7 +11,6 @@ import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
@@ -45,7 +45,7 @@ public class NodeUnderControl {
     /** The node's configuration, which initially has no networks. */
     protected NodePlan file;
 
-    protected final ReconcileLoop upkeep = new ReconcileLoop(Supervision.outsideNode());
+    protected final ReconcileLoop upkeep = new ReconcileLoop(Supervisor.standalone());
 
     @BeforeEach
     final void start() throws IOException {
@@ -59,7 +59,7 @@ public class NodeUnderControl {
         file = plan(config);
         var reload = FileReload.of(node, file, () -> file, upkeep, _ -> {});
         server = ControlServer.start(
-                Supervision.outsideNode(),
+                Supervisor.standalone(),
                 Routes.forNode(node, reload, false, JoinPolicy.STATIC, Optional.empty()),
                 path);
     }
@@ -87,7 +87,7 @@ public class NodeUnderControl {
 
         return Routes.forNode(
                 node,
-                FileReload.of(node, plan, () -> plan, new ReconcileLoop(Supervision.outsideNode()), _ -> {}),
+                FileReload.of(node, plan, () -> plan, new ReconcileLoop(Supervisor.standalone()), _ -> {}),
                 mayReveal,
                 JoinPolicy.STATIC,
                 swarm);

@@ -4,8 +4,8 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.tcp.BufferBudget;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,7 +38,7 @@ class ForwardedPortTest {
         var listener = new ExhaustedListener();
         long began = System.nanoTime();
         try (var _ = new ForwardedPort(
-                Supervision.outsideNode(),
+                Supervisor.standalone(),
                 new ForwardListener(listener, null, null),
                 _ -> new Socket(),
                 budget,
@@ -58,7 +58,7 @@ class ForwardedPortTest {
         int port = entrance.listener().socket().getLocalPort();
         try (var workload = new ServerSocket(0, 1, LOOPBACK);
                 var _ = new ForwardedPort(
-                        Supervision.outsideNode(),
+                        Supervisor.standalone(),
                         entrance,
                         _ -> new Socket(LOOPBACK, workload.getLocalPort()),
                         budget,
@@ -87,7 +87,7 @@ class ForwardedPortTest {
         ForwardListener listener = ForwardListener.privateSocket();
         try (var workload = new ServerSocket(0, 1, LOOPBACK);
                 var _ = new ForwardedPort(
-                        Supervision.outsideNode(),
+                        Supervisor.standalone(),
                         listener,
                         _ -> new Socket(LOOPBACK, workload.getLocalPort()),
                         budget,

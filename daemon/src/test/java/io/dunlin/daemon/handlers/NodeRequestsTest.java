@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.client.ControlClient;
@@ -27,7 +28,6 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.RemoteSpec;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.EndpointReconciler;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.testkit.Await;
@@ -149,7 +149,7 @@ class NodeRequestsTest extends NodeUnderControl {
                 .gossip(GossipConfig.named("g").listen("127.0.0.1:0"));
         Path socket = directory.resolve("g.sock");
         try (var gossiping = OverlayNode.start(config);
-                var _ = ControlServer.start(Supervision.outsideNode(), requests(gossiping, false), socket);
+                var _ = ControlServer.start(Supervisor.standalone(), requests(gossiping, false), socket);
                 var client = ControlClient.connect(socket)) {
             assertThat(client.send(new GetStats()).cluster()).isEqualTo(new ClusterStats(1, 0, 0, 0, Map.of()));
         }
@@ -216,7 +216,7 @@ class NodeRequestsTest extends NodeUnderControl {
         }
 
         Path showing = directory.resolve("showing.sock");
-        try (var _ = ControlServer.start(Supervision.outsideNode(), requests(node, true), showing);
+        try (var _ = ControlServer.start(Supervisor.standalone(), requests(node, true), showing);
                 var client = ControlClient.connect(showing)) {
             assertThat(client.send(new RevealKeys()).lines())
                     .containsExactly("\"IPv4\",\"127.0.0.1\",\"192.0.2.2\",\"0x00001001\","

@@ -2,7 +2,7 @@ package io.dunlin.daemon.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.node.background.Supervision;
+import io.dunlin.common.threads.Supervisor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ class FileWatcherTest {
     private final BlockingQueue<String> found = new LinkedBlockingQueue<>();
 
     private FileWatcher watch(Path file) throws IOException {
-        var watch = new FileWatcher(Supervision.outsideNode(), file);
+        var watch = new FileWatcher(Supervisor.standalone(), file);
         watch.start(() -> {
             try {
                 found.add(Files.readString(file));

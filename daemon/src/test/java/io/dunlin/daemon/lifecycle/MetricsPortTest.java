@@ -2,11 +2,11 @@ package io.dunlin.daemon.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.background.Supervision;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -24,7 +24,7 @@ class MetricsPortTest extends NodeUnderControl {
     void aScraperReadsTheNodesMetrics() throws Exception {
         var steps = new ArrayList<String>();
         try (var socket = new ControlSocket(
-                        Supervision.outsideNode(), directory.resolve("socket").resolve("n.sock"), RouteTable.of());
+                        Supervisor.standalone(), directory.resolve("socket").resolve("n.sock"), RouteTable.of());
                 var ports = new MonitoringPorts(Optional.of(new HostPort("127.0.0.1", 0)), Optional.empty())) {
             ports.open(socket, steps::add);
             assertThat(steps).singleElement().asString().startsWith("metrics at http://127.0.0.1:");

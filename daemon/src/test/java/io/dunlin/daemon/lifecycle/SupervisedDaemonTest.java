@@ -3,13 +3,13 @@ package io.dunlin.daemon.lifecycle;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Loop;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
-import io.dunlin.vxlan.threads.Loop;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -11,6 +11,7 @@ import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.MemoryManagers;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.RouteTable;
@@ -22,7 +23,6 @@ import io.dunlin.node.HealthCheck;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmNetwork;
@@ -97,7 +97,7 @@ class GeneratedSpecsPropertyTest {
         swarm.createSecret("known", new byte[] {1});
         RouteTable routes =
                 NodeUnderControl.requests(manager.node, false, Optional.of(new SwarmControl(swarm, () -> true)));
-        server = ControlServer.start(Supervision.outsideNode(), routes, directory.resolve("s"));
+        server = ControlServer.start(Supervisor.standalone(), routes, directory.resolve("s"));
     }
 
     @AfterEach

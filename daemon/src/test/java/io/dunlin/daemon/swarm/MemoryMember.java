@@ -5,12 +5,12 @@ import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.manager.MemoryManagers;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.Profile;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
@@ -45,7 +45,7 @@ final class MemoryMember implements Closeable {
 
     private final Host host;
     private final SwarmGossip gossip;
-    private final ReconcileLoop upkeep = new ReconcileLoop(Supervision.outsideNode());
+    private final ReconcileLoop upkeep = new ReconcileLoop(Supervisor.standalone());
     private final TaskAgent keeper;
     private Orchestrator leader;
 

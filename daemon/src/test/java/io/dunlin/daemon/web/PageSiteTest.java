@@ -2,11 +2,11 @@ package io.dunlin.daemon.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.background.Supervision;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,7 @@ class PageSiteTest extends NodeUnderControl {
     @BeforeEach
     void serve() throws IOException {
         desk = new ControlSocket(
-                Supervision.outsideNode(), directory.resolve("desk").resolve("n.sock"), RouteTable.of());
+                Supervisor.standalone(), directory.resolve("desk").resolve("n.sock"), RouteTable.of());
         desk.serve(requests(node, true));
         page = PageSite.serve(new HostPort("127.0.0.1", 0), desk, Optional::empty);
     }

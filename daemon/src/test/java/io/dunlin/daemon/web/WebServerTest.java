@@ -3,9 +3,9 @@ package io.dunlin.daemon.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.HttpResponse;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.HttpRequest;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
@@ -35,7 +35,7 @@ class WebServerTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = WebServer.start(Supervision.outsideNode(), LOOPBACK, SITE, Duration.ofMinutes(1));
+        server = WebServer.start(Supervisor.standalone(), LOOPBACK, SITE, Duration.ofMinutes(1));
     }
 
     @AfterEach
@@ -81,7 +81,7 @@ class WebServerTest {
     @Test
     void closesIdleConnections() throws IOException {
         server.close();
-        server = WebServer.start(Supervision.outsideNode(), LOOPBACK, SITE, Duration.ofMillis(500));
+        server = WebServer.start(Supervisor.standalone(), LOOPBACK, SITE, Duration.ofMillis(500));
         assertThat(ask("GET /a HTTP/1.1\r\n")).isEmpty(); // an incomplete request
     }
 
@@ -100,7 +100,7 @@ class WebServerTest {
             }
         };
         server.close();
-        server = WebServer.start(Supervision.outsideNode(), LOOPBACK, site, Duration.ofDays(1));
+        server = WebServer.start(Supervisor.standalone(), LOOPBACK, site, Duration.ofDays(1));
         var clients = new ArrayList<Socket>();
         try {
             for (String sent : List.of("", "GET /a HT", "GET /slow HTTP/1.1\r\n\r\n")) {
@@ -123,7 +123,7 @@ class WebServerTest {
     void limitsTheSizeOfRequestsButNotOfResponses() throws IOException {
         String body = "x".repeat(5 << 20);
         server.close();
-        server = WebServer.start(Supervision.outsideNode(), LOOPBACK, _ -> HttpResponse.ok(HttpResponse.TEXT, body));
+        server = WebServer.start(Supervisor.standalone(), LOOPBACK, _ -> HttpResponse.ok(HttpResponse.TEXT, body));
         assertThat(ask("GET / HTTP/1.1\r\nCookie: " + "c".repeat(16_000) + "\r\n\r\n"))
                 .endsWith(body);
         assertThat(ask("GET / HTTP/1.1\r\nCookie: " + "c".repeat(50_000) + "\r\n\r\n"))
@@ -134,7 +134,7 @@ class WebServerTest {
     @Test
     void reportsAPortInUse() throws IOException {
         int taken = server.address().getPort();
-        assertThatThrownBy(() -> WebServer.start(Supervision.outsideNode(), new HostPort("127.0.0.1", taken), SITE))
+        assertThatThrownBy(() -> WebServer.start(Supervisor.standalone(), new HostPort("127.0.0.1", taken), SITE))
                 .isInstanceOf(BadInput.class)
                 .hasMessageStartingWith("127.0.0.1:" + taken + ": ");
     }

@@ -1,5 +1,7 @@
 package io.dunlin.gossip.callbacks;
 
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.callbacks.Backlog.Entry;
 import io.dunlin.gossip.transport.Clock;
 import java.time.Duration;
@@ -7,9 +9,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,7 @@ public final class CallbackThread {
 
     private final String name;
     private final Clock clock;
+    private final Supervisor supervisor;
     private final long timeoutNanos;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -52,9 +55,10 @@ public final class CallbackThread {
      * @param budget the memory for each class of waiting {@link Callback}, in bytes
      * @param timeout the longest time for which a future, or a starting or closing member, waits for listeners
      */
-    public CallbackThread(String name, Clock clock, long budget, Duration timeout) {
+    public CallbackThread(String name, Clock clock, Supervisor supervisor, long budget, Duration timeout) {
         this.name = name;
         this.clock = clock;
+        this.supervisor = supervisor;
         this.backlog = new Backlog(budget);
         this.timeoutNanos = timeout.toNanos();
     }
@@ -65,7 +69,7 @@ public final class CallbackThread {
             Backlog.Outcome outcome = backlog.offer(owner, call);
             try {
                 wake();
-            } catch (OutOfMemoryError e) {
+            } catch (OutOfMemoryError | RejectedExecutionException e) {
                 // The call is queued, so its sender must not repeat it. The timer or the next call wakes the thread.
                 owner.reportNotWoken(name, e);
             }
@@ -92,7 +96,9 @@ public final class CallbackThread {
             isWatched = true;
         }
         if (thread == null) {
-            thread = Thread.ofPlatform().daemon().name(name).start(this::run);
+            Loop loop = supervisor.platformLoop(name, Loop.OnFailure.RESTART, this::runNext);
+            loop.start();
+            thread = loop.thread();
         }
     }
 
@@ -137,18 +143,6 @@ public final class CallbackThread {
             }
         }
         return answers;
-    }
-
-    private void run() {
-        boolean isNeeded = true;
-        while (isNeeded) {
-            try {
-                isNeeded = runNext();
-            } catch (RuntimeException | Error _) {
-                // The queue or the log has failed, usually for lack of memory. No other thread would empty the backlog.
-                LockSupport.parkNanos(BLOCKED_NANOS);
-            }
-        }
     }
 
     private boolean runNext() {

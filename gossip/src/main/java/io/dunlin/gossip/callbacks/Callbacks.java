@@ -1,6 +1,6 @@
 package io.dunlin.gossip.callbacks;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.transport.Clock;
 import java.util.HashMap;
 import java.util.Map;

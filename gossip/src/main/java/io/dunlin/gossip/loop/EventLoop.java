@@ -1,7 +1,7 @@
 package io.dunlin.gossip.loop;
 
-import io.dunlin.gossip.log.Failures;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.transport.Clock.Timer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,14 +19,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A daemon thread that serves channels, tasks and timers. Each iteration has four steps:
+ * A supervised loop that serves channels, tasks and timers. Each iteration has four steps:
  *
  * <ol>
  *   <li>Wait until a channel is ready, a task is submitted or a timer is due.
@@ -42,15 +39,13 @@ import org.jspecify.annotations.Nullable;
  * Methods are thread-safe unless they say otherwise.
  */
 public final class EventLoop implements Executor {
-    private static final PrintableLog LOG = PrintableLog.of(EventLoop.class);
-
     /** Keeps a stream of tasks from starving the channels and timers. */
     public static final int MAX_TASKS_PER_ITERATION = 64;
 
     /** The size of the I/O buffer, which holds the largest UDP datagram. */
     private static final int BUFFER_SIZE = 64 << 10;
 
-    /** The delay after the selector or a timer has failed, so that a lasting failure does not occupy a CPU or flood the log. */
+    /** The delay after a timer has run out of memory, so that a lasting failure does not occupy a CPU or flood the log. */
     private static final long FAILURE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Longer delays, of more than a century, are shortened so that deadlines cannot overflow. */
@@ -65,18 +60,12 @@ public final class EventLoop implements Executor {
     private final LongSupplier nanoTime;
     private final long origin;
     private final Selector selector;
-    private final Thread thread;
+    private final Supervisor supervisor;
+    private final Loop loop;
     private volatile boolean isShutDown;
-    private volatile @Nullable BiConsumer<String, Throwable> failureLog;
 
     /** Whether the running timer has scheduled another one. Confined to the loop. */
     private boolean hasScheduled;
-
-    static {
-        // Resolving a class can need memory, so the failure path resolves its classes now.
-        LockSupport.parkNanos(0);
-        var _ = Failures.isOutOfMemory(new IllegalStateException(new IllegalStateException()));
-    }
 
     /** Serves one channel. */
     public interface Handler {
@@ -84,11 +73,15 @@ public final class EventLoop implements Executor {
         void ready(SelectionKey key);
     }
 
-    private EventLoop(String name, LongSupplier nanoTime) throws IOException {
+    private EventLoop(String name, LongSupplier nanoTime, Supervisor supervisor) throws IOException {
         this.nanoTime = nanoTime;
         this.origin = nanoTime.getAsLong();
         this.selector = Selector.open();
-        this.thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
+        this.supervisor = supervisor;
+        this.loop = supervisor
+                .platformLoop(name, Loop.OnFailure.RESTART, this::iterate)
+                .wakeWith(selector::wakeup)
+                .onExit(this::finish);
     }
 
     /**
@@ -97,27 +90,15 @@ public final class EventLoop implements Executor {
      * @param nanoTime the source of monotonic time
      * @throws IOException if no selector can be opened, usually for lack of file descriptors
      */
-    public static EventLoop start(String name, LongSupplier nanoTime) throws IOException {
-        var loop = new EventLoop(name, nanoTime);
+    public static EventLoop start(String name, LongSupplier nanoTime, Supervisor supervisor) throws IOException {
+        var started = new EventLoop(name, nanoTime, supervisor);
         try {
-            loop.thread.start();
-        } catch (OutOfMemoryError e) { // No thread can start, so nothing else would close the selector.
-            loop.selector.close();
+            started.loop.start();
+        } catch (RejectedExecutionException e) { // No thread can start, so nothing else would close the selector.
+            started.selector.close();
             throw e;
         }
-        return loop;
-    }
-
-    /** Passes each further failure, with the name of the thread, to the owner's log instead of logging it. */
-    public void reportTo(BiConsumer<String, Throwable> log) {
-        failureLog = log;
-    }
-
-    /** Passes a failure that the caller has handled and logged to the owner's log, if there is one. */
-    public void reportToOwner(Throwable failure) {
-        if (failureLog != null) {
-            report(failure);
-        }
+        return started;
     }
 
     /** Returns the monotonic time in nanoseconds, from an arbitrary origin. */
@@ -127,7 +108,7 @@ public final class EventLoop implements Executor {
 
     /** Returns whether the caller is running on this loop. */
     public boolean inEventLoop() {
-        return thread.equals(Thread.currentThread());
+        return loop.thread().equals(Thread.currentThread());
     }
 
     /**
@@ -138,7 +119,7 @@ public final class EventLoop implements Executor {
     @Override
     public void execute(Runnable task) {
         if (!offer(task)) {
-            throw new RejectedExecutionException("thread " + thread.getName() + " has been shut down");
+            throw new RejectedExecutionException("thread " + loop.name() + " has been shut down");
         }
     }
 
@@ -224,19 +205,19 @@ public final class EventLoop implements Executor {
         synchronized (tasks) {
             isShutDown = true;
         }
-        selector.wakeup();
+        loop.stop();
     }
 
     /** Waits for the thread to end after {@link #shutdown}, even if the caller is interrupted. */
     public void awaitTermination() {
         if (inEventLoop()) {
             throw new IllegalStateException(
-                    "thread " + thread.getName() + " cannot wait for itself to end: close it from another thread");
+                    "thread " + loop.name() + " cannot wait for itself to end: close it from another thread");
         }
         boolean isInterrupted = false;
-        while (thread.isAlive()) {
+        while (loop.thread().isAlive()) {
             try {
-                thread.join();
+                loop.thread().join();
             } catch (InterruptedException e) {
                 isInterrupted = true;
             }
@@ -246,25 +227,14 @@ public final class EventLoop implements Executor {
         }
     }
 
-    private void run() {
-        try {
-            while (!isShutDown) {
-                try {
-                    iterate();
-                } catch (Throwable e) { // This is the restart that a supervisor does for the threads of other modules.
-                    LockSupport.parkNanos(FAILURE_PAUSE_NANOS);
-                    report(e);
-                }
-            }
-        } finally {
-            shutdown();
-            runTasks(Integer.MAX_VALUE);
-            timers.clear();
-            closeChannels();
-        }
+    private void finish() {
+        shutdown();
+        runTasks(Integer.MAX_VALUE);
+        timers.clear();
+        closeChannels();
     }
 
-    private void iterate() throws IOException {
+    private boolean iterate() throws IOException {
         select();
         long now = elapsedNanos();
         for (SelectionKey key = readyKeys.poll(); key != null; key = readyKeys.poll()) {
@@ -274,6 +244,7 @@ public final class EventLoop implements Executor {
         for (TimerQueue.Entry timer = timers.pollDue(now); timer != null; timer = timers.pollDue(now)) {
             runTimer(timer);
         }
+        return true;
     }
 
     private void runTimer(TimerQueue.Entry timer) {
@@ -282,7 +253,7 @@ public final class EventLoop implements Executor {
             timer.run();
         } catch (Throwable e) {
             // A periodic task would end for good without a successor.
-            if (!hasScheduled && Failures.isOutOfMemory(e)) {
+            if (!hasScheduled && Supervisor.isOutOfMemory(e)) {
                 timers.retry(timer, elapsedNanos() + FAILURE_PAUSE_NANOS);
             }
             report(e);
@@ -290,8 +261,6 @@ public final class EventLoop implements Executor {
     }
 
     private void select() throws IOException {
-        // A listener may have interrupted this thread, and a selector does not wait while the status is set.
-        var _ = Thread.interrupted();
         long waitNanos = timers.nextDeadline() - elapsedNanos();
         // releaseClosedChannels() may have consumed the wake-up for a task or for the shutdown.
         if (waitNanos <= 0 || !tasks.isEmpty() || isShutDown) {
@@ -339,18 +308,9 @@ public final class EventLoop implements Executor {
         }
     }
 
-    private void report(Throwable failure) {
-        try {
-            BiConsumer<String, Throwable> log = failureLog;
-            if (log == null) {
-                LOG.warn("unexpected failure on thread {}", thread.getName(), failure);
-            } else {
-                log.accept(thread.getName(), failure);
-            }
-        } catch (RuntimeException | Error _) {
-            // The loop's own handler must not throw. Logging needs memory, and a full heap can leave the backend
-            // unusable.
-        }
+    /** Passes a failure that the caller has handled to the supervisor. Never throws. */
+    public void report(Throwable failure) {
+        supervisor.reportTask(loop.name(), failure);
     }
 
     private long elapsedNanos() {

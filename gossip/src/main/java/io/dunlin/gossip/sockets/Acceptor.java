@@ -1,6 +1,6 @@
 package io.dunlin.gossip.sockets;
 
-import io.dunlin.gossip.log.Failures;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.TransportCounter;
 import java.io.IOException;
@@ -62,7 +62,7 @@ final class Acceptor {
                 }
             });
             key.interestOps(0);
-            if (e instanceof Error error && !Failures.isOutOfMemory(error)) {
+            if (e instanceof Error error && !Supervisor.isOutOfMemory(error)) {
                 throw error;
             }
         }

@@ -1,7 +1,7 @@
 package io.dunlin.gossip.sockets;
 
-import io.dunlin.gossip.log.Failures;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.TransportCounter;
 import java.io.IOException;
@@ -38,11 +38,11 @@ final class Faults {
 
     void report(String what, Throwable failure) {
         counters.increment(TransportCounter.FAULTS);
-        loop.reportToOwner(failure);
+        loop.report(failure);
         long now = loop.nanoTime();
         if (now - nextLogNanos >= 0) {
             nextLogNanos = now + LOG_INTERVAL_NANOS;
-            String remedy = Failures.isOutOfMemory(failure) ? "the heap is full" : "please report this bug";
+            String remedy = Supervisor.isOutOfMemory(failure) ? "the heap is full" : "please report this bug";
             LOG.error("gossip failed while handling {} from a peer: {}", what, remedy, failure);
         }
     }

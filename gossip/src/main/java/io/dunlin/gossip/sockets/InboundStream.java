@@ -1,6 +1,6 @@
 package io.dunlin.gossip.sockets;
 
-import io.dunlin.gossip.links.LinkServer;
+import io.dunlin.gossip.hooks.PortGuest;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.Clock.Timer;
 import io.dunlin.gossip.transport.Transport.Receiver;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A stream opened by a peer. It carries one request and at most one response, and is then closed. The whole exchange
- * has a fixed deadline, which incoming data does not extend. A connection that starts with the preamble of a link is
- * handed over to the {@link LinkServer} instead. Confined to the event loop.
+ * has a fixed deadline, which incoming data does not extend. A connection that starts with the preamble of another protocol
+ * is handed over to the {@link PortGuest} instead. Confined to the event loop.
  */
 final class InboundStream implements PeerStreams.Stream, StreamMemory {
     private final Shared shared;
@@ -37,7 +37,7 @@ final class InboundStream implements PeerStreams.Stream, StreamMemory {
      *
      * @param streams the registry that admits streams and provides memory for their requests
      * @param responseBudget the memory budget for responses
-     * @param links the server that takes over links, or null if the member accepts none
+     * @param guest the server that takes over guest, or null if the member accepts none
      */
     record Shared(
             EventLoop loop,
@@ -47,7 +47,7 @@ final class InboundStream implements PeerStreams.Stream, StreamMemory {
             TransportCounters counters,
             Faults faults,
             long timeoutNanos,
-            @Nullable LinkServer links) {}
+            @Nullable PortGuest guest) {}
 
     private InboundStream(Shared shared, SocketChannel channel, InetSocketAddress peer) {
         this.shared = shared;
@@ -149,9 +149,9 @@ final class InboundStream implements PeerStreams.Stream, StreamMemory {
     }
 
     private boolean consume(ByteBuffer input) {
-        LinkServer links = shared.links();
-        if (!hasReceived && links != null && LinkServer.isPreamble(input.get(input.position()))) {
-            handOver(links, input);
+        PortGuest guest = shared.guest();
+        if (!hasReceived && guest != null && guest.claims(input.get(input.position()))) {
+            handOver(guest, input);
             return false;
         }
         hasReceived = true;
@@ -165,14 +165,14 @@ final class InboundStream implements PeerStreams.Stream, StreamMemory {
         return !isComplete && !isClosed;
     }
 
-    private void handOver(LinkServer links, ByteBuffer input) {
+    private void handOver(PortGuest guest, ByteBuffer input) {
         byte[] alreadyRead = new byte[input.remaining()];
         input.get(alreadyRead);
         release();
         if (key != null) {
             key.cancel();
         }
-        links.accept(connection.channel(), alreadyRead);
+        guest.accept(connection.channel(), alreadyRead);
     }
 
     private void answer() {

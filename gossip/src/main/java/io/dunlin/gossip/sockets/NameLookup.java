@@ -1,6 +1,5 @@
 package io.dunlin.gossip.sockets;
 
-import io.dunlin.gossip.links.HostLookup;
 import io.dunlin.gossip.loop.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -45,7 +44,7 @@ final class NameLookup {
         } catch (OutOfMemoryError e) {
             // No thread can start. Without a result, a seed would count as being resolved forever.
             var _ = loop.offer(giveUp);
-            loop.reportToOwner(e);
+            loop.report(e);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.dunlin.gossip.sockets;
 
-import io.dunlin.gossip.links.LinkServer;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.gossip.hooks.PortGuest;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.Transport;
 import io.dunlin.gossip.transport.TransportCounter;
@@ -48,7 +48,7 @@ public final class SocketTransport implements Transport {
     private @Nullable PacketSocket packets;
     private @Nullable ServerSocketChannel listener;
     private @Nullable Receiver receiver;
-    private volatile @Nullable LinkServer links;
+    private volatile @Nullable PortGuest guest;
     private boolean isClosed;
 
     /**
@@ -77,16 +77,16 @@ public final class SocketTransport implements Transport {
         this.responseBudget = new StreamBudget(limits.calls());
     }
 
-    /** Hands connections that start with the preamble of a link to {@code server}. Call it before {@link #start}. */
-    public void acceptLinks(LinkServer server) {
-        links = server;
+    /** Hands the connections that {@code server} claims over to it. Call it before {@link #start}. */
+    public void sharePort(PortGuest server) {
+        guest = server;
     }
 
     @Override
     public InetSocketAddress start(Receiver receiver) throws IOException {
         BoundPorts ports = BoundPorts.open(loop.provider(), listen);
         var shared = new InboundStream.Shared(
-                loop, receiver, inbound, responseBudget, counters, faults, streamTimeoutNanos, links);
+                loop, receiver, inbound, responseBudget, counters, faults, streamTimeoutNanos, guest);
         try {
             new Acceptor(loop, ports.streams(), counters, channel -> InboundStream.serve(shared, channel)).start();
             this.packets = new PacketSocket(loop, ports.packets(), receiver, counters, faults);

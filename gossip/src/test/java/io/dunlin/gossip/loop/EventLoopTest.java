@@ -3,6 +3,7 @@ package io.dunlin.gossip.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.transport.Clock.Timer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,7 +28,8 @@ class EventLoopTest {
     private static final long HOUR = TimeUnit.HOURS.toNanos(1);
 
     private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 5);
-    private final EventLoop loop = EventLoop.start("loop", now::get);
+    private final Supervisor supervisor = Supervisor.standalone();
+    private final EventLoop loop = EventLoop.start("loop", now::get, supervisor);
     private final Pipe pipe = Pipe.open();
     private final List<String> events = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Boolean> done = new CompletableFuture<>();
@@ -161,7 +163,7 @@ class EventLoopTest {
 
     @Test
     void theLastTasksRunEvenIfOthersFailAndTheLogIsUnusable() {
-        loop.reportTo((_, _) -> {
+        supervisor.logTasksTo((_, _) -> {
             throw new NoClassDefFoundError("as asked for by a test");
         });
         loop.execute(() -> {
@@ -179,7 +181,7 @@ class EventLoopTest {
 
     @Test
     void aChannelThatAlwaysFailsDoesNotStarveTheTasks() throws Exception {
-        loop.reportTo((_, _) -> {});
+        supervisor.logTasksTo((_, _) -> {});
         loop.submit(() -> registerReadable(_ -> {
                     loop.execute(() -> done.complete(true));
                     throw new AssertionError("as asked for by a test");
@@ -258,14 +260,16 @@ class EventLoopTest {
         var failure = new OutOfMemoryError("simulated by the test");
         var isFailing = new AtomicBoolean();
         var reported = new CompletableFuture<Throwable>();
-        EventLoop failing = EventLoop.start("failing", () -> {
-            if (isFailing.getAndSet(false)) {
-                throw failure;
-            }
-            return 0;
-        });
+        EventLoop failing = EventLoop.start(
+                "failing",
+                () -> {
+                    if (isFailing.getAndSet(false)) {
+                        throw failure;
+                    }
+                    return 0;
+                },
+                new Supervisor(now::get, (_, e) -> reported.complete(e)));
         try {
-            failing.reportTo((_, e) -> reported.complete(e));
             failing.execute(() -> isFailing.set(true));
             assertThat(reported.get()).isSameAs(failure);
             assertThat(failing.submit(() -> "running").get()).isEqualTo("running");

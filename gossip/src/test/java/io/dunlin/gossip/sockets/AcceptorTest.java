@@ -2,8 +2,10 @@ package io.dunlin.gossip.sockets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.gossip.links.streams.SocketStream;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.loop.EventLoop;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -28,7 +30,11 @@ class AcceptorTest {
     }
 
     private void serve(SocketChannel connection) {
-        SocketStream.close(connection);
+        try {
+            connection.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         if (!hasFailed.getAndSet(true)) {
             failsNext.set(true);
             throw new OutOfMemoryError("simulated by the test");
@@ -38,7 +44,7 @@ class AcceptorTest {
 
     @Test
     void aHeapThatIsTooFullToScheduleAPauseDoesNotEndAccepting() throws Exception {
-        EventLoop loop = EventLoop.start("acceptor-of-test", this::clock);
+        EventLoop loop = EventLoop.start("acceptor-of-test", this::clock, Supervisor.standalone());
         try (var port = ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                 var _ = SocketChannel.open(port.getLocalAddress());
                 var _ = SocketChannel.open(port.getLocalAddress())) {

@@ -3,6 +3,7 @@ package io.dunlin.gossip.sockets;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.transport.Transport;
 import io.dunlin.gossip.transport.Transport.CallResult;
@@ -36,7 +37,7 @@ final class Station implements AutoCloseable {
 
     final InetSocketAddress address;
 
-    private final EventLoop loop = EventLoop.start("station", System::nanoTime);
+    private final EventLoop loop = EventLoop.start("station", System::nanoTime, Supervisor.standalone());
     private final TransportCounters counters = new TransportCounters();
     private final SocketTransport transport;
     private final BlockingQueue<Packet> packets = new LinkedBlockingQueue<>();

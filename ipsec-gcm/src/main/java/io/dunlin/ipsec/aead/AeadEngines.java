@@ -1,6 +1,6 @@
 package io.dunlin.ipsec.aead;
 
-import io.dunlin.vxlan.host.NativeCalls;
+import io.dunlin.common.host.NativeCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;

@@ -1,9 +1,9 @@
 package io.dunlin.ipsec.endpoint;
 
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.ipsec.rotation.RotationConfig;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;

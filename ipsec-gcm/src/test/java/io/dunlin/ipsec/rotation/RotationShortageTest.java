@@ -2,8 +2,8 @@ package io.dunlin.ipsec.rotation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.gossip.heap.FailingAllocations;
-import io.dunlin.gossip.heap.HeapShortage;
+import io.dunlin.shortages.FailingAllocations;
+import io.dunlin.shortages.HeapShortage;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;

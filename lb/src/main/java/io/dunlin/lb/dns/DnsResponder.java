@@ -1,6 +1,6 @@
 package io.dunlin.lb.dns;
 
-import io.dunlin.vxlan.threads.OverlapCheck;
+import io.dunlin.common.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.Memory;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.dunlin.lb.dns;
 
+import io.dunlin.common.threads.OverlapCheck;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;

@@ -26,7 +26,6 @@ import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,7 +43,6 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.xbill.DNS.Type;
@@ -72,7 +70,7 @@ class DnsMisuseTest {
 
     @Test
     @SuppressWarnings("NullAway")
-    void nullIsRejectedByNameAndLeavesNothingBehind(@TempDir Path root) {
+    void nullIsRejectedByNameAndLeavesNothingBehind() {
         assertRejects("table", () -> ServiceDirectory.of(null));
         assertRejects("spec", () -> directory.with(edit -> edit.putZone(NETWORK, null)));
         assertRejects("network", () -> directory.with(edit -> edit.setQualifiedOnly(null, "web", true)));
@@ -90,10 +88,6 @@ class DnsMisuseTest {
         assertRejects("zone", () -> DnsServer.start(ANY_PORT, null, forwarder, System::nanoTime));
         assertRejects("forwarder", () -> DnsServer.start(ANY_PORT, () -> zone, null, System::nanoTime));
         assertRejects("nanoClock", () -> DnsServer.start(ANY_PORT, () -> zone, forwarder, null));
-        assertRejects("root", () -> new NamespaceResolvConf(null, "node-01"));
-        assertThatNullPointerException()
-                .isThrownBy(() -> new NamespaceResolvConf(root, "node-01").write("web", List.of(), null));
-        assertThat(root).isEmptyDirectory();
         assertThat(forwarder.inFlight()).isZero();
     }
 

@@ -1,6 +1,7 @@
 package io.dunlin.node.assembly;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.nat.NodeTraversal;
 import io.dunlin.node.network.AttachedNetwork;
@@ -16,7 +17,6 @@ import io.dunlin.node.state.records.GroupRecord;
 import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.services.KnownServices;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

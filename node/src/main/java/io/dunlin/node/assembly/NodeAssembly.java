@@ -1,6 +1,7 @@
 package io.dunlin.node.assembly;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.lb.FlowTable;
@@ -93,7 +94,6 @@ import io.dunlin.node.state.services.PolicyStore;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.sockets.SocketHosts;
 import io.dunlin.vxlan.ForwardingTable;
-import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.Closeable;

@@ -1,13 +1,13 @@
 package io.dunlin.node.assembly;
 
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
 import io.dunlin.gossip.RowChange;
-import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.links.routing.RoutingOptions;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.PortPolicy;

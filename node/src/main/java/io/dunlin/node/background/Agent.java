@@ -36,7 +36,7 @@ public final class Agent<M> {
      * Creates an agent.
      *
      * @param name the agent's name in the error log
-     * @param thread a dedicated executor; see {@link io.dunlin.vxlan.threads.Supervisor#timer}
+     * @param thread a dedicated executor; see {@link io.dunlin.common.threads.Supervisor#timer}
      * @param handler processes one message
      * @param afterBatch runs after each task and after each batch of messages, so that a whole batch can be persisted
      *     with one disk write

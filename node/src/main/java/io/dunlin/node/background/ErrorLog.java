@@ -1,7 +1,7 @@
 package io.dunlin.node.background;
 
-import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.vxlan.threads.Supervisor;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -51,6 +51,7 @@ public final class ErrorLog {
         this.node = node;
         this.nanoClock = nanoClock;
         this.supervisor = new Supervisor(nanoClock, (thread, failure) -> write("thread " + thread, failure, true));
+        supervisor.logTasksTo((thread, failure) -> write("thread " + thread, failure, false));
     }
 
     /** Returns the supervisor of the node's threads, whose failures this log counts. */

@@ -1,6 +1,6 @@
 package io.dunlin.node.background;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.vxlan.io.FileOwner;
 import java.nio.file.Path;
 

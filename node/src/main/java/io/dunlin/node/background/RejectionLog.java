@@ -1,7 +1,8 @@
 package io.dunlin.node.background;
 
+import io.dunlin.common.log.LogOnce;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.Row;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.ClusterStats;
 import java.util.EnumMap;

@@ -1,8 +1,8 @@
 package io.dunlin.node.local;
 
-import io.dunlin.vxlan.threads.AcceptLoop;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
+import io.dunlin.common.threads.AcceptLoop;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;

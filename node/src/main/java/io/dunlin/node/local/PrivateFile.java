@@ -3,7 +3,7 @@ package io.dunlin.node.local;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.READ;
 
-import io.dunlin.vxlan.host.PrivateFiles;
+import io.dunlin.common.host.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,5 +1,6 @@
 package io.dunlin.node.managers;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.RowChange.Cause;
@@ -10,7 +11,6 @@ import io.dunlin.node.state.records.NodeRecordSigner;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.records.ServiceRole;
-import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.Vni;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.dunlin.node.managers;
 
+import io.dunlin.common.threads.Flag;
+import io.dunlin.common.threads.Loop;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.state.peers.ClusterMember.Update;
 import io.dunlin.node.state.records.NodeRecordSigner;
-import io.dunlin.vxlan.threads.Flag;
-import io.dunlin.vxlan.threads.Loop;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,7 +1,7 @@
 package io.dunlin.node.managers;
 
-import io.dunlin.gossip.links.HttpProxy;
-import io.dunlin.gossip.links.LinkSettings;
+import io.dunlin.links.HttpProxy;
+import io.dunlin.links.LinkSettings;
 import io.dunlin.node.LinkOptions;
 
 /** Resolves a node's {@link LinkOptions}, for its links and for its connections to the managers. */

@@ -1,8 +1,8 @@
 package io.dunlin.node.managers;
 
-import io.dunlin.gossip.links.LinkServer;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
+import io.dunlin.links.LinkServer;
 import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.addresses.AddressCluster;
 import io.dunlin.vxlan.wire.IpAddress;

@@ -1,6 +1,6 @@
 package io.dunlin.node.nat;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,18 +1,18 @@
 package io.dunlin.node.nat;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.gossip.links.Link;
-import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.gossip.routing.ClusterScope;
-import io.dunlin.gossip.routing.Reachability.Port;
-import io.dunlin.gossip.routing.Routing;
-import io.dunlin.gossip.routing.RoutingOptions;
+import io.dunlin.gossip.hooks.ClusterScope;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.ipsec.rotation.PeerIdentity;
+import io.dunlin.links.Link;
+import io.dunlin.links.routing.Reachability.Port;
+import io.dunlin.links.routing.Routing;
+import io.dunlin.links.routing.RoutingOptions;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.PathStatus;
 import io.dunlin.node.PeerPath;
@@ -199,8 +199,12 @@ public final class NodeTraversal implements PathAgent.Node {
                         + " links: check the firewalls on and between the hosts");
     }
 
+    void onRoutingStarted(Routing started) {
+        routing = started;
+    }
+
     public void onGossipStarted(Gossip gossip) {
-        Routing started = gossip.routing().orElse(null);
+        Routing started = routing;
         if (started == null) {
             return;
         }
@@ -208,7 +212,6 @@ public final class NodeTraversal implements PathAgent.Node {
         gossipPort = advertise != null && advertise.port() != 0
                 ? advertise.port()
                 : started.boundAddress().getPort();
-        routing = started;
         if (managers != null) {
             started.linkServer().serveManagers(managers::managerAddresses);
             managers.onLinkServer(started.linkServer());
@@ -357,18 +360,18 @@ public final class NodeTraversal implements PathAgent.Node {
         }
     }
 
-    synchronized void onReachability(io.dunlin.gossip.routing.Reachability check) {
-        if (check.state() == io.dunlin.gossip.routing.Reachability.State.OUTBOUND_ONLY) {
+    synchronized void onReachability(io.dunlin.links.routing.Reachability check) {
+        if (check.state() == io.dunlin.links.routing.Reachability.State.OUTBOUND_ONLY) {
             becomeOutboundOnly(check);
         }
-        String next = check.state() == io.dunlin.gossip.routing.Reachability.State.UNREACHABLE ? check.reason() : "";
+        String next = check.state() == io.dunlin.links.routing.Reachability.State.UNREACHABLE ? check.reason() : "";
         if (!next.isEmpty() && !next.equals(warning)) {
             LOG.warn("node {}: other nodes cannot dial this node: {}", env.name(), next);
         }
         warning = next;
     }
 
-    private void becomeOutboundOnly(io.dunlin.gossip.routing.Reachability check) {
+    private void becomeOutboundOnly(io.dunlin.links.routing.Reachability check) {
         if (isOutboundOnly) {
             return;
         }

@@ -1,10 +1,10 @@
 package io.dunlin.node.nat;
 
-import io.dunlin.gossip.links.Link;
-import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.gossip.routing.Routing;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipsec.rotation.GenerationWatch;
+import io.dunlin.links.Link;
+import io.dunlin.links.routing.Routing;
 import io.dunlin.node.PathStatus;
 import io.dunlin.node.background.Agent;
 import io.dunlin.node.nat.traversal.NatReport;

@@ -1,8 +1,8 @@
 package io.dunlin.node.nat;
 
-import io.dunlin.gossip.links.Link;
-import io.dunlin.gossip.routing.Routing;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.links.Link;
+import io.dunlin.links.routing.Routing;
 import io.dunlin.node.PathStatus;
 import io.dunlin.node.Reachability;
 import io.dunlin.node.nat.traversal.NatReport;
@@ -103,10 +103,10 @@ public final class PathReports {
             String purpose,
             String protocol,
             int number,
-            io.dunlin.gossip.routing.Reachability.Port result) {
-        if (result != io.dunlin.gossip.routing.Reachability.Port.UNTESTED) {
+            io.dunlin.links.routing.Reachability.Port result) {
+        if (result != io.dunlin.links.routing.Reachability.Port.UNTESTED) {
             ports.add(new Reachability.Port(
-                    purpose, protocol, number, result == io.dunlin.gossip.routing.Reachability.Port.OPEN));
+                    purpose, protocol, number, result == io.dunlin.links.routing.Reachability.Port.OPEN));
         }
     }
 

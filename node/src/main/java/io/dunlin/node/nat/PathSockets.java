@@ -1,8 +1,8 @@
 package io.dunlin.node.nat;
 
-import io.dunlin.gossip.links.Link;
-import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.node.background.LogOnce;
+import io.dunlin.common.log.LogOnce;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.links.Link;
 import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.node.packet.workers.DataPaths;
 import io.dunlin.vxlan.wire.IpAddress;

@@ -2,7 +2,7 @@ package io.dunlin.node.nat;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.Member;
-import io.dunlin.gossip.routing.Routing;
+import io.dunlin.links.routing.Routing;
 import io.dunlin.node.PathStatus;
 import io.dunlin.node.PeerPath;
 import io.dunlin.node.Reachability;

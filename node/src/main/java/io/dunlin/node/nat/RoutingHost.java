@@ -1,8 +1,9 @@
 package io.dunlin.node.nat;
 
-import io.dunlin.gossip.links.Link;
-import io.dunlin.gossip.routing.Reachability;
-import io.dunlin.gossip.routing.Routing;
+import io.dunlin.common.threads.Supervisor;
+import io.dunlin.links.Link;
+import io.dunlin.links.routing.Reachability;
+import io.dunlin.links.routing.Routing;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.Limits;
 import io.dunlin.node.packet.routes.ControlListener;
@@ -16,7 +17,6 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,8 +68,13 @@ final class RoutingHost implements Routing.Host, ControlListener {
     }
 
     @Override
-    public Optional<BiConsumer<String, Throwable>> failureLog() {
-        return Optional.of((thread, failure) -> errors.record("thread " + thread, failure));
+    public Supervisor supervisor() {
+        return errors.supervisor();
+    }
+
+    @Override
+    public void started(Routing routing) {
+        traversal.onRoutingStarted(routing);
     }
 
     @Override

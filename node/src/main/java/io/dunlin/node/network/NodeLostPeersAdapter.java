@@ -1,8 +1,8 @@
 package io.dunlin.node.network;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.Member;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.nat.NodeTraversal;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.sockets.NodeSockets;

@@ -1,7 +1,7 @@
 package io.dunlin.node.packet;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.ipsec.EspTable;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;

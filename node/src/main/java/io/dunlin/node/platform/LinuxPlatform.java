@@ -1,6 +1,6 @@
 package io.dunlin.node.platform;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.EspRoom;

@@ -1,14 +1,15 @@
 package io.dunlin.node.platform;
 
+import io.dunlin.common.host.JdkModule;
+import io.dunlin.common.host.NativeCalls;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
-import io.dunlin.gossip.routing.RoutingOptions;
+import io.dunlin.links.routing.RoutedGossip;
+import io.dunlin.links.routing.RoutingOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
-import io.dunlin.vxlan.host.JdkModule;
-import io.dunlin.vxlan.host.NativeCalls;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.UdpBatchSocket;
@@ -230,10 +231,9 @@ public interface Platform {
     record Loop(UdpBatchSocket socket, PacketDevice device, PacketDevice workload, BooleanSupplier isCompiling) {}
 
     /** Starts the node's gossip protocol. */
-    @SuppressWarnings("deprecation") // startRouted is deprecated only for applications.
     default Gossip startGossip(GossipConfig config, GossipListener listener, RoutingOptions routing)
             throws IOException {
-        return Gossip.startRouted(config, listener, routing);
+        return RoutedGossip.start(config, listener, routing);
     }
 
     /** Returns whether the members' addresses are real, so that their hosts can be {@linkplain PortProbes probed}. */

@@ -1,6 +1,6 @@
 package io.dunlin.node.platform;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -1,10 +1,10 @@
 package io.dunlin.node.runtime;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.Limits;
 import io.dunlin.node.platform.Platform;
-import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.security.SecureRandom;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package io.dunlin.node.background;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.Problem;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;

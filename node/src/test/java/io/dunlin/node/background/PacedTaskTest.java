@@ -2,6 +2,7 @@ package io.dunlin.node.background;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Delayed;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Uses delays of hours, so that the executor never runs the task by itself. */
 class PacedTaskTest {
-    private final ScheduledThreadPoolExecutor thread = Supervision.outsideNode().timer("paced");
+    private final ScheduledThreadPoolExecutor thread = Supervisor.standalone().timer("paced");
     private Duration delay = Duration.ofHours(5);
     private final PacedTask task = new PacedTask(thread, () -> delay, () -> {}, Runnable::run);
 

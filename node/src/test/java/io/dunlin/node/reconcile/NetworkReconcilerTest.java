@@ -3,12 +3,12 @@ package io.dunlin.node.reconcile;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -25,7 +25,7 @@ class NetworkReconcilerTest {
     @Test
     void aServiceDoesNotRetainTheDesiredStateThatCreatedIt() throws IOException, InterruptedException {
         try (var node = OverlayNode.start(NodeConfig.named("a").dataPath("127.0.157.1"));
-                var loop = new ReconcileLoop(Supervision.outsideNode())) {
+                var loop = new ReconcileLoop(Supervisor.standalone())) {
             OverlayNetwork network = node.network(NetworkSpec.named("backend"));
             var reconciler = NetworkReconciler.shared(node, loop, _ -> {});
             offer(reconciler, "one");

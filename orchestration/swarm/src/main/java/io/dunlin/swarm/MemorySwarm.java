@@ -6,14 +6,15 @@ import io.dunlin.cluster.manager.MemoryManagers;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Heartbeat;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.common.log.DefaultListener;
+import io.dunlin.common.threads.BlockingThreads;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
-import io.dunlin.gossip.log.DefaultListener;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.swarm.assembly.EmbeddedNode;
 import io.dunlin.swarm.assembly.SwarmAgent;
@@ -22,7 +23,6 @@ import io.dunlin.swarm.manage.Ingress;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -128,7 +128,7 @@ public final class MemorySwarm implements AutoCloseable {
             var _ = part.requireManager().raiseLevel(ClusterState.ENCRYPTED_LEVEL); // The only node supports it.
             Ingress.create(part.requireManager(), host);
         }
-        Host own = host.supervisor(Supervision.outsideNode()); // A node must not report the threads of the others.
+        Host own = host.supervisor(Supervisor.standalone()); // A node must not report the threads of the others.
         SwarmGossip gossip = SwarmGossip.of(part, own);
         GossipConfig settings =
                 gossip.config(address.toString(), address.toString()).profile(Profile.local());

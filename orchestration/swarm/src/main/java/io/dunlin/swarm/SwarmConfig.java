@@ -1,6 +1,6 @@
 package io.dunlin.swarm;
 
-import io.dunlin.gossip.log.DefaultListener;
+import io.dunlin.common.log.DefaultListener;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeConfig;

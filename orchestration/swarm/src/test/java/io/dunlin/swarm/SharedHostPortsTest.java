@@ -15,9 +15,9 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.OfferedService;
 import io.dunlin.swarm.overlay.SwarmServices;
 import io.dunlin.swarm.service.stored.PortCodec;
@@ -87,7 +87,7 @@ class SharedHostPortsTest {
     void thePortPassesToTheNextServiceOnceTheLastTaskHasStopped() {
         offerCapacity(swarm.leader);
         try (var _ = new SwarmServices(
-                Supervision.outsideNode(), swarm.leader, all -> offered = all, (_, _) -> false, _ -> {})) {
+                Supervisor.standalone(), swarm.leader, all -> offered = all, (_, _) -> false, _ -> {})) {
             swarm.commit(swarm.leader, create("two", ON_HOST, 1));
             TaskEntry first = schedule().getFirst();
             swarm.commit(swarm.leader, create("one", ON_HOST, 1));

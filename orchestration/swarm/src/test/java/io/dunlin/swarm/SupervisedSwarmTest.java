@@ -3,6 +3,7 @@ package io.dunlin.swarm;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Loop;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.EndpointSpec;
@@ -13,7 +14,6 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.assembly.SwarmMembership;
-import io.dunlin.vxlan.threads.Loop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.dunlin.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.gossip.log.DefaultListener;
+import io.dunlin.common.log.DefaultListener;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeConfig;

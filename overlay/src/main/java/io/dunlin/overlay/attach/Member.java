@@ -1,7 +1,7 @@
 package io.dunlin.overlay.attach;
 
-import io.dunlin.gossip.log.DefaultListener;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.DefaultListener;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Subnet;

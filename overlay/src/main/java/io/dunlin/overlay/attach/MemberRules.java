@@ -1,6 +1,6 @@
 package io.dunlin.overlay.attach;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.overlay.settings.EndpointSettings;

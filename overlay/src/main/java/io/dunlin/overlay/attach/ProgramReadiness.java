@@ -1,5 +1,6 @@
 package io.dunlin.overlay.attach;
 
+import io.dunlin.common.threads.Loop;
 import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
@@ -7,7 +8,6 @@ import io.dunlin.overlay.ready.CheckLoop;
 import io.dunlin.overlay.ready.CheckResults;
 import io.dunlin.overlay.ready.ReadinessCheck;
 import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.vxlan.threads.Loop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

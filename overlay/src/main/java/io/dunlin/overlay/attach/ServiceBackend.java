@@ -1,6 +1,6 @@
 package io.dunlin.overlay.attach;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.Endpoint;

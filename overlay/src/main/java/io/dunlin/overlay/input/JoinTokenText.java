@@ -1,6 +1,6 @@
 package io.dunlin.overlay.input;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.syntax.files.SecretAccess;
 import io.dunlin.node.syntax.files.SecretFileReader;
 import io.dunlin.swarm.assembly.SwarmMembership;

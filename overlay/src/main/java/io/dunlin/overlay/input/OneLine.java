@@ -1,6 +1,6 @@
 package io.dunlin.overlay.input;
 
-import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.common.log.PrintableText;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 

@@ -1,5 +1,6 @@
 package io.dunlin.overlay.join;
 
+import io.dunlin.common.host.JdkModule;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.overlay.input.BadInput;
@@ -10,7 +11,6 @@ import io.dunlin.overlay.settings.NodeSetup;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import io.dunlin.swarm.assembly.SwarmMembership;
-import io.dunlin.vxlan.host.JdkModule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.dunlin.overlay.join;
 
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.node.NodeConfig;

@@ -1,6 +1,6 @@
 package io.dunlin.overlay.join;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.state.join.LargeCluster;

@@ -3,7 +3,7 @@ package io.dunlin.overlay.join;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.settings.Progress;
 import java.io.IOException;

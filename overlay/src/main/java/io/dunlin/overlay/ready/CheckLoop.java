@@ -1,10 +1,10 @@
 package io.dunlin.overlay.ready;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;

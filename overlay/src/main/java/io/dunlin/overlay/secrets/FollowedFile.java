@@ -1,11 +1,11 @@
 package io.dunlin.overlay.secrets;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Flag;
+import io.dunlin.common.threads.Loop;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.vxlan.threads.Flag;
-import io.dunlin.vxlan.threads.Loop;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

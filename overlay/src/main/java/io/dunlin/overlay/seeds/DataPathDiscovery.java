@@ -4,8 +4,9 @@ import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
 import io.dunlin.gossip.TableLimits;
-import io.dunlin.gossip.routing.RoutingOptions;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.links.routing.RoutedGossip;
+import io.dunlin.links.routing.RoutingOptions;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.overlay.input.BadInput;
@@ -65,7 +66,7 @@ public record DataPathDiscovery(GossipConfig gossip, int dataPathPort) {
                     requireFree(host, port);
                 }
                 isFound = true;
-                int own = member.routing().orElseThrow().boundAddress().getPort();
+                int own = member.boundAddress().getPort();
                 return new DataPathDiscovery(gossip.listen(new HostPort(host, own).toString()), port);
             } finally {
                 if (!isFound) {
@@ -88,9 +89,8 @@ public record DataPathDiscovery(GossipConfig gossip, int dataPathPort) {
     }
 
     /** The member uses links like the node itself, because behind NAT no other member could send it the tables. */
-    @SuppressWarnings("deprecation") // startRouted is deprecated only for applications.
     private static Gossip start(GossipConfig config, LinkOptions links) throws IOException {
-        return Gossip.startRouted(
+        return RoutedGossip.start(
                 config, GossipListener.NONE, RoutingOptions.withoutDataPath(SeedProbe.dialSettings(links)));
     }
 

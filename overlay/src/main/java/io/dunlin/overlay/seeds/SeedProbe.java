@@ -1,14 +1,14 @@
 package io.dunlin.overlay.seeds;
 
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.gossip.links.HttpProxy;
-import io.dunlin.gossip.links.Link;
-import io.dunlin.gossip.links.LinkDialer;
-import io.dunlin.gossip.links.LinkException;
-import io.dunlin.gossip.links.LinkListener;
-import io.dunlin.gossip.links.LinkSettings;
-import io.dunlin.gossip.links.Links;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.links.HttpProxy;
+import io.dunlin.links.Link;
+import io.dunlin.links.LinkDialer;
+import io.dunlin.links.LinkException;
+import io.dunlin.links.LinkListener;
+import io.dunlin.links.LinkSettings;
+import io.dunlin.links.Links;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.managers.LinkSetup;
 import io.dunlin.vxlan.wire.IpAddress;

@@ -1,8 +1,8 @@
 package io.dunlin.overlay.seeds;
 
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.gossip.links.HostLookup;
-import io.dunlin.gossip.routing.ClusterScope;
+import io.dunlin.gossip.hooks.ClusterScope;
+import io.dunlin.gossip.sockets.HostLookup;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Message;
 import io.dunlin.node.LinkOptions;

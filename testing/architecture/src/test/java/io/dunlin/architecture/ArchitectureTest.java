@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks that dependencies point one way: cli → daemon → runners → swarm → node and cluster, node → vxlan-core, and
- * inside vxlan-core stages → io → packets → wire formats. The modules gossip and ipam have no dependencies of ours.
+ * inside vxlan-core stages → io → packets → wire formats. The module gossip needs only common, and ipam nothing.
  * {@link NodeArchitectureTest} checks the inside of node. Each rule has been seen to fail (docs/adr/0003).
  */
 class ArchitectureTest {
@@ -64,6 +64,8 @@ class ArchitectureTest {
                         "io.dunlin.ipsec.wire",
                         "io.dunlin.kubernetes",
                         "io.dunlin.lb",
+                        "io.dunlin.links",
+                        "io.dunlin.common.threads",
                         "io.dunlin.metrics",
                         "io.dunlin.netty",
                         "io.dunlin.nio",
@@ -84,13 +86,13 @@ class ArchitectureTest {
                         .or(JDK_AND_ANNOTATIONS)
                         // This stands for the JDK's allocator. It is in another package only so that it is not
                         // exported.
-                        .or(nameMatching("io\\.dunlin\\.vxlan\\.host\\.DirectBuffers")))
+                        .or(nameMatching("io\\.dunlin\\.common\\.host\\.DirectBuffers")))
                 .check(CLASSES);
         classes()
                 .that(resideInAPackage("io.dunlin.gossip.wire.."))
                 .should()
-                .onlyDependOnClassesThat(
-                        resideInAPackage("io.dunlin.gossip.wire..").or(JDK_AND_ANNOTATIONS))
+                .onlyDependOnClassesThat(resideInAnyPackage("io.dunlin.gossip.wire..", "io.dunlin.common.log")
+                        .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
     }
 
@@ -99,16 +101,33 @@ class ArchitectureTest {
         noClasses()
                 .that(resideInAPackage("io.dunlin.gossip.."))
                 .should()
-                .dependOnClassesThat(resideInAPackage("io.dunlin..").and(not(resideInAPackage("io.dunlin.gossip.."))))
+                .dependOnClassesThat(resideInAPackage("io.dunlin..")
+                        .and(not(resideInAnyPackage("io.dunlin.gossip..", "io.dunlin.common.."))))
                 .check(CLASSES);
         noClasses()
                 .that(resideInAPackage("io.dunlin.gossip.."))
-                .and(not(resideInAnyPackage(
-                        "io.dunlin.gossip.links..", "io.dunlin.gossip.loop..", "io.dunlin.gossip.sockets..")))
+                .and(not(resideInAnyPackage("io.dunlin.gossip.loop..", "io.dunlin.gossip.sockets..")))
                 .and(not(nameMatching(
                         ".*\\.(Gossip|GossipAssembly|GossipThreads|ProtocolThread)(\\$.*)?"))) // the assembly
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("io.dunlin.gossip.loop..", "io.dunlin.gossip.sockets.."))
+                .check(CLASSES);
+    }
+
+    @Test
+    void commonNeedsNoOtherModuleAndLinksNeedOnlyGossip() {
+        classes()
+                .that(resideInAPackage("io.dunlin.common.."))
+                .should()
+                .onlyDependOnClassesThat(
+                        resideInAnyPackage("io.dunlin.common..", "org.slf4j..").or(JDK_AND_ANNOTATIONS))
+                .check(CLASSES);
+        classes()
+                .that(resideInAPackage("io.dunlin.links.."))
+                .should()
+                .onlyDependOnClassesThat(
+                        resideInAnyPackage("io.dunlin.links..", "io.dunlin.gossip..", "io.dunlin.common..")
+                                .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
     }
 
@@ -132,7 +151,10 @@ class ArchitectureTest {
                 .that(resideInAPackage("io.dunlin.nio.."))
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
-                                "io.dunlin.nio..", "io.dunlin.tcp..", "io.dunlin.vxlan.threads", "io.dunlin.vxlan.wire")
+                                "io.dunlin.nio..",
+                                "io.dunlin.tcp..",
+                                "io.dunlin.common.threads",
+                                "io.dunlin.vxlan.wire")
                         .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
     }
@@ -165,8 +187,8 @@ class ArchitectureTest {
                 .onlyDependOnClassesThat(resideInAnyPackage(
                                 "io.dunlin.cluster..",
                                 "io.dunlin.ipam..",
-                                "io.dunlin.vxlan.host",
-                                "io.dunlin.vxlan.threads",
+                                "io.dunlin.common.host",
+                                "io.dunlin.common.threads",
                                 "io.microraft..",
                                 "org.bouncycastle..",
                                 "org.slf4j")
@@ -193,7 +215,7 @@ class ArchitectureTest {
                 .onlyDependOnClassesThat(resideInAnyPackage(
                                 "io.dunlin.netty..",
                                 "io.dunlin.tcp..",
-                                "io.dunlin.vxlan.threads",
+                                "io.dunlin.common.threads",
                                 "io.dunlin.vxlan.wire",
                                 "io.netty..")
                         .or(JDK_AND_ANNOTATIONS))
@@ -253,11 +275,11 @@ class ArchitectureTest {
     void kubernetesKnowsOfPairingsButNotOfTheNodeAndOnlyTheAgentUsesIt() {
         classes()
                 .that(resideInAPackage("io.dunlin.kubernetes.."))
+                .and(not(resideInAPackage("io.dunlin.kubernetes.pairs")))
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
                                 "io.dunlin.kubernetes..",
-                                "io.dunlin.overlay.pairs",
-                                "io.dunlin.vxlan.threads",
+                                "io.dunlin.common.threads",
                                 "io.dunlin.vxlan.wire",
                                 "com.fasterxml.jackson.core..")
                         .or(JDK_AND_ANNOTATIONS))
@@ -299,7 +321,7 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
                                 "io.dunlin.lb",
-                                "io.dunlin.vxlan.threads",
+                                "io.dunlin.common.threads",
                                 "io.dunlin.vxlan",
                                 "io.dunlin.vxlan.packet..",
                                 "io.dunlin.vxlan.wire..",
@@ -327,8 +349,8 @@ class ArchitectureTest {
                                 "io.dunlin.ipsec..",
                                 "io.dunlin.vxlan.wire..",
                                 "io.dunlin.vxlan.packet..",
-                                "io.dunlin.vxlan.host",
-                                "io.dunlin.vxlan.threads",
+                                "io.dunlin.common.host",
+                                "io.dunlin.common.threads",
                                 "org.bouncycastle.crypto..")
                         .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
@@ -344,11 +366,12 @@ class ArchitectureTest {
     }
 
     @Test
-    void theCoreUsesTheJdkOnly() {
+    void theCoreUsesOnlyTheJdkAndCommon() {
         classes()
                 .that(resideInAPackage("io.dunlin.vxlan.."))
                 .should()
-                .onlyDependOnClassesThat(resideInAPackage("io.dunlin.vxlan..").or(JDK_AND_ANNOTATIONS))
+                .onlyDependOnClassesThat(resideInAnyPackage("io.dunlin.vxlan..", "io.dunlin.common..")
+                        .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
     }
 
@@ -393,7 +416,7 @@ class ArchitectureTest {
     @Test
     void privateFilesAreCreatedInOnePlace() {
         noClasses()
-                .that(not(resideInAPackage("io.dunlin.vxlan.host")))
+                .that(not(resideInAPackage("io.dunlin.common.host")))
                 .should()
                 .callMethod(PosixFilePermissions.class, "asFileAttribute", Set.class)
                 .check(CLASSES);
@@ -415,10 +438,11 @@ class ArchitectureTest {
                         "io.dunlin.cli..",
                         "io.dunlin.daemon..",
                         "io.dunlin.examples..",
+                        "io.dunlin.kubernetes.pairs",
                         "io.dunlin.overlay..",
                         "io.dunlin.testkit..")))
                 .and(not(nameMatching(".*\\.(EspEndpoint|ClusterWatch)"))) // Like Overlay, they supply them to a core.
-                .and(not(resideInAPackage("io.dunlin.vxlan.threads"))) // A lock's condition waits in real time.
+                .and(not(resideInAPackage("io.dunlin.common.threads"))) // A lock's condition waits in real time.
                 .and(not(
                         nameMatching("io\\.dunlin\\.nio\\.select\\.Timeout"))) // The JDK's selectors wait in real time.
                 .should()
@@ -486,6 +510,8 @@ class ArchitectureTest {
                         "io.dunlin.ipsec..",
                         "io.dunlin.kubernetes..",
                         "io.dunlin.lb..",
+                        "io.dunlin.links..",
+                        "io.dunlin.common..",
                         "io.dunlin.metrics..",
                         "io.dunlin.netty..",
                         "io.dunlin.nio..",
@@ -505,7 +531,7 @@ class ArchitectureTest {
     @Test
     void whatIsLoggedIsMadePrintable() {
         noClasses()
-                .that(not(resideInAPackage("io.dunlin.gossip.log")))
+                .that(not(resideInAPackage("io.dunlin.common.log")))
                 .and(not(nameMatching(".*\\.RaftLoggers")))
                 .should()
                 .dependOnClassesThat(resideInAPackage("org.slf4j.."))

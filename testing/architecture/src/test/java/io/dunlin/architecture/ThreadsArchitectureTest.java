@@ -26,8 +26,7 @@ import org.junit.jupiter.api.Test;
 class ThreadsArchitectureTest {
     /** A new module is covered unless it is listed here. */
     private static final JavaClasses CLASSES = ArchitectureTest.CLASSES.that(resideOutsideOfPackages(
-            "io.dunlin.vxlan.threads",
-            "io.dunlin.gossip..",
+            "io.dunlin.common.threads",
             "io.dunlin.cli..",
             "io.dunlin.agent..",
             "io.dunlin.testkit..",
@@ -54,6 +53,11 @@ class ThreadsArchitectureTest {
     private static final Map<String, String> EXCEPTIONS = Map.ofEntries(
             entry("vxlan.io.linux.MountNamespace", AWAITED),
             entry("vxlan.io.linux.NetworkNamespace", AWAITED),
+            entry("gossip.callbacks.Answer", PER_REQUEST),
+            entry("gossip.sockets.NameLookup", PER_REQUEST),
+            entry("links.DialRace", PER_REQUEST),
+            entry("links.LinkServer", PER_REQUEST),
+            entry("links.Links", PER_REQUEST),
             entry("lb.dns.upstream.Forwarder", PER_REQUEST),
             entry("tcp.sockets.NeighborCheck", PER_REQUEST),
             entry("nio.async.HandlerThreads", "the threads run the application's completion handlers"),

@@ -1,7 +1,7 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.routing.ClusterScope;
-import io.dunlin.gossip.routing.ProtocolHooks;
+import io.dunlin.gossip.hooks.ClusterScope;
+import io.dunlin.gossip.hooks.ProtocolHooks;
 import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.Transport;
 import io.dunlin.gossip.wire.PacketCodec;

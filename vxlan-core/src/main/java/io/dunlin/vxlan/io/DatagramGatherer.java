@@ -1,6 +1,6 @@
 package io.dunlin.vxlan.io;
 
-import io.dunlin.vxlan.host.DirectBuffers;
+import io.dunlin.common.host.DirectBuffers;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.MemorySegment;

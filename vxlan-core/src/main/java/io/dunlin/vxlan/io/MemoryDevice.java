@@ -1,8 +1,8 @@
 package io.dunlin.vxlan.io;
 
+import io.dunlin.common.threads.BargingLock;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.threads.BargingLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;

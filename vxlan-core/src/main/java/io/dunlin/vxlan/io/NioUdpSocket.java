@@ -1,10 +1,10 @@
 package io.dunlin.vxlan.io;
 
+import io.dunlin.common.host.DirectBuffers;
+import io.dunlin.common.threads.OverlapCheck;
 import io.dunlin.vxlan.errors.SocketError;
-import io.dunlin.vxlan.host.DirectBuffers;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;

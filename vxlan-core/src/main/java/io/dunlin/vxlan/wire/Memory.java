@@ -1,6 +1,6 @@
 package io.dunlin.vxlan.wire;
 
-import io.dunlin.vxlan.host.DirectBuffers;
+import io.dunlin.common.host.DirectBuffers;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;

@@ -1,11 +1,11 @@
 package io.dunlin.docker.dns;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.BlockingThreads;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
-import io.dunlin.vxlan.threads.BlockingThreads;
-import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.dunlin.docker.dns;
 
+import io.dunlin.common.threads.AcceptLoop;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.lb.dns.upstream.StreamMessages;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
 import io.dunlin.vxlan.io.linux.PortRedirect;
-import io.dunlin.vxlan.threads.AcceptLoop;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;

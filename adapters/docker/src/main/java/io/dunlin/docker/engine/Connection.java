@@ -1,7 +1,7 @@
 package io.dunlin.docker.engine;
 
-import io.dunlin.vxlan.threads.BlockingThreads;
-import io.dunlin.vxlan.threads.Flag;
+import io.dunlin.common.threads.BlockingThreads;
+import io.dunlin.common.threads.Flag;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.StandardProtocolFamily;

@@ -1,11 +1,11 @@
 package io.dunlin.engine.assembly;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.engine.events.SwarmFollower;
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.engine.proxy.HostEngine;
 import io.dunlin.engine.server.ApiServer;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.LocalServer;
 import io.dunlin.node.local.SocketFile;
 import java.io.Closeable;
@@ -51,7 +51,7 @@ public final class EngineSocket implements Closeable {
         this.clock = clock;
         this.follower = new SwarmFollower(host, clock);
         this.listener = LocalServer.start(
-                Supervision.of(host),
+                Supervisor.of(host),
                 "engine-api",
                 path,
                 new SocketFile.Purpose("Engine API socket", setting, "another path (" + setting + ")"),

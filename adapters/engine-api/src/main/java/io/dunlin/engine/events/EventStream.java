@@ -1,11 +1,11 @@
 package io.dunlin.engine.events;
 
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.BlockingThreads;
+import io.dunlin.common.threads.Flag;
 import io.dunlin.engine.http.ApiException;
 import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.proxy.HostEngine;
-import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.vxlan.threads.BlockingThreads;
-import io.dunlin.vxlan.threads.Flag;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;

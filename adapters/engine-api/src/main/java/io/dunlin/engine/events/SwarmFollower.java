@@ -1,16 +1,15 @@
 package io.dunlin.engine.events;
 
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Flag;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.engine.host.EngineHost;
-import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmEvent;
 import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmNetwork;
 import io.dunlin.swarm.SwarmWatch;
-import io.dunlin.vxlan.threads.Flag;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +51,7 @@ public final class SwarmFollower implements AutoCloseable {
 
     public SwarmFollower(EngineHost host, InstantSource clock) {
         this.host = host;
-        this.supervisor = Supervision.of(host);
+        this.supervisor = Supervisor.of(host);
         this.clock = clock;
     }
 

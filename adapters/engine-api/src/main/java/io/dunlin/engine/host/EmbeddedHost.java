@@ -1,10 +1,10 @@
 package io.dunlin.engine.host;
 
+import io.dunlin.common.threads.Supervised;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmNode;
-import io.dunlin.vxlan.threads.Supervised;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;

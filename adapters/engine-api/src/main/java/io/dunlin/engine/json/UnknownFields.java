@@ -1,6 +1,6 @@
 package io.dunlin.engine.json;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,5 +1,6 @@
 package io.dunlin.engine.logs;
 
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.engine.logs.TaskLog.Failure;
 import io.dunlin.swarm.LogPage;
@@ -7,7 +8,6 @@ import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmTask;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,12 +1,12 @@
 package io.dunlin.engine.server;
 
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.engine.http.ApiException;
 import io.dunlin.engine.http.Response;
 import io.dunlin.engine.wire.Deadline;
 import io.dunlin.engine.wire.MessageReader;
 import io.dunlin.engine.wire.MessageWriter;
 import io.dunlin.node.local.LocalServer;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;

@@ -1,10 +1,10 @@
 package io.dunlin.engine.server;
 
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.log.PrintableText;
 import io.dunlin.engine.http.ApiException;
 import io.dunlin.engine.http.Response;
 import io.dunlin.engine.wire.MalformedMessageException;
-import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.swarm.SwarmException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,8 +1,8 @@
 package io.dunlin.engine.system;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.common.host.SystemName;
 import io.dunlin.engine.json.Json;
-import io.dunlin.vxlan.host.SystemName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.dunlin.engine.server;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.engine.fixture.ApiClient;
 import io.dunlin.engine.http.Router;
 import io.dunlin.engine.proxy.HostEngine;
 import io.dunlin.node.background.Limits;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.LocalServer;
 import io.dunlin.node.local.SocketFile;
 import java.io.IOException;
@@ -32,7 +32,7 @@ final class TestServer extends ApiClient implements AutoCloseable {
         server = new ApiServer(router, engine, log::add, () -> Optional.of(limits));
         var purpose = new SocketFile.Purpose("test socket", "", "");
         listener = LocalServer.start(
-                Supervision.outsideNode(),
+                Supervisor.standalone(),
                 "test",
                 socket(),
                 purpose,

@@ -4,7 +4,7 @@ import io.dunlin.kubernetes.Backend;
 import io.dunlin.kubernetes.ClusterView;
 import io.dunlin.kubernetes.Pod;
 import io.dunlin.kubernetes.ServicePort;
-import io.dunlin.overlay.pairs.Answer;
+import io.dunlin.kubernetes.pairs.Answer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

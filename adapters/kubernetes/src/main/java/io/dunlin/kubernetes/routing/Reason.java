@@ -1,6 +1,6 @@
 package io.dunlin.kubernetes.routing;
 
-import io.dunlin.overlay.pairs.Answer;
+import io.dunlin.kubernetes.pairs.Answer;
 import java.util.Locale;
 
 /** Why traffic with a peer is not encrypted, and what would change that. */

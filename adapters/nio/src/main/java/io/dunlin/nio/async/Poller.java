@@ -1,8 +1,8 @@
 package io.dunlin.nio.async;
 
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.nio.select.Timeout;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.CancelledKeyException;

@@ -2,8 +2,8 @@ package io.dunlin.nio.datagram;
 
 import static java.net.StandardSocketOptions.SO_RCVBUF;
 
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.nio.select.Readiness;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;

@@ -1,9 +1,9 @@
 package io.dunlin.nio.routing;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.tcp.sockets.CallerRuns;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.tcp.sockets.UdpSockets;
-import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.BindException;
 import java.net.Inet4Address;

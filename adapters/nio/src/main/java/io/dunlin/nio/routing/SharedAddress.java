@@ -1,7 +1,7 @@
 package io.dunlin.nio.routing;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.dunlin.nio.async;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import java.io.PrintStream;
 import java.nio.channels.Pipe;
 import java.nio.channels.SelectionKey;

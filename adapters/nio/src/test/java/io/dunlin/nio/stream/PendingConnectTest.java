@@ -6,6 +6,7 @@ import static io.dunlin.nio.stream.TwoWorkloads.WEB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.nio.OverlayAsynchronousChannelProvider;
 import io.dunlin.nio.OverlaySelectorProvider;
 import io.dunlin.nio.routing.HostFirewall;
@@ -14,7 +15,6 @@ import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.routing.SharedAddress;
 import io.dunlin.nio.routing.SharedAddress.Choice;
 import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.nio.stream.TwoWorkloads.Pair;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.testkit.Carriers;
+import io.dunlin.shortages.Carriers;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

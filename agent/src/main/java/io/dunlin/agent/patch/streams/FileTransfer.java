@@ -1,7 +1,7 @@
 package io.dunlin.agent.patch.streams;
 
+import io.dunlin.common.host.DirectBuffers;
 import io.dunlin.nio.stream.OverlaySocketChannel;
-import io.dunlin.vxlan.host.DirectBuffers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,7 @@
 package io.dunlin.daemon.api.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.daemon.api.reply.StreamReply;
 import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
 import io.dunlin.daemon.api.request.FlowRequests.ListFlows;
@@ -10,7 +11,6 @@ import io.dunlin.daemon.api.request.Request;
 import io.dunlin.daemon.api.request.RequestCodec;
 import io.dunlin.daemon.api.spec.FlowSelection;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.AsynchronousCloseException;

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.handlers.paths;
 
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.daemon.api.reply.NetcheckReply;
 import io.dunlin.daemon.api.reply.PathReply;
 import io.dunlin.daemon.api.reply.PingReply;
@@ -15,7 +16,6 @@ import io.dunlin.node.RelayOptions;
 import io.dunlin.node.managers.LinkSetup;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.spec.Durations;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.dunlin.lb.dns.upstream;
 
+import io.dunlin.common.threads.BlockingThreads;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.lb.dns.DnsHeader;
-import io.dunlin.vxlan.threads.BlockingThreads;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

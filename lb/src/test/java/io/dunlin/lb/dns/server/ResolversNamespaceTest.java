@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.dunlin.lb.dns.DnsResponder;
 import io.dunlin.lb.dns.NameAnswer;
 import io.dunlin.lb.dns.NameStreams;
-import io.dunlin.lb.dns.NamespaceResolvConf;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.testkit.NamespaceLab;
@@ -67,7 +66,6 @@ class ResolversNamespaceTest {
     private TunDevice device;
     private EpollPoller poller;
     private Thread worker;
-    private NamespaceResolvConf files;
     private volatile boolean isDone;
     private final List<String> failures = Collections.synchronizedList(new ArrayList<>());
 
@@ -88,7 +86,6 @@ class ResolversNamespaceTest {
         var streams = new NameStreams(new SecureRandom());
         poller.add(device, now -> answer(batch, responder, streams, now));
         worker = Thread.ofPlatform().start(this::run);
-        files = new NamespaceResolvConf(NamespaceResolvConf.ROOT, "names-test");
     }
 
     private void run() {
@@ -135,7 +132,9 @@ class ResolversNamespaceTest {
             worker.join();
             poller.close();
             device.close();
-            files.remove(namespace());
+            for (String file : List.of("resolv.conf", "nsswitch.conf", "")) {
+                Files.deleteIfExists(etc().resolve(file));
+            }
         }
         if (lab != null) {
             lab.close();
@@ -154,8 +153,6 @@ class ResolversNamespaceTest {
                 .as("more than UDP takes")
                 .hasSize(300);
         assertThat(lab.run(WORKLOAD, "getent", "hosts", "nowhere").status()).isEqualTo(2);
-        files.remove(namespace());
-        assertThat(NamespaceResolvConf.ROOT.resolve(namespace())).doesNotExist();
     }
 
     @Test
@@ -216,8 +213,14 @@ class ResolversNamespaceTest {
             """;
 
     private void writeResolvConf(String gateway) throws IOException {
-        assertThat(files.write(namespace(), addresses(gateway), List.of()))
-                .isEqualTo(NamespaceResolvConf.Outcome.WRITTEN);
+        Files.createDirectories(etc());
+        Files.writeString(etc().resolve("resolv.conf"), "nameserver " + gateway + "\noptions ndots:0\n");
+        Files.writeString(etc().resolve("nsswitch.conf"), "hosts: dns\n");
+    }
+
+    /** Returns the folder whose files {@code ip netns exec} mounts in {@code /etc}. */
+    private Path etc() {
+        return Path.of("/etc/netns", namespace());
     }
 
     private String namespace() {

@@ -1,5 +1,6 @@
 package io.dunlin.node.diagnosis.explain;
 
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.Explanation;
@@ -8,7 +9,6 @@ import io.dunlin.node.Explanation.Status;
 import io.dunlin.node.Explanation.Verdict;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PeerEndpoint;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
 import java.util.List;

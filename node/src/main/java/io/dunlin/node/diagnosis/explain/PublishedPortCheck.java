@@ -1,5 +1,6 @@
 package io.dunlin.node.diagnosis.explain;
 
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.Explanation.Stage;
 import io.dunlin.node.Explanation.Status;
@@ -8,7 +9,6 @@ import io.dunlin.node.OpenPort;
 import io.dunlin.node.diagnosis.explain.Attempt.Outcome;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.tcp.Loopback;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.dunlin.node.diagnosis.explain;
 
-import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.common.log.PrintableText;
 import io.dunlin.node.Explanation;
 import io.dunlin.node.Explanation.Stage;
 import io.dunlin.node.Explanation.Status;

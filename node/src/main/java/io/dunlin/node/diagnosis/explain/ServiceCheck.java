@@ -1,5 +1,6 @@
 package io.dunlin.node.diagnosis.explain;
 
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.Explanation.Stage;
 import io.dunlin.node.Explanation.Status;
@@ -9,7 +10,6 @@ import io.dunlin.node.RefusedException;
 import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.diagnosis.explain.BackendAnswer.Listener;
 import io.dunlin.node.state.identity.Identity;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.Comparator;

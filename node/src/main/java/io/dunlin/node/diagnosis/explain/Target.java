@@ -1,6 +1,6 @@
 package io.dunlin.node.diagnosis.explain;
 
-import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.common.log.PrintableText;
 import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.NetworkSpec;

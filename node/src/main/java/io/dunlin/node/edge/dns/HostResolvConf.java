@@ -1,6 +1,6 @@
 package io.dunlin.node.edge.dns;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.lb.dns.upstream.ResolvConf;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import java.io.IOException;

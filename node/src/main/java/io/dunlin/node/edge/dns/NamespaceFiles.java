@@ -1,6 +1,5 @@
 package io.dunlin.node.edge.dns;
 
-import io.dunlin.lb.dns.NamespaceResolvConf;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.wire.IpAddress;

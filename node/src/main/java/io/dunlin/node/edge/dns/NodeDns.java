@@ -1,7 +1,6 @@
 package io.dunlin.node.edge.dns;
 
-import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.lb.dns.NamespaceResolvConf;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.lb.dns.upstream.Forwarder;
 import io.dunlin.lb.dns.upstream.SocketExchange;

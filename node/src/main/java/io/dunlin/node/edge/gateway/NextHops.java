@@ -1,6 +1,6 @@
 package io.dunlin.node.edge.gateway;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.platform.KernelRoute;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;

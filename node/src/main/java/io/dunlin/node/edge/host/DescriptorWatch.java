@@ -1,10 +1,10 @@
 package io.dunlin.node.edge.host;
 
+import io.dunlin.common.threads.Loop;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.linux.EpollPoller;
-import io.dunlin.vxlan.threads.Loop;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.dunlin.node.edge.host;
 
+import io.dunlin.common.threads.Loop;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;
-import io.dunlin.vxlan.threads.Loop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.dunlin.node.edge.host;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.vxlan.io.linux.ForeignSockets;
 import io.dunlin.vxlan.io.linux.Linux;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.dunlin.node.edge.mesh;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.common.log.PrintableText;
 import io.dunlin.node.PortOptions;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;

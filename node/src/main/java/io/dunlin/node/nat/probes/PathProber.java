@@ -1,7 +1,7 @@
 package io.dunlin.node.nat.probes;
 
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.Row;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.PeerPath;
 import io.dunlin.node.background.Agent;
 import io.dunlin.node.packet.path.PathMtus;

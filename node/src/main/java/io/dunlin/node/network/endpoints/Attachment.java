@@ -1,6 +1,7 @@
 package io.dunlin.node.network.endpoints;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.dunlin.common.threads.Flag;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.platform.Platform;
@@ -13,7 +14,6 @@ import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Traffic;
-import io.dunlin.vxlan.threads.Flag;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;

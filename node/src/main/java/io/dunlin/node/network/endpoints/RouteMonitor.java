@@ -1,8 +1,8 @@
 package io.dunlin.node.network.endpoints;
 
-import io.dunlin.vxlan.threads.Flag;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
+import io.dunlin.common.threads.Flag;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
 

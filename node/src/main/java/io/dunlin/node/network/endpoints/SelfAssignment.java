@@ -1,7 +1,7 @@
 package io.dunlin.node.network.endpoints;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.RefusedException;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;

@@ -1,9 +1,9 @@
 package io.dunlin.node.network.events;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.dunlin.common.threads.Loop;
 import io.dunlin.node.ClusterListener;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.vxlan.threads.Loop;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;

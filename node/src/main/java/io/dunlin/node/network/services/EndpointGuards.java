@@ -1,6 +1,6 @@
 package io.dunlin.node.network.services;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.network.endpoints.Attachment;

@@ -1,14 +1,14 @@
 package io.dunlin.node.network.services;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.LogOnce;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.lb.Service;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.RefusedException;
 import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.RestrictedServiceSpec;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.endpoints.SelfAssignment;
 import io.dunlin.node.runtime.FacadeSlot;

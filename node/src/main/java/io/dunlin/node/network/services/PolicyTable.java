@@ -1,8 +1,8 @@
 package io.dunlin.node.network.services;
 
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.Table;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.network.endpoints.NetworkState;

@@ -1,6 +1,7 @@
 package io.dunlin.node.network.services;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.Row;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.AccessPolicy;
@@ -19,7 +20,6 @@ import io.dunlin.node.state.services.PolicyAnnouncements;
 import io.dunlin.node.state.services.PolicyDigests;
 import io.dunlin.node.state.services.PolicyStore;
 import io.dunlin.node.state.services.Seniority;
-import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
 import java.util.ArrayList;

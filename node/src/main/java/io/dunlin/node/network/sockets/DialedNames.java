@@ -1,6 +1,6 @@
 package io.dunlin.node.network.sockets;
 
-import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.common.log.PrintableText;
 import io.dunlin.node.Problem;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.services.ServiceCatalog;

@@ -1,6 +1,6 @@
 package io.dunlin.node.network.sockets;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;

@@ -1,6 +1,6 @@
 package io.dunlin.node.packet.bulk;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.linux.TcpDescriptors;
 import io.dunlin.vxlan.packet.PacketBatch;

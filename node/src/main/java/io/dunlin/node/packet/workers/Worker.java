@@ -1,11 +1,11 @@
 package io.dunlin.node.packet.workers;
 
+import io.dunlin.common.threads.Loop;
 import io.dunlin.node.RefusedException;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.Signal;
-import io.dunlin.vxlan.threads.Loop;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.dunlin.node.reconcile.loops;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package io.dunlin.node.reconcile.loops;
 
-import io.dunlin.vxlan.threads.Flag;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
+import io.dunlin.common.threads.Flag;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

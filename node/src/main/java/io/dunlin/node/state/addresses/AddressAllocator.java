@@ -1,6 +1,6 @@
 package io.dunlin.node.state.addresses;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.state.addresses.AddressLedger.Allocation;
 import io.dunlin.node.state.addresses.AddressLedger.AllocationResult;
 import io.dunlin.node.state.addresses.AddressMessage.Attempt;

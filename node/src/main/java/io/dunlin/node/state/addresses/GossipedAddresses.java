@@ -1,6 +1,6 @@
 package io.dunlin.node.state.addresses;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.IpamState;

@@ -1,7 +1,8 @@
 package io.dunlin.node.state.addresses;
 
+import io.dunlin.common.log.LogOnce;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.Row;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Result.Granted;
 import io.dunlin.ipam.Result.Refused;
@@ -9,7 +10,6 @@ import io.dunlin.lb.LegalName;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.RefusedException.Reason;
-import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.security.KeyPolicy;

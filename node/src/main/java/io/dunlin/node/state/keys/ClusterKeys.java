@@ -1,7 +1,7 @@
 package io.dunlin.node.state.keys;
 
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.Row;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.rotation.AssociationTable;

@@ -1,6 +1,6 @@
 package io.dunlin.node.state.keys;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

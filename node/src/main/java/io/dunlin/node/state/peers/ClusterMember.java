@@ -2,6 +2,9 @@ package io.dunlin.node.state.peers;
 
 import static java.util.stream.Collectors.toMap;
 
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
@@ -11,8 +14,6 @@ import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.Table;
 import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.TableWatcher;
-import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.gossip.routing.Routing;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.background.Limits;
@@ -24,8 +25,6 @@ import io.dunlin.node.state.records.NodeRecordSigner;
 import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.StandInAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -159,7 +158,7 @@ public final class ClusterMember implements AutoCloseable {
             Limits limits)
             throws IOException {
         var withTables = config.tables() == null ? config.tables(TableLimits.DEFAULT) : config;
-        var listener = new MemberListener(messages, new AtomicInteger(), limits);
+        var listener = new MemberListener(messages, new AtomicInteger(), limits, supervisor);
         var member = new ClusterMember(
                 starter.start(withTables, listener), listener.undelivered(), self, signer, learn, supervisor);
         member.announce(self);
@@ -494,9 +493,7 @@ public final class ClusterMember implements AutoCloseable {
     /** Returns the address at which other members reach this one, or the bound address if it is outbound-only. */
     public InetSocketAddress address() {
         InetSocketAddress advertised = gossip.local().address();
-        return StandInAddress.is(IpAddress.of(advertised.getAddress()).high())
-                ? gossip.routing().map(Routing::boundAddress).orElse(advertised)
-                : advertised;
+        return StandInAddress.is(IpAddress.of(advertised.getAddress()).high()) ? gossip.boundAddress() : advertised;
     }
 
     /** Stops gossip without announcing a leave, to simulate a crash in tests. */

@@ -1,9 +1,9 @@
 package io.dunlin.node.state.peers;
 
+import io.dunlin.common.log.LogOnce;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.Row;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.ClusterStats;
-import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.NodeRecord;

@@ -1,15 +1,17 @@
 package io.dunlin.node.state.peers;
 
+import io.dunlin.common.threads.Supervised;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.GossipListener;
-import io.dunlin.gossip.routing.NonBlocking;
+import io.dunlin.gossip.hooks.NonBlocking;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.background.Limits;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** The listener of a {@link ClusterMember}. It keeps the watchers on the gossip thread, which that class relies on. */
-record MemberListener(Consumer<Bytes> messages, AtomicInteger undelivered, Limits limits)
-        implements GossipListener, NonBlocking {
+record MemberListener(Consumer<Bytes> messages, AtomicInteger undelivered, Limits limits, Supervisor supervisor)
+        implements GossipListener, NonBlocking, Supervised {
     @Override
     public void message(Bytes data) {
         messages.accept(data);

@@ -1,6 +1,6 @@
 package io.dunlin.node.state.peers;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.background.RareEvents;
 import java.util.ArrayList;
 import java.util.EnumMap;

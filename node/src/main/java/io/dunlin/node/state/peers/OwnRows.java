@@ -1,10 +1,10 @@
 package io.dunlin.node.state.peers;
 
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.PutResult;
 import io.dunlin.gossip.Table;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

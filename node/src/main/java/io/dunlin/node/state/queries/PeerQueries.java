@@ -1,7 +1,7 @@
 package io.dunlin.node.state.queries;
 
+import io.dunlin.common.log.PrintableText;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.PrintableText;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.ipsec.rotation.PeerIdentity;
 import io.dunlin.node.background.ErrorLog;

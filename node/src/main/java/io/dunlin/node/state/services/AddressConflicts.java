@@ -1,6 +1,6 @@
 package io.dunlin.node.state.services;
 
-import io.dunlin.gossip.wire.PrintableText;
+import io.dunlin.common.log.PrintableText;
 import io.dunlin.node.state.addresses.HolderNames;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.GossipedPeers;

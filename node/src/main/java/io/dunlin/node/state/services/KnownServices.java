@@ -1,7 +1,9 @@
 package io.dunlin.node.state.services;
 
+import io.dunlin.common.log.LogOnce;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.Row;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.NamedEndpoint;
 import io.dunlin.lb.Readiness;
@@ -13,7 +15,6 @@ import io.dunlin.node.ClusterStats;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.state.peers.Claim;
@@ -24,7 +25,6 @@ import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.services.ServiceDefinitions.Announcement;
-import io.dunlin.vxlan.threads.Supervisor;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;

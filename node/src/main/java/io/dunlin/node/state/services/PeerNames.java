@@ -1,8 +1,8 @@
 package io.dunlin.node.state.services;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.LogOnce;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.lb.LegalName;
-import io.dunlin.node.background.LogOnce;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.HashMap;

@@ -2,11 +2,11 @@ package io.dunlin.node.state.services;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.host.PrivateFiles;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.local.PrivateFile;
 import io.dunlin.node.state.services.PolicyFile.Network;
-import io.dunlin.vxlan.host.PrivateFiles;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.dunlin.node.state.services;
 
+import io.dunlin.common.threads.Flag;
 import io.dunlin.node.Problem;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.ServiceWatcher;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.NodeClosing;
-import io.dunlin.vxlan.threads.Flag;
 import io.dunlin.vxlan.wire.Vni;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.dunlin.node.syntax.files;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.wire.KeyRing;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,10 +3,9 @@ package io.dunlin.node.edge.dns;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.lb.dns.NamespaceResolvConf;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
@@ -24,7 +23,7 @@ class NamespaceFilesTest {
                 new NamespaceResolvConf(root, "host1"),
                 "owner",
                 errors,
-                Supervision.outsideNode().timer("retries"));
+                Supervisor.standalone().timer("retries"));
         Path obstacle = Files.createFile(root.resolve("web"));
         try {
             EndpointSpec endpoint = EndpointSpec.named("web").namespace("/run/netns/web");

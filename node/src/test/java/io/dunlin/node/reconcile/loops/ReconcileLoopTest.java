@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.node.background.Supervision;
+import io.dunlin.common.threads.Supervisor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,7 +27,7 @@ class ReconcileLoopTest {
     @Test
     void oneResourceDoesNotBlockAnother() throws InterruptedException {
         var isOtherUp = new CountDownLatch(1);
-        try (var upkeep = new ReconcileLoop(Supervision.outsideNode())) {
+        try (var upkeep = new ReconcileLoop(Supervisor.standalone())) {
             var _ = upkeep.register(
                     service(() -> {
                         await(isOtherUp);
@@ -55,7 +55,7 @@ class ReconcileLoopTest {
 
     @Test
     void reportsAPermanentErrorImmediately() {
-        try (var upkeep = new ReconcileLoop(Supervision.outsideNode())) {
+        try (var upkeep = new ReconcileLoop(Supervisor.standalone())) {
             var _ = upkeep.register(
                     service(() -> {
                         throw new IOException("later, perhaps");
@@ -75,7 +75,7 @@ class ReconcileLoopTest {
     @Test
     void listsPendingResourcesWithTheirReasons() throws InterruptedException {
         var hasBegun = new CountDownLatch(1);
-        try (var upkeep = new ReconcileLoop(Supervision.outsideNode())) {
+        try (var upkeep = new ReconcileLoop(Supervisor.standalone())) {
             ReconcileLoop.await(
                     List.of(upkeep.register(service(() -> () -> {}), "up").settled()));
             var _ = upkeep.register(
@@ -93,7 +93,7 @@ class ReconcileLoopTest {
     @Test
     void closingEndsAnAttemptThatWaits() {
         var hasBegun = new CountDownLatch(1);
-        var upkeep = new ReconcileLoop(Supervision.outsideNode());
+        var upkeep = new ReconcileLoop(Supervisor.standalone());
         var _ = upkeep.register(
                 service(() -> {
                     hasBegun.countDown();
@@ -114,7 +114,7 @@ class ReconcileLoopTest {
             thread.complete(Thread.currentThread());
             return () -> isClosed.set(true);
         });
-        try (var upkeep = new ReconcileLoop(Supervision.outsideNode())) {
+        try (var upkeep = new ReconcileLoop(Supervisor.standalone())) {
             var _ = upkeep.register(web, "web");
             thread.join().join();
             upkeep.unregister(List.of(web));

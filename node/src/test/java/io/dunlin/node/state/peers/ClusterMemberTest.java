@@ -2,12 +2,12 @@ package io.dunlin.node.state.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import io.dunlin.node.background.Limits;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.node.state.records.NodeRecordSigner;
@@ -29,7 +29,7 @@ class ClusterMemberTest {
     void aFullMemberTableIsAProblem() {
         var clock = new AtomicLong();
         var limits = new Limits(() -> TimeUnit.SECONDS.toNanos(clock.get()));
-        var listener = new MemberListener(_ -> {}, new AtomicInteger(), limits);
+        var listener = new MemberListener(_ -> {}, new AtomicInteger(), limits, Supervisor.standalone());
         for (; clock.get() <= 30; clock.incrementAndGet()) {
             listener.memberRefused(32_768);
         }
@@ -60,7 +60,7 @@ class ClusterMemberTest {
                     heard.countDown();
                 },
                 message -> {},
-                Supervision.outsideNode(),
+                Supervisor.standalone(),
                 Limits.unreported())) {
             assertThat(wrong.await(30, TimeUnit.SECONDS)).isTrue();
             member.announce("web", new EndpointRecord(new Vni(4096), 0, List.of(ADDRESS)));

@@ -4,8 +4,8 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.AccessPolicy;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,14 +25,14 @@ class PolicyStoreTest {
     }
 
     private void store(Path file) throws IOException {
-        PolicyStore store = PolicyStore.load(file, "blue", Supervision.outsideNode());
+        PolicyStore store = PolicyStore.load(file, "blue", Supervisor.standalone());
         store.save("backend", policies);
         store.close();
     }
 
     private static GossipedPolicies restored(Path file, String cluster, String network) throws IOException {
         GossipedPolicies restored = empty();
-        PolicyStore.load(file, cluster, Supervision.outsideNode()).restore(network, restored);
+        PolicyStore.load(file, cluster, Supervisor.standalone()).restore(network, restored);
         return restored;
     }
 
@@ -71,7 +71,7 @@ class PolicyStoreTest {
             damaged[i] ^= 1;
             for (byte[] bad : new byte[][] {damaged, Arrays.copyOf(content, i)}) {
                 Files.write(file, bad);
-                assertThatThrownBy(() -> PolicyStore.load(file, "blue", Supervision.outsideNode()))
+                assertThatThrownBy(() -> PolicyStore.load(file, "blue", Supervisor.standalone()))
                         .isInstanceOf(IOException.class)
                         .hasMessageContainingAll(file.toString(), "delete it");
             }
@@ -81,7 +81,7 @@ class PolicyStoreTest {
     @Test
     void aFailedWriteIsReportedAndRetried(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("state/policies");
-        PolicyStore store = PolicyStore.load(file, "blue", Supervision.outsideNode());
+        PolicyStore store = PolicyStore.load(file, "blue", Supervisor.standalone());
         Path obstacle = Files.createFile(directory.resolve("state"));
         policies.set("db", API, 10);
         store.save("backend", policies);

@@ -7,7 +7,7 @@ import io.dunlin.cluster.rpc.Link;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.Role;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.common.threads.BlockingThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;

@@ -1,8 +1,8 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.rpc.Tunnels;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.ipam.Subnet;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.security.SecureRandom;

@@ -6,7 +6,7 @@ import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.common.threads.BlockingThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

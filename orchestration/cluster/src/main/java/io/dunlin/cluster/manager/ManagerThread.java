@@ -1,6 +1,6 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.vxlan.threads.Supervisor;
+import io.dunlin.common.threads.Supervisor;
 import io.microraft.executor.RaftNodeExecutor;
 import io.microraft.lifecycle.RaftNodeLifecycleAware;
 import java.util.concurrent.RejectedExecutionException;

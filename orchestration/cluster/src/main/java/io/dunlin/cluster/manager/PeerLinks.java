@@ -5,7 +5,7 @@ import io.dunlin.cluster.raft.Consensus;
 import io.dunlin.cluster.raft.Peer;
 import io.dunlin.cluster.rpc.RpcClient;
 import io.dunlin.cluster.rpc.RpcMethod;
-import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.common.threads.Loop;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.raft.DiskFiles;
-import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.common.threads.Loop;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

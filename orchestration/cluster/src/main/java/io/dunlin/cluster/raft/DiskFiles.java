@@ -1,6 +1,6 @@
 package io.dunlin.cluster.raft;
 
-import io.dunlin.vxlan.host.PrivateFiles;
+import io.dunlin.common.host.PrivateFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;

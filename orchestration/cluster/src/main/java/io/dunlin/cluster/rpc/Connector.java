@@ -1,7 +1,7 @@
 package io.dunlin.cluster.rpc;
 
 import io.dunlin.cluster.identity.UntrustedPeerException;
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.common.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;

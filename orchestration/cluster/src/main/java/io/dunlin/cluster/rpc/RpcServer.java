@@ -2,9 +2,9 @@ package io.dunlin.cluster.rpc;
 
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
-import io.dunlin.vxlan.threads.AcceptLoop;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
+import io.dunlin.common.threads.AcceptLoop;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -10,7 +10,7 @@ import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.state.Role;
-import io.dunlin.vxlan.threads.Supervisor;
+import io.dunlin.common.threads.Supervisor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,8 +3,8 @@ package io.dunlin.cluster.rpc;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.ipam.Address;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

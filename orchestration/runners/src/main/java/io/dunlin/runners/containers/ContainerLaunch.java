@@ -1,10 +1,11 @@
 package io.dunlin.runners.containers;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.BlockingThreads;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.docker.DockerPlugin;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.runners.containers.engine.Container;
 import io.dunlin.runners.containers.engine.ContainerState;
 import io.dunlin.runners.containers.engine.Images;
@@ -13,7 +14,6 @@ import io.dunlin.runners.programs.SecretFiles;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskHealthCheck;
 import io.dunlin.swarm.TaskOrder;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -112,7 +112,7 @@ final class ContainerLaunch {
         startWithAddresses(container);
         ContainerState state = state(container);
         host.apiMounts().follow(container, state.pid(), task.spec(), apiSocket);
-        return new RunningContainer(Supervision.of(task), host, container, state, link, check);
+        return new RunningContainer(Supervisor.of(task), host, container, state, link, check);
     }
 
     /** Starts the container. Its addresses are allocated first, so that tasks do not wait for each other in Docker. */

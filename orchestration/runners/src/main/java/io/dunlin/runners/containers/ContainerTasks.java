@@ -1,10 +1,11 @@
 package io.dunlin.runners.containers;
 
+import io.dunlin.common.log.DefaultListener;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.BlockingThreads;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.docker.DockerPlugin;
-import io.dunlin.gossip.log.DefaultListener;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.runners.containers.engine.Container;
@@ -23,7 +24,6 @@ import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.assembly.NodeExtension;
 import io.dunlin.swarm.overlay.FailureLog;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -200,12 +200,12 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
             throws IOException {
         if (!state.isRunning()) {
             return new RunningContainer(
-                    Supervision.of(task), host, container, state, Wiring.Link.NONE, Optional.empty());
+                    Supervisor.of(task), host, container, state, Wiring.Link.NONE, Optional.empty());
         }
         host.apiMounts().follow(container, state.pid(), task.spec(), Optional.empty());
         Optional<TaskHealthCheck> check = new Images(host.api()).healthCheck(state.image());
         Wiring.Link link = host.wiring().adopt(container, state.pid(), task);
-        return new RunningContainer(Supervision.of(task), host, container, state, link, check);
+        return new RunningContainer(Supervisor.of(task), host, container, state, link, check);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.dunlin.runners.containers;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.dunlin.runners.containers;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.Problem;
 import io.dunlin.vxlan.io.linux.FilterChain;
 import io.dunlin.vxlan.io.linux.Linux;

@@ -1,5 +1,7 @@
 package io.dunlin.runners.containers;
 
+import io.dunlin.common.threads.Supervised;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.docker.Participation;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
@@ -7,8 +9,6 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.reconcile.DesiredState;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.RejectedStateException;
-import io.dunlin.vxlan.threads.Supervised;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;

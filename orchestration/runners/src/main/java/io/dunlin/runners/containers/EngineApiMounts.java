@@ -1,6 +1,7 @@
 package io.dunlin.runners.containers;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.runners.containers.engine.Container;
 import io.dunlin.runners.containers.engine.ContainerProcess;
 import io.dunlin.runners.containers.engine.TaskEngine;
@@ -8,7 +9,6 @@ import io.dunlin.swarm.TaskMount;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.vxlan.io.linux.MountNamespace;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.dunlin.runners.containers;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.runners.containers.engine.Container;
 import io.dunlin.runners.containers.engine.ContainerState;
 import io.dunlin.runners.containers.engine.TaskEngine;

@@ -1,5 +1,7 @@
 package io.dunlin.runners.containers;
 
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.docker.engine.DaemonUnreachableException;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.runners.containers.engine.Container;
@@ -10,8 +12,6 @@ import io.dunlin.runners.programs.NamespaceSockets;
 import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskHealthCheck;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

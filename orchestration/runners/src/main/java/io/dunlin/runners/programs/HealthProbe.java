@@ -1,7 +1,7 @@
 package io.dunlin.runners.programs;
 
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.swarm.ProbeResult;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,10 +1,10 @@
 package io.dunlin.runners.programs;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Flag;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.runners.programs.ProgramSandbox.Mount;
-import io.dunlin.vxlan.threads.Flag;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

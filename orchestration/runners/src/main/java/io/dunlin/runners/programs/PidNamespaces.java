@@ -1,6 +1,6 @@
 package io.dunlin.runners.programs;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.dunlin.runners.programs;
 
+import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.runners.output.OutputFile;
-import io.dunlin.vxlan.threads.BlockingThreads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;

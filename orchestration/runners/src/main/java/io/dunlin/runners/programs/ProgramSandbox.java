@@ -1,6 +1,6 @@
 package io.dunlin.runners.programs;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.swarm.TaskConfig;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSecret;

@@ -1,12 +1,12 @@
 package io.dunlin.runners.programs;
 
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.WorkloadEndpoints;
 import io.dunlin.runners.output.OutputFile;
 import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.RunningTask;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

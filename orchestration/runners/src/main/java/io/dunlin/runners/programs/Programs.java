@@ -1,8 +1,8 @@
 package io.dunlin.runners.programs;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.WorkloadEndpoints;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.runners.output.OutputFile;
 import io.dunlin.runners.output.OutputLog;
 import io.dunlin.swarm.LogPage;
@@ -13,7 +13,6 @@ import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.spec.ProgramUsers;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,7 +135,7 @@ public record Programs(Path directory) implements TaskRunner {
             // If the process is still alive, the PID was its own while the namespace was opened.
             if (Processes.mayBeAlive(process.get())) {
                 return Optional.of(
-                        running(task, SessionLeader.adopted(Supervision.of(task), process.get(), files), endpoints));
+                        running(task, SessionLeader.adopted(Supervisor.of(task), process.get(), files), endpoints));
             }
             endpoints.close();
         }
@@ -146,7 +145,7 @@ public record Programs(Path directory) implements TaskRunner {
     private RunningTask running(TaskOrder task, SessionLeader leader, WorkloadEndpoints endpoints) {
         var names = new NameFiles(task.spec(), files(task.id()));
         Path namespaceFiles = NAMESPACE_FILES.resolve(NAMESPACE + task.id());
-        Supervisor supervisor = Supervision.of(task);
+        Supervisor supervisor = Supervisor.of(task);
         MountKeeper.start(supervisor, task.name(), leader, () -> names.allMounts(namespaceFiles));
         return new ProgramTask(
                 supervisor,
@@ -277,7 +276,7 @@ public record Programs(Path directory) implements TaskRunner {
         }
         Optional<ProcessHandle> process = SessionLeader.find(started.get(), files);
         if (process.isPresent()) {
-            SessionLeader leader = SessionLeader.adopted(Supervision.outsideNode(), process.get(), files);
+            SessionLeader leader = SessionLeader.adopted(Supervisor.standalone(), process.get(), files);
             TaskProcesses.signalGroup(leader.pid(), spec.stopSignal().orElse("TERM"));
             var _ = SessionLeader.completesWithin(leader.ended(), spec.stopGrace());
             clean(task);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.dunlin.node.background.Supervision;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.runners.output.OutputFile;
 import io.dunlin.runners.output.OutputLog;
 import io.dunlin.swarm.TaskSpec;
@@ -217,7 +217,7 @@ class ProgramLauncherNamespaceTest {
         Process process = new ProgramLauncher(id, files, id, groups, sandbox, Optional.of(HostUser.find("nobody")))
                 .start(List.of("/bin/sleep", "600"), Map.of(), directory);
         SessionLeader leader = SessionLeader.of(process, files);
-        MountKeeper.start(Supervision.outsideNode(), id, leader, () -> mounts);
+        MountKeeper.start(Supervisor.standalone(), id, leader, () -> mounts);
         var _ = leader.awaitNamespaces(Duration.ofSeconds(30));
         File seen = new File("/proc/" + leader.pid() + "/root" + hostFile);
 

@@ -1,7 +1,7 @@
 package io.dunlin.swarm.assembly;
 
-import io.dunlin.gossip.log.DefaultListener;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.DefaultListener;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;

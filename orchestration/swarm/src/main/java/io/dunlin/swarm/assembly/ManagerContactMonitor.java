@@ -2,9 +2,9 @@ package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.Membership;
-import io.dunlin.gossip.log.PrintableLog;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Rounds;
+import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Rounds;
 import java.time.Duration;
 import java.util.function.Consumer;
 

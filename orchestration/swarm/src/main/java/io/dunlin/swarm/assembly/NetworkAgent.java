@@ -1,6 +1,7 @@
 package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.reconcile.DesiredState;
@@ -10,7 +11,6 @@ import io.dunlin.node.reconcile.OfferedService;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.swarm.overlay.SwarmServices;
 import io.dunlin.swarm.tasks.agent.TaskNetworks;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

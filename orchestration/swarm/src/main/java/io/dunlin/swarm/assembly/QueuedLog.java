@@ -1,6 +1,6 @@
 package io.dunlin.swarm.assembly;
 
-import io.dunlin.vxlan.threads.BlockingThreads;
+import io.dunlin.common.threads.BlockingThreads;
 import java.io.Closeable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;

@@ -4,7 +4,7 @@ import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.state.NetworkEntry;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.vxlan.wire.Vni;

@@ -3,7 +3,7 @@ package io.dunlin.swarm.assembly;
 import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.NetworkEntry;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.node.state.addresses.IpamAddresses;

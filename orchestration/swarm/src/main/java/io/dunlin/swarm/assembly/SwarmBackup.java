@@ -1,7 +1,7 @@
 package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.manager.Backup;
-import io.dunlin.vxlan.host.PrivateFiles;
+import io.dunlin.common.host.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 

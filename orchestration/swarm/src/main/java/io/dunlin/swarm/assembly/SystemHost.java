@@ -1,8 +1,8 @@
 package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.ipam.Subnet;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.node.state.addresses.IpamAddresses;
 import io.dunlin.swarm.tasks.GrantedHostnames;
@@ -24,7 +24,7 @@ public final class SystemHost {
     public static Host get() {
         return Host.of(CLOCK.get(), ENTROPY.get())
                 .hostnames(new GrantedHostnames())
-                .supervisor(Supervision.outsideNode());
+                .supervisor(Supervisor.standalone());
     }
 
     /** Lists this host's routes. They are no part of {@link #get}, because a swarm in memory has no host. */

@@ -3,7 +3,7 @@ package io.dunlin.swarm.overlay;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.TaskEntry;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.swarm.overlay.AddressRequestQueue.Endpoint;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.dunlin.swarm.overlay;
 
+import io.dunlin.common.threads.Flag;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Rounds;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.vxlan.threads.Flag;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Rounds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

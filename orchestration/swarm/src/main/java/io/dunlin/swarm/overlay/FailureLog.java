@@ -1,6 +1,6 @@
 package io.dunlin.swarm.overlay;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.Problem;
 import java.io.IOException;
 import java.util.LinkedHashMap;

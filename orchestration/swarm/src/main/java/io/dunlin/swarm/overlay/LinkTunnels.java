@@ -2,11 +2,11 @@ package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.rpc.Tunnels;
-import io.dunlin.gossip.links.HttpProxy;
-import io.dunlin.gossip.links.LinkDialer;
-import io.dunlin.gossip.links.LinkServer;
-import io.dunlin.gossip.links.LinkSettings;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.links.HttpProxy;
+import io.dunlin.links.LinkDialer;
+import io.dunlin.links.LinkServer;
+import io.dunlin.links.LinkSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

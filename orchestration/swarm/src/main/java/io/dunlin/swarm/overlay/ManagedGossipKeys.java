@@ -1,9 +1,9 @@
 package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.common.threads.Loop;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.vxlan.threads.Loop;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

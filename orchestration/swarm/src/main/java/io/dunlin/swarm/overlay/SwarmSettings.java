@@ -1,8 +1,8 @@
 package io.dunlin.swarm.overlay;
 
 import io.dunlin.cluster.manager.ClusterMember;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.ipsec.rotation.KeyRing;
 import io.dunlin.ipsec.rotation.KeyRingException;
 import io.dunlin.ipsec.rotation.KeyRingFile;

@@ -2,9 +2,9 @@ package io.dunlin.swarm.readiness;
 
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.TaskDetails.Health;
+import io.dunlin.common.threads.Loop;
 import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.overlay.FailureLog;
-import io.dunlin.vxlan.threads.Loop;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

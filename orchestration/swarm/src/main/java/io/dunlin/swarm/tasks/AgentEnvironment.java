@@ -1,7 +1,7 @@
 package io.dunlin.swarm.tasks;
 
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.vxlan.threads.Loop;
+import io.dunlin.common.threads.Loop;
 import java.util.function.Consumer;
 import java.util.function.Function;
 

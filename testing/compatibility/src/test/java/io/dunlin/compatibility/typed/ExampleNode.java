@@ -5,6 +5,7 @@ import static io.dunlin.testkit.Frames.payload;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.compatibility.Loopback;
 import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.api.RouteTable;
@@ -22,7 +23,6 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
-import io.dunlin.node.background.Supervision;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
@@ -90,7 +90,7 @@ final class ExampleNode implements AutoCloseable {
             await(() -> !node.flows().local().flows().isEmpty());
             Path socket = directory.resolve("host1").resolve("control.sock");
             return new ExampleNode(
-                    node, ControlServer.start(Supervision.outsideNode(), requests(node), socket), socket, web);
+                    node, ControlServer.start(Supervisor.standalone(), requests(node), socket), socket, web);
         } catch (IOException | RuntimeException e) {
             node.close();
             throw e;
@@ -110,7 +110,7 @@ final class ExampleNode implements AutoCloseable {
 
         return Routes.forNode(
                 node,
-                FileReload.of(node, plan, () -> plan, new ReconcileLoop(Supervision.outsideNode()), _ -> {}),
+                FileReload.of(node, plan, () -> plan, new ReconcileLoop(Supervisor.standalone()), _ -> {}),
                 true,
                 JoinPolicy.STATIC,
                 Optional.empty());

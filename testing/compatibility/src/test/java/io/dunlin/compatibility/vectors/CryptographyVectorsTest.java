@@ -12,10 +12,7 @@ import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.state.Role;
-import io.dunlin.gossip.envelope.NodeIds;
-import io.dunlin.gossip.envelope.PortFrameCodec;
-import io.dunlin.gossip.links.protocol.Handshake;
-import io.dunlin.gossip.links.streams.ByteStream;
+import io.dunlin.gossip.hooks.NodeIds;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.PacketCodec;
 import io.dunlin.ipsec.EspSeal;
@@ -28,9 +25,12 @@ import io.dunlin.ipsec.exchange.Fragments;
 import io.dunlin.ipsec.exchange.HybridKem;
 import io.dunlin.ipsec.rotation.KeyId;
 import io.dunlin.ipsec.wire.EspHeader;
+import io.dunlin.kubernetes.pairs.Workload;
+import io.dunlin.links.envelope.PortFrameCodec;
+import io.dunlin.links.protocol.Handshake;
+import io.dunlin.links.streams.ByteStream;
 import io.dunlin.node.state.keys.ClusterKeys;
 import io.dunlin.node.state.records.NodeRecordSigner;
-import io.dunlin.overlay.pairs.Workload;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
 import java.io.ByteArrayOutputStream;
@@ -266,7 +266,7 @@ class CryptographyVectorsTest {
                 var workload = new Workload("", "", "", Map.of());
                 LongSupplier clock = () -> 0;
                 Object handshake = construct(
-                        "io.dunlin.overlay.pairs.SessionHandshake",
+                        "io.dunlin.kubernetes.pairs.SessionHandshake",
                         workload,
                         IpAddress.parse("127.0.0.1"),
                         1500,

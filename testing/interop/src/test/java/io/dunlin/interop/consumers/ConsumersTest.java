@@ -37,7 +37,7 @@ class ConsumersTest {
     @SuppressWarnings("ImmutableEnumChecker") // List.of returns immutable lists
     private enum Part {
         NODES(
-                List.of("vxlan-core", "gossip", "ipam", "ipsec-gcm", "lb", "tcp", "node", "metrics"),
+                List.of("common", "vxlan-core", "gossip", "links", "ipam", "ipsec-gcm", "lb", "tcp", "node", "metrics"),
                 "nodes: hello",
                 "metrics: bytes were sent"),
         SWARM(

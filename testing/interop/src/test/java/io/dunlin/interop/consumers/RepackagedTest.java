@@ -3,10 +3,10 @@ package io.dunlin.interop.consumers;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.interop.lab.MavenProject;
 import io.dunlin.testkit.Program;
-import io.dunlin.vxlan.host.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,19 @@ import org.junit.jupiter.api.io.TempDir;
 class RepackagedTest {
     private static final Path PROJECT = Path.of("consumers/repackaged").toAbsolutePath();
     private static final List<String> MODULES = List.of(
-            "vxlan-core", "gossip", "ipam", "ipsec-gcm", "lb", "tcp", "node", "cluster", "swarm", "nio", "overlay");
+            "common",
+            "vxlan-core",
+            "gossip",
+            "links",
+            "ipam",
+            "ipsec-gcm",
+            "lb",
+            "tcp",
+            "node",
+            "cluster",
+            "swarm",
+            "nio",
+            "overlay");
 
     @RegisterExtension
     final Lab lab = new Lab();

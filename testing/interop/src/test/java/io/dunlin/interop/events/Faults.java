@@ -67,7 +67,7 @@ final class Faults {
             Object task = read(read(thread, Thread.class.getDeclaredField("holder")), holderTask());
             for (Field captured :
                     task == null ? List.<Field>of() : List.of(task.getClass().getDeclaredFields())) {
-                if (captured.getType().getName().equals("io.dunlin.vxlan.threads.Loop")) {
+                if (captured.getType().getName().equals("io.dunlin.common.threads.Loop")) {
                     loops.add(read(task, captured));
                 }
             }

@@ -1,6 +1,6 @@
 package io.dunlin.vxlan.io.linux;
 
-import io.dunlin.vxlan.host.NativeCalls;
+import io.dunlin.common.host.NativeCalls;
 
 /** The epoll(7) calls, and the layout of {@code struct epoll_event}. */
 final class EpollCalls {

@@ -1,6 +1,6 @@
 package io.dunlin.vxlan.io.linux;
 
-import io.dunlin.vxlan.host.NativeCalls;
+import io.dunlin.common.host.NativeCalls;
 import java.util.Optional;
 
 /**

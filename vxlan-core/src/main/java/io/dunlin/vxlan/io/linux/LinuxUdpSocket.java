@@ -1,11 +1,11 @@
 package io.dunlin.vxlan.io.linux;
 
+import io.dunlin.common.threads.OverlapCheck;
 import io.dunlin.vxlan.grouping.PacketGroups;
 import io.dunlin.vxlan.io.Signal;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;

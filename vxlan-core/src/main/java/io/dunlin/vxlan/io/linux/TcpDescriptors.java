@@ -3,9 +3,9 @@ package io.dunlin.vxlan.io.linux;
 import static io.dunlin.vxlan.io.linux.LinuxException.check;
 import static io.dunlin.vxlan.io.linux.SocketCalls.*;
 
+import io.dunlin.common.threads.OverlapCheck;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.Signal;
-import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.dunlin.vxlan.io.linux;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import io.dunlin.common.threads.OverlapCheck;
 import io.dunlin.vxlan.io.KernelRelease;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Signal;
@@ -10,7 +11,6 @@ import io.dunlin.vxlan.io.Traffic;
 import io.dunlin.vxlan.io.TrafficCount;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.threads.OverlapCheck;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;

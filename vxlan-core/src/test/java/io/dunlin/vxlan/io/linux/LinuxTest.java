@@ -2,7 +2,7 @@ package io.dunlin.vxlan.io.linux;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.vxlan.host.NativeCalls;
+import io.dunlin.common.host.NativeCalls;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;

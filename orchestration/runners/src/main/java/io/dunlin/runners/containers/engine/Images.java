@@ -5,9 +5,9 @@ import static io.dunlin.runners.containers.engine.TaskEngine.encoded;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.docker.engine.DaemonUnreachableException;
 import io.dunlin.docker.engine.EngineException;
-import io.dunlin.gossip.log.PrintableLog;
 import io.dunlin.swarm.RegistryCredentials;
 import io.dunlin.swarm.TaskHealthCheck;
 import io.dunlin.swarm.TaskOrder;

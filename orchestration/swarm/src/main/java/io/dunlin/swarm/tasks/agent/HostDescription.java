@@ -2,7 +2,7 @@ package io.dunlin.swarm.tasks.agent;
 
 import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.Resources;
-import io.dunlin.vxlan.host.SystemName;
+import io.dunlin.common.host.SystemName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

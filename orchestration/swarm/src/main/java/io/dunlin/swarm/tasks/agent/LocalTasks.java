@@ -5,7 +5,7 @@ import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskPhase;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.swarm.HealthReport;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;

@@ -1,6 +1,6 @@
 package io.dunlin.swarm.tasks.agent;
 
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.tasks.AgentEnvironment;

@@ -9,7 +9,7 @@ import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.TokenEntry;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;

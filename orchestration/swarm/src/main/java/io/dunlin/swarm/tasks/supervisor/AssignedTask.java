@@ -1,6 +1,8 @@
 package io.dunlin.swarm.tasks.supervisor;
 
 import io.dunlin.cluster.state.SecretEntry;
+import io.dunlin.common.threads.Supervised;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.swarm.RegistryCredentials;
 import io.dunlin.swarm.TaskOption;
@@ -8,8 +10,6 @@ import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.tasks.Assignment;
 import io.dunlin.swarm.tasks.SecretCache;
-import io.dunlin.vxlan.threads.Supervised;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

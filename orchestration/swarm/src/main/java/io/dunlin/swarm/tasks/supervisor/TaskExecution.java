@@ -1,11 +1,11 @@
 package io.dunlin.swarm.tasks.supervisor;
 
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.tasks.Assignment;
 import io.dunlin.swarm.tasks.SecretCache;
 import io.dunlin.swarm.tasks.TaskAttachments;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.dunlin.swarm.tasks.supervisor;
 
 import io.dunlin.cluster.state.TaskPhase;
-import io.dunlin.gossip.log.PrintableLog;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.tasks.Assignment;
 import java.io.IOException;

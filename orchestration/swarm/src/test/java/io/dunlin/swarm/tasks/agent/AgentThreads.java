@@ -1,8 +1,8 @@
 package io.dunlin.swarm.tasks.agent;
 
 import io.dunlin.cluster.manager.Host;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.swarm.tasks.VirtualTime;
-import io.dunlin.vxlan.threads.Supervisor;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;

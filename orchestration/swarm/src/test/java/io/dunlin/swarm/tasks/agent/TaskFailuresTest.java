@@ -2,8 +2,8 @@ package io.dunlin.swarm.tasks.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Loop;
 import io.dunlin.swarm.TaskOption;
-import io.dunlin.vxlan.threads.Loop;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -1,8 +1,8 @@
 package io.dunlin.swarm.tasks.orchestrator;
 
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.vxlan.threads.Loop;
-import io.dunlin.vxlan.threads.Supervisor;
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;

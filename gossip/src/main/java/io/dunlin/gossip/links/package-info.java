@@ -1,9 +1,0 @@
-/**
- * Long-lived TCP connections between members, for nodes that cannot be dialed. A connection is plain TCP, TLS, or a
- * tunnel through an HTTP proxy. This package knows nothing of membership. Start with
- * {@link io.dunlin.gossip.links.Links}.
- */
-@NullMarked
-package io.dunlin.gossip.links;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Logging for gossip members and overlay nodes. Text received from other machines is sanitized before it is logged. */
-@NullMarked
-package io.dunlin.gossip.log;
-
-import org.jspecify.annotations.NullMarked;

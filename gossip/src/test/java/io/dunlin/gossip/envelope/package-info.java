@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.gossip.envelope;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.gossip.forwarding;
-
-import org.jspecify.annotations.NullMarked;

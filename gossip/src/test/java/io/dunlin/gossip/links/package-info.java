@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.gossip.links;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.gossip.links.protocol;
-
-import org.jspecify.annotations.NullMarked;

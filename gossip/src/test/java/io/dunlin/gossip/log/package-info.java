@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.gossip.log;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dunlin.gossip.routing;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * An overlay without gossip, for a platform that already knows its members and gives each its own address. Two workloads
- * pair up when one calls the other. Start with {@link io.dunlin.overlay.pairs.Pairings}.
- */
-@NullMarked
-package io.dunlin.overlay.pairs;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,143 @@
+package io.dunlin.common.host;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Writes files that only their owner can read, and that survive a crash. A POSIX system gives them mode 0600, and their
+ * directories 0700. Windows gives both an {@link OwnerAcl}.
+ */
+public final class PrivateFiles {
+    private static final Set<PosixFilePermission> FILE_MODE = PosixFilePermissions.fromString("rw-------");
+    private static final Set<PosixFilePermission> DIRECTORY_MODE = PosixFilePermissions.fromString("rwx------");
+
+    /**
+     * The maximum size of one write. The JDK copies each write into a direct buffer of the same size, which it then
+     * caches for the thread.
+     */
+    private static final int SLICE_BYTES = 256 << 10;
+
+    private PrivateFiles() {}
+
+    /** Returns whether the path's file system has modes. That of Windows has access control lists instead. */
+    public static boolean isPosix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
+    /** Creates a private directory, and fails if it exists. */
+    public static void createDirectory(Path directory) throws IOException {
+        if (isPosix(directory)) {
+            Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(DIRECTORY_MODE));
+        } else {
+            OwnerAcl acl = OwnerAcl.ofDirectory();
+            acl.applyTo(Files.createDirectory(directory, acl));
+        }
+    }
+
+    /** Creates a private directory and its missing parents. An existing directory keeps its permissions. */
+    public static void createDirectories(Path directory) throws IOException {
+        if (isPosix(directory)) {
+            Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(DIRECTORY_MODE));
+        } else if (!Files.isDirectory(directory)) {
+            OwnerAcl acl = OwnerAcl.ofDirectory();
+            acl.applyTo(Files.createDirectories(directory, acl));
+        }
+    }
+
+    /** Opens a file, which is private if this call creates it. */
+    public static FileChannel open(Path file, OpenOption... options) throws IOException {
+        if (isPosix(file)) {
+            return FileChannel.open(file, Set.of(options), PosixFilePermissions.asFileAttribute(FILE_MODE));
+        }
+        boolean isNew = Files.notExists(file);
+        OwnerAcl acl = OwnerAcl.ofFile();
+        FileChannel channel = FileChannel.open(file, Set.of(options), acl);
+        try {
+            if (isNew) {
+                acl.applyTo(file);
+            }
+            return channel;
+        } catch (IOException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Writes a new private file, and syncs its content. A partial file is deleted, because it could be mistaken for a
+     * complete one, and uses up a full disk.
+     *
+     * @throws java.nio.file.FileAlreadyExistsException if the file exists
+     */
+    public static void create(Path file, byte[] content) throws IOException {
+        create(file, List.of(content).iterator());
+    }
+
+    private static void create(Path file, Iterator<byte[]> parts) throws IOException {
+        FileChannel channel = open(file, CREATE_NEW, WRITE);
+        try (channel) {
+            while (parts.hasNext()) {
+                write(channel, parts.next());
+            }
+            channel.force(true);
+        } catch (IOException e) {
+            try {
+                Files.deleteIfExists(file);
+            } catch (IOException second) {
+                e.addSuppressed(second);
+            }
+            throw e;
+        }
+    }
+
+    /** Replaces a file through {@code NAME.new}. After a crash, it holds either the old or the new content. */
+    public static void replace(Path file, Iterator<byte[]> parts) throws IOException {
+        Path next = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(next); // A crash may have left this file behind.
+        create(next, parts);
+        Files.move(next, file, ATOMIC_MOVE);
+        syncDirectory(file.resolveSibling("."));
+    }
+
+    /** Writes all bytes at the channel's position. */
+    public static void write(FileChannel file, byte[] bytes) throws IOException {
+        int written = 0;
+        while (written < bytes.length) {
+            written += file.write(ByteBuffer.wrap(bytes, written, Math.min(SLICE_BYTES, bytes.length - written)));
+        }
+    }
+
+    /**
+     * Makes the creations, renames and deletions in a directory durable. On Windows the JDK cannot open a directory, so a
+     * power failure can undo the latest of them.
+     */
+    public static void syncDirectory(Path directory) throws IOException {
+        if (isPosix(directory)) {
+            try (var channel = FileChannel.open(directory, READ)) {
+                channel.force(true);
+            }
+        }
+    }
+
+    /** Returns the file's mode, such as {@code rw-r--r--}, if it has one that exceeds 0600. */
+    public static Optional<String> excessiveMode(Path file) throws IOException {
+        Set<PosixFilePermission> mode = isPosix(file) ? Files.getPosixFilePermissions(file, NOFOLLOW_LINKS) : Set.of();
+        return FILE_MODE.containsAll(mode) ? Optional.empty() : Optional.of(PosixFilePermissions.toString(mode));
+    }
+}

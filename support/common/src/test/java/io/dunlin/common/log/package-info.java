@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.common.log;
+
+import org.jspecify.annotations.NullMarked;

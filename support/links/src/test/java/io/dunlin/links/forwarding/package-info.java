@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.links.forwarding;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.links;
+
+import org.jspecify.annotations.NullMarked;

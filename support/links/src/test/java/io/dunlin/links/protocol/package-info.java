@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.links.protocol;
+
+import org.jspecify.annotations.NullMarked;

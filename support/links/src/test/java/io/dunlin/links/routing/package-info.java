@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.links.routing;
+
+import org.jspecify.annotations.NullMarked;

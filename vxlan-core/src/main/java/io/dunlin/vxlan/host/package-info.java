@@ -1,5 +1,0 @@
-/** What differs between operating systems and Java runtimes, apart from packet I/O. Not API. */
-@NullMarked
-package io.dunlin.vxlan.host;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The {@link io.dunlin.vxlan.threads.Supervisor} of a node's threads, locks that keep working on a JDK whose virtual threads
- * are pinned inside monitors, and a check for concurrent use. Not API.
- */
-@NullMarked
-package io.dunlin.vxlan.threads;
-
-import org.jspecify.annotations.NullMarked;
