@@ -49,6 +49,8 @@ module io.dunlin.node {
             io.dunlin.runners,
             io.dunlin.swarm;
     exports io.dunlin.node.syntax to
+            io.dunlin.daemon,
+            io.dunlin.overlay,
             io.dunlin.swarm;
     exports io.dunlin.node.syntax.files to
             io.dunlin.overlay;

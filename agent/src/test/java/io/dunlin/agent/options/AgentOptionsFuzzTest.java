@@ -3,8 +3,8 @@ package io.dunlin.agent.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.dunlin.node.syntax.TypedAddress;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.overlay.input.TypedAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 

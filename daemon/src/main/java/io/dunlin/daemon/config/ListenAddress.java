@@ -1,7 +1,7 @@
 package io.dunlin.daemon.config;
 
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.overlay.input.TypedAddress;
+import io.dunlin.node.syntax.TypedAddress;
 import java.net.InetAddress;
 
 /**

@@ -4,7 +4,7 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.RelayOptions;
-import io.dunlin.overlay.input.TypedAddress;
+import io.dunlin.node.syntax.TypedAddress;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -4,6 +4,7 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.lb.LegalName;
 import io.dunlin.node.NodeOptions;
+import io.dunlin.node.syntax.TypedAddress;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.dunlin.overlay.settings;
 
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.overlay.input.TypedAddress;
+import io.dunlin.node.syntax.TypedAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.dunlin.overlay.input;
+package io.dunlin.node.syntax;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.dunlin.overlay.input;
+package io.dunlin.node.syntax;
 
 import io.dunlin.gossip.transport.HostPort;
 
