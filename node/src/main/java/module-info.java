@@ -53,6 +53,7 @@ module io.dunlin.node {
             io.dunlin.overlay,
             io.dunlin.swarm;
     exports io.dunlin.node.syntax.files to
+            io.dunlin.daemon,
             io.dunlin.overlay;
     exports io.dunlin.node.state.security to
             io.dunlin.daemon,

@@ -24,6 +24,10 @@ module io.dunlin.common {
             io.dunlin.overlay,
             io.dunlin.runners,
             io.dunlin.swarm;
+    exports io.dunlin.common.text to
+            io.dunlin.daemon,
+            io.dunlin.node,
+            io.dunlin.overlay;
     exports io.dunlin.common.threads to
             io.dunlin.cluster,
             io.dunlin.daemon,

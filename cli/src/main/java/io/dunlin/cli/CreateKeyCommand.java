@@ -2,9 +2,9 @@ package io.dunlin.cli;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -37,7 +37,7 @@ final class CreateKeyCommand extends ConsoleCommand implements Runnable {
             create();
             out().println("created " + file + ": copy it to every host, and keep it secret");
         } catch (FileAlreadyExistsException _) {
-            var _ = KeyFile.read(file);
+            var _ = BadInput.validated(() -> KeyFileReader.read(file));
             out().println("kept " + file + ", which already has a key");
         } catch (NoSuchFileException e) {
             throw new BadInput("cannot create key file " + file + ": its directory does not exist", e);

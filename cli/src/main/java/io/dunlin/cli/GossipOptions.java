@@ -1,10 +1,11 @@
 package io.dunlin.cli;
 
+import io.dunlin.node.syntax.files.SecretFileReader;
+import io.dunlin.node.syntax.files.KeyFileReader;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.overlay.input.KeyFile;
-import io.dunlin.overlay.input.SecretFile;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -70,11 +71,12 @@ final class GossipOptions {
                             case LAN -> Profile.lan();
                             case null -> Profile.lan();
                         });
-        if (keyFile == null) {
+        Path file = keyFile;
+        if (file == null) {
             return configured;
         }
-        KeyRing keys = KeyFile.read(keyFile);
-        SecretFile.warning(keyFile).ifPresent(warnings);
+        KeyRing keys = BadInput.validated(() -> KeyFileReader.read(file));
+        SecretFileReader.warning(file).ifPresent(warnings);
         return configured.encrypted(keys);
     }
 }

@@ -3,8 +3,8 @@ package io.dunlin.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.overlay.input.KeyFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -31,7 +31,7 @@ class CreateKeyCommandTest {
         String key = Files.readString(file).strip();
 
         assertThat(created).startsWith("created").doesNotContain(key);
-        assertThat(KeyFile.read(file).keys()).hasSize(1);
+        assertThat(KeyFileReader.read(file).keys()).hasSize(1);
         assertThat(create(file)).startsWith("kept");
         assertThat(file).hasContent(key);
         create(directory.resolve("other.key"));

@@ -1,5 +1,7 @@
 package io.dunlin.agent.pod;
 
+import io.dunlin.node.syntax.files.KeyFileReader;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.agent.options.PodOptions;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.kubernetes.ApiAccess;
@@ -7,7 +9,6 @@ import io.dunlin.kubernetes.ClusterWatch;
 import io.dunlin.kubernetes.PodFiles;
 import io.dunlin.kubernetes.pairs.Rehearsal;
 import io.dunlin.kubernetes.pairs.Workload;
-import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -74,7 +75,7 @@ public final class PodCandidate implements Closeable {
         this.files = new PodFiles(options.directory());
         Workload own = files.workload();
         this.workload = new Workload(own.id(), own.name(), options.service().orElse(own.service()), own.labels());
-        KeyFile.read(files.keyFile()).close();
+        BadInput.validated(() -> KeyFileReader.read(files.keyFile())).close();
         this.api = files.apiAccess(environment.variables(), environment.tls());
         this.watch = ClusterWatch.start(
                 supervisor,

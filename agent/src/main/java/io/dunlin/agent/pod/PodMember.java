@@ -1,5 +1,6 @@
 package io.dunlin.agent.pod;
 
+import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.agent.endpoint.Delivery;
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.options.PodOptions;
@@ -19,7 +20,6 @@ import io.dunlin.kubernetes.routing.ProxyTrials;
 import io.dunlin.kubernetes.routing.UnencryptedPeers;
 import io.dunlin.node.Problem;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.join.Resources;
 import io.dunlin.overlay.secrets.FollowedKeys;
@@ -116,7 +116,7 @@ public final class PodMember implements Closeable {
         this.watch = candidate.watch();
         this.supervisor = candidate.supervisor();
         this.tasks = new PodTasks(supervisor);
-        KeyRing keys = KeyFile.read(candidate.keyFile());
+        KeyRing keys = BadInput.validated(() -> KeyFileReader.read(candidate.keyFile()));
         resources.add(keys::close);
         Optional<ServerSocketChannel> listener = listen();
         int port = listener.isPresent() ? PORT : PairNode.freePort(address);

@@ -1,5 +1,6 @@
 package io.dunlin.cli.gossip;
 
+import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
@@ -11,7 +12,6 @@ import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.Message.Versions;
 import io.dunlin.node.syntax.TypedAddress;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.overlay.input.OneLine;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -232,7 +232,7 @@ public final class GossipAgent {
                 .orElseThrow(() -> new BadInput("encryption is not enabled: start the agent with --key-file"));
         String[] words = rest.split(" +", -1);
         if (words.length == 2) {
-            byte[] key = KeyFile.key("the key", words[1]);
+            byte[] key = BadInput.validated(() -> KeyFileReader.key("the key", words[1]));
             KeyRing.Outcome outcome = switch (words[0]) {
                 case "add" -> ring.install(key);
                 case "use" -> ring.use(key);

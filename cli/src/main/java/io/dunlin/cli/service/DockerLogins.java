@@ -2,13 +2,13 @@ package io.dunlin.cli.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.common.text.Utf8Text;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.daemon.api.spec.RegistryLogin;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.overlay.input.PlainText;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -91,7 +91,8 @@ public final class DockerLogins {
 
     private JsonNode readConfig() {
         try (InputStream in = Files.newInputStream(file)) {
-            return JSON.readTree(PlainText.decode(in.readNBytes(MAX_BYTES), line -> file + ":" + line + ": ")
+            byte[] bytes = in.readNBytes(MAX_BYTES);
+return JSON.readTree(BadInput.validated(() -> Utf8Text.decode(bytes, line -> file + ":" + line + ": "))
                     .toString());
         } catch (NoSuchFileException _) {
             return JSON.createObjectNode();

@@ -1,8 +1,8 @@
 package io.dunlin.cli.service;
 
+import io.dunlin.common.text.Utf8Text;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.overlay.input.PlainText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  *
  * <p>Each line is {@code NAME=VALUE}, a comment that starts with {@code #}, or a bare {@code NAME}, which copies the
  * variable from the caller's environment if it is set there. A value extends to the end of the line, and quotes are
- * part of it. The file may be UTF-8 or UTF-16, with any kind of line ending. Error messages never quote a line, because
+ * part of it. The file is UTF-8, with any kind of line ending. Error messages never quote a line, because
  * it may contain a password.
  */
 public final class EnvFile {
@@ -58,7 +58,7 @@ public final class EnvFile {
     }
 
     static List<String> parse(byte[] bytes, String file, Map<String, String> environment) {
-        String text = PlainText.decode(bytes, line -> file + ":" + line + ": ").toString();
+        String text = BadInput.validated(() -> Utf8Text.decode(bytes, line -> file + ":" + line + ": ")).toString();
         List<String> lines = (text.endsWith(END_OF_FILE) ? text.substring(0, text.length() - 1) : text)
                 .lines()
                 .toList();

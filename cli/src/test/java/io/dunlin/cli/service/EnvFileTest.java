@@ -21,12 +21,11 @@ class EnvFileTest {
         return EnvFile.parse(bytes, "app.env", Map.of("HOME", "/home/ada"));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void readsTheSameVariablesHoweverTheFileWasSaved(String charset) {
+    @Test
+    void readsTheSameVariablesHoweverTheFileWasSaved() {
         for (String mark : List.of("", "\uFEFF")) {
             for (String end : List.of("\n", "\r\n", "\r")) {
-                assertThat(parse((mark + TEXT.replace("\n", end)).getBytes(Charset.forName(charset))))
+                assertThat(parse((mark + TEXT.replace("\n", end)).getBytes(UTF_8)))
                         .containsExactly("A=1", "B=\"grün\" # kept ", "EMPTY=", "HOME=/home/ada", "C=x=y");
             }
         }
@@ -42,9 +41,9 @@ class EnvFileTest {
     }
 
     @Test
-    void anEncodingThatCannotBeDetectedIsRejected() {
+    void anotherEncodingIsRejected() {
         assertThatThrownBy(() -> parse(TEXT.getBytes(ISO_8859_1)))
-                .hasMessage("app.env:4: invalid UTF-8 text: save the file as UTF-8");
+                .hasMessage("app.env:4: invalid UTF-8 text: save the file as UTF-8 (upgrade step \"Save files as UTF-8\")");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.TableLimits;
@@ -8,7 +9,6 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.syntax.TypedAddress;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.overlay.input.KeyFile;
 import io.dunlin.swarm.spec.Durations;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
@@ -39,7 +39,7 @@ final class GossipReader {
                     + ")");
         }
         var join = from.list("join", "192.168.39.2:7946", text -> TypedAddress.parse(text, GossipConfig.DEFAULT_PORT));
-        var keys = from.optional("keyFile", "/etc/dunlin/cluster.keys", file -> KeyFile.read(files.secret(file)));
+        var keys = from.optional("keyFile", "/etc/dunlin/cluster.keys", file -> KeyFileReader.read(files.secret(file)));
         var profile = from.optional("profile", "lan", GossipReader::profile).orElseGet(Profile::lan);
         String label = from.optional("label", "production", Function.identity()).orElse("");
         boolean compression = from.flag("compression", true);

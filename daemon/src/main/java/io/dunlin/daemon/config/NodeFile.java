@@ -1,5 +1,6 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.common.text.Utf8Text;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.lb.FlowTable;
 import io.dunlin.node.EndpointSpec;
@@ -15,7 +16,6 @@ import io.dunlin.node.reconcile.Origin;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.InterfaceAddress;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.overlay.input.PlainText;
 import io.dunlin.swarm.spec.Durations;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -143,7 +143,7 @@ public final class NodeFile {
             throw new BadInput(
                     path + " is larger than " + YamlReader.MAX_BYTES + " bytes, the limit for a configuration file");
         }
-        return PlainText.decode(bytes, line -> path + ":" + line + ": ").toString();
+        return BadInput.validated(() -> Utf8Text.decode(bytes, line -> path + ":" + line + ": ")).toString();
     }
 
     private NodePlan node(YamlNode.Mapping document, Optional<String> defaultName) {

@@ -1,8 +1,8 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.node.syntax.files.SecretFileReader;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.overlay.input.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ final class PathResolver {
     /** Resolves the path of a key file, and records a warning if an unexpected user owns it. */
     Path secret(String path) {
         Path file = inputFile(path);
-        SecretFile.warning(file).ifPresent(warnings::add);
+        SecretFileReader.warning(file).ifPresent(warnings::add);
         return file;
     }
 

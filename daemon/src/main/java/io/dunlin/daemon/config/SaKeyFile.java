@@ -1,9 +1,9 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.common.text.Utf8Text;
+import io.dunlin.node.syntax.files.SecretFileReader;
 import io.dunlin.ipsec.SaKey;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.overlay.input.PlainText;
-import io.dunlin.overlay.input.SecretFile;
 import java.nio.CharBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -28,21 +28,21 @@ final class SaKeyFile {
     /**
      * Returns the key in the file.
      *
-     * @throws BadInput if the file cannot be read, is accessible to other users, or is malformed
+     * @throws IllegalArgumentException if the file cannot be read, is accessible to other users, or is malformed
      */
     static SaKey read(Path file) {
-        byte[] bytes = SecretFile.read(file, MAX_BYTES, GENERATE_HINT);
+        byte[] bytes = SecretFileReader.read(file, MAX_BYTES, GENERATE_HINT);
         @Nullable CharBuffer text = null;
         try {
             if (bytes.length > MAX_BYTES) {
-                throw new BadInput(
+                throw new IllegalArgumentException(
                         "key file " + file + " is larger than " + MAX_BYTES + " bytes: expected a key and salt of "
                                 + 2 * AES_128 + " or " + 2 * AES_256 + " hexadecimal digits");
             }
-            text = PlainText.decode(bytes, line -> "key file " + file + ", line " + line + ": ");
+            text = Utf8Text.decode(bytes, line -> "key file " + file + ", line " + line + ": ");
             byte[] key = key(file, text);
             try {
-                SecretFile.checkPermissions(file);
+                SecretFileReader.checkPermissions(file);
                 return new SaKey(key);
             } finally {
                 Arrays.fill(key, (byte) 0);
@@ -65,7 +65,7 @@ final class SaKeyFile {
             }
             if (!HexFormat.isHexDigit(c)) {
                 Arrays.fill(key, (byte) 0);
-                throw new BadInput("key file " + file + ": character " + (i + 1)
+                throw new IllegalArgumentException("key file " + file + ": character " + (i + 1)
                         + " is not a hexadecimal digit: the file must contain only the key and salt");
             }
             int digit = HexFormat.fromHexDigit(c);
@@ -74,14 +74,14 @@ final class SaKeyFile {
         }
         if (digits != 2 * AES_128 && digits != 2 * AES_256) {
             Arrays.fill(key, (byte) 0);
-            throw new BadInput("key file " + file + " has " + digits + " hexadecimal digits: expected " + 2 * AES_128
+            throw new IllegalArgumentException("key file " + file + " has " + digits + " hexadecimal digits: expected " + 2 * AES_128
                     + " (AES-128: 16 bytes of key, 4 of salt) or " + 2 * AES_256 + " (AES-256: 32 and 4): "
                     + GENERATE_HINT);
         }
         byte[] exact = Arrays.copyOf(key, digits / 2);
         Arrays.fill(key, (byte) 0);
         if (Arrays.equals(exact, new byte[exact.length])) {
-            throw new BadInput("key file " + file + " contains only zeros: " + GENERATE_HINT);
+            throw new IllegalArgumentException("key file " + file + " contains only zeros: " + GENERATE_HINT);
         }
         return exact;
     }

@@ -98,12 +98,11 @@ class AssociationReaderTest {
                 .hasMessageContaining("0 packets for one security association: expected 1 to 4294967295");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void readsAKeyFileAsEditorsSaveIt(String charset, @TempDir Path directory) throws IOException {
+    @Test
+    void readsAKeyFileAsEditorsSaveIt(@TempDir Path directory) throws IOException {
         Path file = keyFile(directory, "key", "", "rw-------");
         for (String mark : List.of("", "\uFEFF")) {
-            Files.writeString(file, mark + "\r\n0x" + "ab".repeat(20) + "\r\n\r\n", Charset.forName(charset));
+            Files.writeString(file, mark + "\r\n0x" + "ab".repeat(20) + "\r\n\r\n");
             try (SaKey key = SaKeyFile.read(file)) {
                 assertThat(key.reveal()).isEqualTo("0x" + "ab".repeat(20));
             }

@@ -238,12 +238,11 @@ class NodeFileTest {
                 .hasMessageContaining("unknown key \"many\"");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void readsAFileAsEditorsSaveIt(String charset, @TempDir Path directory) throws IOException {
+    @Test
+    void readsAFileAsEditorsSaveIt(@TempDir Path directory) throws IOException {
         String text = GOOD.replace("\n", "\r\n") + "# Büro\r\n";
-        Path marked = Files.writeString(directory.resolve("marked.yaml"), "\uFEFF" + text, Charset.forName(charset));
-        Path plain = Files.writeString(directory.resolve("plain.yaml"), text, Charset.forName(charset));
+        Path marked = Files.writeString(directory.resolve("marked.yaml"), "\uFEFF" + text);
+        Path plain = Files.writeString(directory.resolve("plain.yaml"), text);
 
         NodePlan expected = NodeFile.parse("node.yaml", GOOD);
         for (Path file : List.of(marked, plain)) {
@@ -303,7 +302,7 @@ class NodeFileTest {
                 Files.writeString(directory.resolve("latin.yaml"), SHORT + "# Büro\n", StandardCharsets.ISO_8859_1);
         assertThatThrownBy(() -> NodeFile.read(latin))
                 .isInstanceOf(BadInput.class)
-                .hasMessage(latin + ":3: invalid UTF-8 text: save the file as UTF-8");
+                .hasMessage(latin + ":3: invalid UTF-8 text: save the file as UTF-8 (upgrade step \"Save files as UTF-8\")");
         assertThatThrownBy(() -> NodeFile.read(directory))
                 .isInstanceOf(BadInput.class)
                 .hasMessage(directory + " is a directory: --config expects a configuration file");

@@ -1,5 +1,6 @@
 package io.dunlin.overlay.input;
 
+import io.dunlin.common.text.Utf8Text;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.syntax.files.SecretAccess;
 import io.dunlin.node.syntax.files.SecretFileReader;
@@ -44,7 +45,7 @@ public final class JoinTokenText {
         if (bytes.length > MAX_BYTES) {
             throw new BadInput(source + " is larger than " + MAX_BYTES + " bytes: it should contain one join token");
         }
-        List<String> tokens = PlainText.decode(bytes, line -> source + ", line " + line + ": ")
+        List<String> tokens = BadInput.validated(() -> Utf8Text.decode(bytes, line -> source + ", line " + line + ": "))
                 .toString()
                 .lines()
                 .filter(line -> !line.strip().startsWith("#"))

@@ -1,8 +1,8 @@
 package io.dunlin.overlay.secrets;
 
+import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.overlay.input.KeyFile;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -51,7 +51,7 @@ public final class FollowedKeys extends FollowedFile {
     @Override
     Optional<String> apply() {
         String before = describe();
-        try (KeyRing wanted = KeyFile.read(file)) {
+        try (KeyRing wanted = BadInput.validated(() -> KeyFileReader.read(file))) {
             KeyRing.Key primary = ring.primary();
             List<KeyRing.Key> absent = ring.keys().stream()
                     .filter(key -> wanted.keys().stream().noneMatch(other -> isSame(key, other)))

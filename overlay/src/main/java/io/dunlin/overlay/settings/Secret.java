@@ -1,8 +1,9 @@
 package io.dunlin.overlay.settings;
 
+import io.dunlin.node.syntax.files.KeyFileReader;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.overlay.input.JoinTokenText;
-import io.dunlin.overlay.input.KeyFile;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -20,7 +21,7 @@ public record Secret<T>(Supplier<T> reader, Optional<Path> file) {
     }
 
     public static Secret<KeyRing> keyFile(Path file, Consumer<String> log) {
-        return new Secret<>(() -> KeyFile.read(file, log), Optional.of(file));
+        return new Secret<>(() -> BadInput.validated(() -> KeyFileReader.read(file, log)), Optional.of(file));
     }
 
     public static Secret<String> tokenFile(Path file, Consumer<String> log) {

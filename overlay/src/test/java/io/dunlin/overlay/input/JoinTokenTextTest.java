@@ -3,6 +3,7 @@ package io.dunlin.overlay.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -23,13 +24,12 @@ class JoinTokenTextTest {
     @TempDir
     private Path directory;
 
-    private String read(String text, String charset) throws IOException {
-        return JoinTokenText.read(Files.writeString(directory.resolve("token"), text, Charset.forName(charset)));
+    private String read(String text) throws IOException {
+        return JoinTokenText.read(Files.writeString(directory.resolve("token"), text));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void findsTheTokenHoweverItWasSaved(String charset) throws IOException {
+    @Test
+    void findsTheTokenHoweverItWasSaved() throws IOException {
         for (String text : List.of(
                 TOKEN,
                 "\r\n  " + TOKEN + " \u00a0\r\n\r\n",
@@ -38,25 +38,33 @@ class JoinTokenTextTest {
                 "# before: " + OTHER + "\n" + TOKEN + "\n",
                 "To add a worker to this swarm, run the following command:\n\n    overlay-node swarm join --token "
                         + TOKEN + " 192.0.2.1:2377\n")) {
-            assertThat(read(text, charset)).isEqualTo(TOKEN);
-            assertThat(read("\uFEFF" + text, charset)).isEqualTo(TOKEN);
+            assertThat(read(text)).isEqualTo(TOKEN);
+            assertThat(read("\uFEFF" + text)).isEqualTo(TOKEN);
         }
     }
 
     @Test
+    void aFileInUtf16IsRefusedByName() throws IOException {
+        Path file = Files.writeString(directory.resolve("token"), TOKEN, StandardCharsets.UTF_16LE);
+        assertThatThrownBy(() -> JoinTokenText.read(file))
+                .isInstanceOf(BadInput.class)
+                .hasMessageStartingWith("token file " + file + ", line 1: invalid UTF-8 text");
+    }
+
+    @Test
     void refusesNoneOrSeveralWithoutShowingThem() {
-        assertThatThrownBy(() -> read(TOKEN + "\n" + OTHER, "UTF-8"))
+        assertThatThrownBy(() -> read(TOKEN + "\n" + OTHER))
                 .isInstanceOf(BadInput.class)
                 .hasMessageContaining("2 different join tokens")
                 .hasMessageNotContaining("sss");
-        assertThatThrownBy(() -> read("hunter2", "UTF-8"))
+        assertThatThrownBy(() -> read("hunter2"))
                 .hasMessageContaining("contains none")
                 .hasMessageNotContaining("hunter2");
     }
 
     @Test
     void doesNotCutADamagedTokenToFit() throws IOException {
-        assertThat(read(TOKEN + "X", "UTF-8")).isEqualTo(TOKEN + "X");
+        assertThat(read(TOKEN + "X")).isEqualTo(TOKEN + "X");
     }
 
     @Test

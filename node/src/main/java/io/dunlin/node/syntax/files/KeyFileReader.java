@@ -1,5 +1,6 @@
 package io.dunlin.node.syntax.files;
 
+import io.dunlin.common.text.Utf8Text;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.wire.KeyRing;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ public final class KeyFileReader {
             throw new IllegalArgumentException("key file " + file + " is too long: the limit is " + MAX_BYTES
                     + " bytes, and one key needs at most 44");
         }
-        List<String> lines = TextDecoder.decode(bytes, line -> "key file " + file + ", line " + line + ": ")
+        List<String> lines = Utf8Text.decode(bytes, line -> "key file " + file + ", line " + line + ": ")
                 .toString()
                 .lines()
                 .toList();

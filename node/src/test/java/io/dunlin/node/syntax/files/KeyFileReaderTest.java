@@ -71,12 +71,11 @@ class KeyFileReaderTest {
                 .hasMessage("key file " + directory + " is a directory: specify the file that contains the key");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void readsAFileAsEditorsSaveIt(String charset) throws IOException {
+    @Test
+    void readsAFileAsEditorsSaveIt() throws IOException {
         Path file = file("", "rw-------");
         for (String mark : List.of("", "\uFEFF")) {
-            Files.writeString(file, mark + KEY_32 + "\r\n\r\n" + KEY_16 + "\r\n", Charset.forName(charset));
+            Files.writeString(file, mark + KEY_32 + "\r\n\r\n" + KEY_16 + "\r\n");
 
             KeyRing ring = KeyFileReader.read(file);
             assertThat(ring.keys()).hasSize(2);

@@ -2,6 +2,7 @@ package io.dunlin.compatibility.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.compatibility.Release;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.Subnet;
@@ -9,7 +10,6 @@ import io.dunlin.ipsec.rotation.KeyId;
 import io.dunlin.ipsec.rotation.KeyRing;
 import io.dunlin.ipsec.rotation.KeyRingFile;
 import io.dunlin.node.state.addresses.StoredAddresses;
-import io.dunlin.overlay.input.KeyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ class StoredFilesTest {
         long time = Instant.parse(lines.getFirst().substring(TIME.length())).toEpochMilli();
         List<String> found = new ArrayList<>(List.of(lines.getFirst()));
         found.add("gossip.key");
-        KeyFile.read(copy(release, "gossip.key")).keys().forEach(key -> found.add("  " + key.fingerprint()));
+        KeyFileReader.read(copy(release, "gossip.key")).keys().forEach(key -> found.add("  " + key.fingerprint()));
         for (int host = 1; host <= 2; host++) {
             String node = "host" + host;
             found.add(node + ".ring");

@@ -46,8 +46,10 @@ class StartFailureTest {
         assertFails(2, "name=a,key-file=missing", "key file missing does not exist");
         assertFails(2, "name=a,subnet=127.0.0.0/8", "subnet 127.0.0.0/8 contains this host's address");
 
-        Path windowsKey =
-                Files.writeString(first.write("windows", ""), "\uFEFF" + KEY + "\r\n", StandardCharsets.UTF_16LE);
+        Path wideKey = Files.writeString(first.write("wide", ""), KEY, StandardCharsets.UTF_16);
+        assertFails(2, "name=a,key-file=" + wideKey, "key file " + wideKey + ", line 1: invalid UTF-8 text");
+
+        Path windowsKey = first.write("windows", "\uFEFF" + KEY + "\r\n");
         assertThat(lab.loopbackHost()
                         .java(Puppet.class, "call web", "return")
                         .agent(join + ",plaintext,key-file=" + windowsKey)
