@@ -26,8 +26,10 @@ module io.dunlin.common {
             io.dunlin.swarm;
     exports io.dunlin.common.text to
             io.dunlin.daemon,
+            io.dunlin.engine,
             io.dunlin.node,
-            io.dunlin.overlay;
+            io.dunlin.overlay,
+            io.dunlin.swarm;
     exports io.dunlin.common.threads to
             io.dunlin.cluster,
             io.dunlin.daemon,

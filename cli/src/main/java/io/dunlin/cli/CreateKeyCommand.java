@@ -2,8 +2,8 @@ package io.dunlin.cli;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.common.host.PrivateFiles;
+import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;

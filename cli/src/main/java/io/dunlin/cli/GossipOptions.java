@@ -1,11 +1,11 @@
 package io.dunlin.cli;
 
-import io.dunlin.node.syntax.files.SecretFileReader;
-import io.dunlin.node.syntax.files.KeyFileReader;
-import io.dunlin.overlay.input.BadInput;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.node.syntax.files.KeyFileReader;
+import io.dunlin.node.syntax.files.SecretFileReader;
+import io.dunlin.overlay.input.BadInput;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

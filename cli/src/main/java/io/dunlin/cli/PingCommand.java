@@ -1,6 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.cli.output.PingTranscript;
+import io.dunlin.common.text.GoDuration;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.PathReply;
 import io.dunlin.daemon.api.reply.PingReply;
@@ -8,7 +9,6 @@ import io.dunlin.daemon.api.request.NodeRequests.Ping;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.daemon.text.JsonText;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.swarm.spec.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -129,7 +129,7 @@ final class PingCommand extends ConsoleCommand implements Callable<Integer> {
     }
 
     private Duration interval() {
-        Duration pause = BadInput.validated("--interval: ", () -> Durations.parseUnbounded(interval));
+        Duration pause = BadInput.validated("--interval: ", () -> GoDuration.parse(interval));
         if (pause.compareTo(MIN_INTERVAL) < 0 || pause.compareTo(MAX_INTERVAL) > 0) {
             throw new BadInput("invalid --interval " + interval + ": expected 10ms to 1h");
         }

@@ -1,6 +1,7 @@
 package io.dunlin.cli;
 
 import io.dunlin.cli.service.TaskFlags;
+import io.dunlin.common.text.GoDuration;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
@@ -8,7 +9,6 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.service.HealthCheckOptions;
-import io.dunlin.swarm.spec.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,8 +81,8 @@ final class ServiceBalancingOptions {
         if (timing == null) {
             return spec;
         }
-        Duration interval = value(timing, TaskOption.HEALTH_INTERVAL, Durations::parseUnbounded);
-        Duration timeout = value(timing, TaskOption.HEALTH_TIMEOUT, Durations::parseUnbounded);
+        Duration interval = value(timing, TaskOption.HEALTH_INTERVAL, GoDuration::parse);
+        Duration timeout = value(timing, TaskOption.HEALTH_TIMEOUT, GoDuration::parse);
         Integer retries = value(timing, TaskOption.HEALTH_RETRIES, TaskOption.HEALTH_RETRIES::parse);
         return new HealthCheckOptions(health, interval, timeout, retries).of(spec);
     }

@@ -2,6 +2,7 @@ package io.dunlin.cli;
 
 import io.dunlin.cli.output.Terminal;
 import io.dunlin.cli.service.AccessWarnings;
+import io.dunlin.common.text.GoDuration;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.request.ServiceRequests.DrainBackend;
@@ -12,7 +13,6 @@ import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.daemon.text.ServiceText;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.swarm.spec.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -192,7 +192,7 @@ final class ServiceCommand extends CommandGroup {
             if (resume) {
                 throw new BadInput("--within " + within + " and --resume cannot be combined: use only one");
             }
-            time = BadInput.validated("--within: ", () -> Durations.parseUnbounded(text));
+            time = BadInput.validated("--within: ", () -> GoDuration.parse(text));
             if (time.isNegative() || time.compareTo(MAX_TIMEOUT) > 0) {
                 throw new BadInput("invalid --within " + within + ": expected 0s to 24h");
             }

@@ -1,11 +1,11 @@
 package io.dunlin.cli;
 
+import io.dunlin.common.text.GoDuration;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.reply.TrustReply;
 import io.dunlin.daemon.api.request.SwarmRequests.ConfigureCa;
 import io.dunlin.daemon.api.request.SwarmRequests.RequireVerified;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.swarm.spec.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -23,8 +23,8 @@ final class SwarmTrustCommands {
 
     /** Parses the value of an option as a duration, in seconds. */
     static int seconds(String option, String text) {
-        long seconds = BadInput.validated(
-                option + " ", () -> Durations.parseUnbounded(text).toSeconds());
+        long seconds =
+                BadInput.validated(option + " ", () -> GoDuration.parse(text).toSeconds());
         if (seconds != (int) seconds) {
             throw new BadInput(option + " " + text + " is out of range: expected at most 68 years");
         }

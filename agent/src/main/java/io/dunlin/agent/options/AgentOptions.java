@@ -3,6 +3,7 @@ package io.dunlin.agent.options;
 import io.dunlin.agent.endpoint.NamePolicy;
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
+import io.dunlin.common.text.GoDuration;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.NetworkSpec;
@@ -21,14 +22,10 @@ import io.dunlin.overlay.settings.Wording;
 import io.dunlin.vxlan.wire.Cidr;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The agent's validated options. Parsing touches neither files nor the network.
@@ -87,7 +84,6 @@ public record AgentOptions(
         Optional<Duration> waitLimit,
         Console.Level log,
         boolean isSecondJvm) {
-    private static final Pattern WITH_MILLIS = Pattern.compile("(?i)(\\d.*[hms])?(\\d{1,12})ms");
 
     /**
      * Parses the options of the {@code -javaagent} flag and the {@code DUNLIN_*} environment variables.
@@ -280,20 +276,13 @@ public record AgentOptions(
         return Path.of(text.startsWith("~/") ? System.getProperty("user.home") + text.substring(1) : text);
     }
 
+    /** A final number without a unit counts seconds. */
     private static Duration duration(String text) {
-        String expected = "invalid duration \"" + text + "\": expected a time such as 500ms, 30s, 5m or 1h30m";
         try {
-            Matcher millis = WITH_MILLIS.matcher(text);
-            Duration parsed = millis.matches()
-                    ? Duration.parse("PT" + Objects.requireNonNullElse(millis.group(1), "0s"))
-                            .plusMillis(Long.parseLong(millis.group(2)))
-                    : Duration.parse("PT" + text + (Character.isDigit(text.charAt(text.length() - 1)) ? "s" : ""));
-            if (parsed.isNegative()) {
-                throw new IllegalArgumentException(expected);
-            }
-            return parsed;
-        } catch (DateTimeParseException | ArithmeticException e) {
-            throw new IllegalArgumentException(expected, e);
+            return GoDuration.parse(text.matches(".*\\d") ? text + "s" : text, GoDuration.MAX);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "invalid duration \"" + text + "\": expected a time such as 500ms, 30s, 5m or 1h30m", e);
         }
     }
 

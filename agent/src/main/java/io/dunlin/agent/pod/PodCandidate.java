@@ -1,7 +1,5 @@
 package io.dunlin.agent.pod;
 
-import io.dunlin.node.syntax.files.KeyFileReader;
-import io.dunlin.overlay.input.BadInput;
 import io.dunlin.agent.options.PodOptions;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.kubernetes.ApiAccess;
@@ -9,6 +7,8 @@ import io.dunlin.kubernetes.ClusterWatch;
 import io.dunlin.kubernetes.PodFiles;
 import io.dunlin.kubernetes.pairs.Rehearsal;
 import io.dunlin.kubernetes.pairs.Workload;
+import io.dunlin.node.syntax.files.KeyFileReader;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;

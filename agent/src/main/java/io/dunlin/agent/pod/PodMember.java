@@ -1,6 +1,5 @@
 package io.dunlin.agent.pod;
 
-import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.agent.endpoint.Delivery;
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.options.PodOptions;
@@ -19,6 +18,7 @@ import io.dunlin.kubernetes.routing.Dispatcher;
 import io.dunlin.kubernetes.routing.ProxyTrials;
 import io.dunlin.kubernetes.routing.UnencryptedPeers;
 import io.dunlin.node.Problem;
+import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.join.Resources;

@@ -1,6 +1,5 @@
 package io.dunlin.cli.gossip;
 
-import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
@@ -11,6 +10,7 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.Message.Versions;
 import io.dunlin.node.syntax.TypedAddress;
+import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import java.io.BufferedReader;

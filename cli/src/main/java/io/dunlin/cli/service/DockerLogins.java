@@ -2,10 +2,10 @@ package io.dunlin.cli.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dunlin.common.text.Utf8Text;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.common.text.Utf8Text;
 import io.dunlin.daemon.api.spec.RegistryLogin;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
@@ -92,7 +92,7 @@ public final class DockerLogins {
     private JsonNode readConfig() {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(MAX_BYTES);
-return JSON.readTree(BadInput.validated(() -> Utf8Text.decode(bytes, line -> file + ":" + line + ": "))
+            return JSON.readTree(BadInput.validated(() -> Utf8Text.decode(bytes, line -> file + ":" + line + ": "))
                     .toString());
         } catch (NoSuchFileException _) {
             return JSON.createObjectNode();

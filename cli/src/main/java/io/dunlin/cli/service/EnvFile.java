@@ -58,7 +58,8 @@ public final class EnvFile {
     }
 
     static List<String> parse(byte[] bytes, String file, Map<String, String> environment) {
-        String text = BadInput.validated(() -> Utf8Text.decode(bytes, line -> file + ":" + line + ": ")).toString();
+        String text = BadInput.validated(() -> Utf8Text.decode(bytes, line -> file + ":" + line + ": "))
+                .toString();
         List<String> lines = (text.endsWith(END_OF_FILE) ? text.substring(0, text.length() - 1) : text)
                 .lines()
                 .toList();

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.overlay.input.BadInput;
-import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -43,7 +42,8 @@ class EnvFileTest {
     @Test
     void anotherEncodingIsRejected() {
         assertThatThrownBy(() -> parse(TEXT.getBytes(ISO_8859_1)))
-                .hasMessage("app.env:4: invalid UTF-8 text: save the file as UTF-8 (upgrade step \"Save files as UTF-8\")");
+                .hasMessage(
+                        "app.env:4: invalid UTF-8 text: save the file as UTF-8 (upgrade step \"Save files as UTF-8\")");
     }
 
     @Test

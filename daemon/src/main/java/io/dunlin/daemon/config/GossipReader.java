@@ -1,6 +1,6 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.node.syntax.files.KeyFileReader;
+import io.dunlin.common.text.GoDuration;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.TableLimits;
@@ -8,8 +8,8 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.syntax.TypedAddress;
+import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.swarm.spec.Durations;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
 import java.util.List;
@@ -83,7 +83,7 @@ final class GossipReader {
         var from = section(top);
         NodeOptions named =
                 from.optional("cluster", "production", options::clusterName).orElse(options);
-        return from.optional("gracePeriod", "30s", text -> named.gracePeriod(Durations.parse(text, MAX_GRACE_PERIOD)))
+        return from.optional("gracePeriod", "30s", text -> named.gracePeriod(GoDuration.parse(text, MAX_GRACE_PERIOD)))
                 .orElse(named);
     }
 

@@ -1,11 +1,11 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.common.text.GoDuration;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.node.NamesConfig;
 import io.dunlin.node.syntax.TypedAddress;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.swarm.spec.Durations;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -32,8 +32,8 @@ public final class NamesReader {
                 "names", "{upstream: [192.0.2.53], ttl: 5s}", "upstream", "timeout", "ttl", "namespaceFiles");
         boolean hasServers = from.has("upstream");
         List<InetSocketAddress> servers = from.list("upstream", "192.0.2.53", NamesReader::server);
-        var timeout = from.optional("timeout", "5s", Durations::parseUnbounded);
-        var ttl = from.optional("ttl", "5s", Durations::parseUnbounded);
+        var timeout = from.optional("timeout", "5s", GoDuration::parse);
+        var ttl = from.optional("ttl", "5s", GoDuration::parse);
         boolean writesFiles = from.flag("namespaceFiles", true);
         if (timeout.isPresent() && !hasServers) {
             throw new BadInput(

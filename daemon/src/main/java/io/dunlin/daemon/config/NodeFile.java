@@ -1,5 +1,6 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.common.text.GoDuration;
 import io.dunlin.common.text.Utf8Text;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.lb.FlowTable;
@@ -16,7 +17,6 @@ import io.dunlin.node.reconcile.Origin;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.InterfaceAddress;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.swarm.spec.Durations;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
@@ -143,7 +143,8 @@ public final class NodeFile {
             throw new BadInput(
                     path + " is larger than " + YamlReader.MAX_BYTES + " bytes, the limit for a configuration file");
         }
-        return BadInput.validated(() -> Utf8Text.decode(bytes, line -> path + ":" + line + ": ")).toString();
+        return BadInput.validated(() -> Utf8Text.decode(bytes, line -> path + ":" + line + ": "))
+                .toString();
     }
 
     private NodePlan node(YamlNode.Mapping document, Optional<String> defaultName) {
@@ -278,7 +279,7 @@ public final class NodeFile {
             throw new BadInput(from.location()
                     + "key rotation requires encrypted gossip: add \"keyFile\" to \"gossip\", or remove \"keys\"");
         }
-        Duration every = from.optional("every", "12h", Durations::parseUnbounded)
+        Duration every = from.optional("every", "12h", GoDuration::parse)
                 .orElse(KeysConfig.DEFAULT.rotation().interval());
         if (every.compareTo(MAX_KEY_INTERVAL) > 0) {
             throw new BadInput(

@@ -1,10 +1,10 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.common.text.GoDuration;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.swarm.spec.Durations;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +28,12 @@ final class PoolsReader {
                 "patience",
                 "reclaimAfter");
         var file = from.optional("stateFile", "/var/lib/dunlin/pools", files::stateFile);
-        var timeout = from.optional("patience", "5s", Durations::parseUnbounded);
-        var reclaimAfter = from.optional("reclaimAfter", "24h", Durations::parseUnbounded);
+        var timeout = from.optional("patience", "5s", GoDuration::parse);
+        var reclaimAfter = from.optional("reclaimAfter", "24h", GoDuration::parse);
         List<String> ranges = from.list("ranges", "10.20.0.0/16", Function.identity());
         @Nullable Integer mask = from.has("maskLength") ? Integer.valueOf(from.integer("maskLength", 26, 0)) : null;
         List<Subnet> excluded = from.list("exclude", "10.20.7.0/24", Subnet::parse);
-        var quarantine = from.optional("quarantine", "1m", Durations::parseUnbounded);
+        var quarantine = from.optional("quarantine", "1m", GoDuration::parse);
         // The values are read first, because their errors already have a location.
         try {
             IpamConfig ipam = PoolRanges.of(ranges, mask).exclude(excluded.toArray(Subnet[]::new));

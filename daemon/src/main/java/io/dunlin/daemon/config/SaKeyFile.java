@@ -1,9 +1,8 @@
 package io.dunlin.daemon.config;
 
 import io.dunlin.common.text.Utf8Text;
-import io.dunlin.node.syntax.files.SecretFileReader;
 import io.dunlin.ipsec.SaKey;
-import io.dunlin.overlay.input.BadInput;
+import io.dunlin.node.syntax.files.SecretFileReader;
 import java.nio.CharBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -74,9 +73,10 @@ final class SaKeyFile {
         }
         if (digits != 2 * AES_128 && digits != 2 * AES_256) {
             Arrays.fill(key, (byte) 0);
-            throw new IllegalArgumentException("key file " + file + " has " + digits + " hexadecimal digits: expected " + 2 * AES_128
-                    + " (AES-128: 16 bytes of key, 4 of salt) or " + 2 * AES_256 + " (AES-256: 32 and 4): "
-                    + GENERATE_HINT);
+            throw new IllegalArgumentException(
+                    "key file " + file + " has " + digits + " hexadecimal digits: expected " + 2 * AES_128
+                            + " (AES-128: 16 bytes of key, 4 of salt) or " + 2 * AES_256 + " (AES-256: 32 and 4): "
+                            + GENERATE_HINT);
         }
         byte[] exact = Arrays.copyOf(key, digits / 2);
         Arrays.fill(key, (byte) 0);

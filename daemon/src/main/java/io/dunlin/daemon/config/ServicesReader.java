@@ -1,5 +1,6 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.common.text.GoDuration;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
@@ -11,7 +12,6 @@ import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.service.HealthCheckOptions;
-import io.dunlin.swarm.spec.Durations;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -101,8 +101,8 @@ final class ServicesReader {
     private static HealthCheckOptions health(MappingReader from) {
         return new HealthCheckOptions(
                 from.optional("health", "tcp:8080", Function.identity()).orElse(null),
-                from.optional("healthInterval", "5s", Durations::parseUnbounded).orElse(null),
-                from.optional("healthTimeout", "2s", Durations::parseUnbounded).orElse(null),
+                from.optional("healthInterval", "5s", GoDuration::parse).orElse(null),
+                from.optional("healthTimeout", "2s", GoDuration::parse).orElse(null),
                 from.has("healthRetries") ? (Integer) from.integer("healthRetries", 3, 0) : null);
     }
 }

@@ -14,7 +14,6 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,8 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the parsing of the configuration file, and the one-line error for each mistake. */
 class NodeFileTest {
@@ -302,7 +299,8 @@ class NodeFileTest {
                 Files.writeString(directory.resolve("latin.yaml"), SHORT + "# Büro\n", StandardCharsets.ISO_8859_1);
         assertThatThrownBy(() -> NodeFile.read(latin))
                 .isInstanceOf(BadInput.class)
-                .hasMessage(latin + ":3: invalid UTF-8 text: save the file as UTF-8 (upgrade step \"Save files as UTF-8\")");
+                .hasMessage(latin
+                        + ":3: invalid UTF-8 text: save the file as UTF-8 (upgrade step \"Save files as UTF-8\")");
         assertThatThrownBy(() -> NodeFile.read(directory))
                 .isInstanceOf(BadInput.class)
                 .hasMessage(directory + " is a directory: --config expects a configuration file");

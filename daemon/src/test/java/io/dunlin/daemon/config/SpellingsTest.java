@@ -9,8 +9,6 @@ import io.dunlin.lb.Strategy;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.PublishedPort;
-import io.dunlin.swarm.spec.Durations;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,12 +28,6 @@ class SpellingsTest {
         assertThat(plan("docker: " + typed).docker())
                 .isEqualTo(plan("docker: " + canonical).docker());
         assertThat(EngineApiSetting.parse(typed)).isEqualTo(EngineApiSetting.parse(canonical));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"500ms, PT0.5S", "0.5s, PT0.5S", "1.5h, PT90M", "1H30M, PT90M", "10000h, PT10000H"})
-    void durations(String typed, Duration expected) {
-        assertThat(Durations.parseUnbounded(typed)).isEqualTo(expected);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.dunlin.overlay.input;
 
-import io.dunlin.common.text.Utf8Text;
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.text.Utf8Text;
 import io.dunlin.node.syntax.files.SecretAccess;
 import io.dunlin.node.syntax.files.SecretFileReader;
 import io.dunlin.swarm.assembly.SwarmMembership;

@@ -1,7 +1,7 @@
 package io.dunlin.overlay.secrets;
 
-import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.overlay.input.BadInput;
 import java.nio.file.Path;
 import java.security.MessageDigest;

@@ -1,8 +1,8 @@
 package io.dunlin.overlay.settings;
 
+import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.overlay.input.JoinTokenText;
 import java.nio.file.Path;
 import java.util.Optional;

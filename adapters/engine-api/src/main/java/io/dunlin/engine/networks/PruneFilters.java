@@ -1,11 +1,11 @@
 package io.dunlin.engine.networks;
 
+import io.dunlin.common.text.GoDuration;
 import io.dunlin.engine.http.ApiException;
 import io.dunlin.engine.http.Filters;
 import io.dunlin.engine.http.Request;
 import io.dunlin.engine.json.DockerTime;
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -13,14 +13,9 @@ import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 
 /** The filters of {@code POST /networks/prune}. */
 final class PruneFilters {
-    private static final Pattern DURATION_PART = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)(ms|s|m|h)");
-    private static final Pattern DURATION = Pattern.compile("(?:" + DURATION_PART + "){1,4}");
-
     private final Filters filters;
     private final Instant until;
 
@@ -45,14 +40,10 @@ final class PruneFilters {
     }
 
     private static Instant parse(String text, Instant now) {
-        if (DURATION.matcher(text).matches()) {
-            return now.minus(DURATION_PART
-                    .matcher(text)
-                    .results()
-                    .map(PruneFilters::duration)
-                    .reduce(Duration.ZERO, Duration::plus));
-        }
         try {
+            if (text.matches(".*[hms]")) {
+                return now.minus(GoDuration.parse(text, GoDuration.MAX));
+            }
             if (text.matches("[0-9.]+")) {
                 return DockerTime.parseUnix(text);
             }
@@ -63,21 +54,11 @@ final class PruneFilters {
                     ? LocalDateTime.parse(text)
                     : LocalDate.parse(text).atStartOfDay();
             return local.atZone(ZoneId.systemDefault()).toInstant();
-        } catch (DateTimeException e) {
+        } catch (DateTimeException | IllegalArgumentException e) {
             throw new ApiException(
                     400,
                     "invalid filter 'until': expected a duration such as 24h, an RFC 3339 time or Unix seconds",
                     e);
         }
-    }
-
-    private static Duration duration(MatchResult part) {
-        long unitMillis = switch (part.group(2)) {
-            case "h" -> 3_600_000;
-            case "m" -> 60_000;
-            case "s" -> 1_000;
-            default -> 1;
-        };
-        return Duration.ofMillis((long) (Double.parseDouble(part.group(1)) * unitMillis));
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.handlers.paths;
 
+import io.dunlin.common.text.GoDuration;
 import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.daemon.api.reply.NetcheckReply;
 import io.dunlin.daemon.api.reply.PathReply;
@@ -15,7 +16,6 @@ import io.dunlin.node.Reachability;
 import io.dunlin.node.RelayOptions;
 import io.dunlin.node.managers.LinkSetup;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.swarm.spec.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,8 +120,7 @@ public record PathHandler(OverlayNode node) {
     }
 
     private static Duration timeout(@Nullable String text, Duration byDefault) {
-        Duration timeout =
-                BadInput.validated("timeout: ", () -> text == null ? byDefault : Durations.parseUnbounded(text));
+        Duration timeout = BadInput.validated("timeout: ", () -> text == null ? byDefault : GoDuration.parse(text));
         if (!timeout.isPositive() || timeout.compareTo(MAX_TIMEOUT) > 0) {
             throw new BadInput("invalid timeout " + text + ": expected more than 0s and at most 1m");
         }

@@ -1,7 +1,7 @@
 package io.dunlin.node.syntax.files;
 
-import io.dunlin.common.text.Utf8Text;
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.text.Utf8Text;
 import io.dunlin.gossip.wire.KeyRing;
 import java.nio.file.Path;
 import java.util.ArrayList;

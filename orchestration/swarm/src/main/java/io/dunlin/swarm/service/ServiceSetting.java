@@ -7,6 +7,7 @@ import static java.lang.Integer.parseInt;
 import static java.util.Locale.ROOT;
 
 import io.dunlin.cluster.state.ServiceKeys;
+import io.dunlin.common.text.GoDuration;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
@@ -90,7 +91,7 @@ public record ServiceSetting(
                     .help("Set how long to wait for a task's connections to close, and then for the task to exit,"
                             + " before killing it. Default: 10s.")
                     .inSpec(
-                            (spec, text) -> spec.stop(null, Durations.parseUnbounded(text)),
+                            (spec, text) -> spec.stop(null, GoDuration.parse(text)),
                             spec -> Durations.format(spec.stopGrace())),
             text("stopSignal", "--stop-signal SIGNAL")
                     .help("Set the signal that stops a task. Default: TERM, or the image's stop signal.")
@@ -115,7 +116,7 @@ public record ServiceSetting(
                         .inPolicy(kind, "stop-first", (policy, text) -> policy.startFirst(startsFirst(text, kind))),
                 text("monitor", "--" + kind + "-monitor TIME")
                         .help("Set how long the " + kind + " watches each new task for a failure.")
-                        .inPolicy(kind, "5s", (policy, text) -> policy.monitor(Durations.parseUnbounded(text))),
+                        .inPolicy(kind, "5s", (policy, text) -> policy.monitor(GoDuration.parse(text))),
                 text("maxFailureRatio", "--" + kind + "-max-failure-ratio RATIO")
                         .help("Set the fraction of new tasks that may fail in each " + kind + ".")
                         .inPolicy(kind, "0", (policy, text) -> policy.maxFailureRatio(ratio(text))),
@@ -125,7 +126,7 @@ public record ServiceSetting(
     }
 
     private static Duration delay(String text, String kind) {
-        Duration delay = Durations.parseUnbounded(text);
+        Duration delay = GoDuration.parse(text);
         if (delay.compareTo(Durations.MAX) > 0) {
             throw new IllegalArgumentException("the " + kind + " delay of " + delay.toHours()
                     + "h is too long: the maximum is " + Durations.format(Durations.MAX));

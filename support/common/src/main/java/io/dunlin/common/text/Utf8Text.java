@@ -21,7 +21,8 @@ public final class Utf8Text {
      */
     public static CharBuffer decode(byte[] bytes, IntFunction<String> place) {
         var text = CharBuffer.allocate(bytes.length); // Decoding never yields more characters than bytes.
-        boolean isMalformed = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes), text, true).isError();
+        boolean isMalformed =
+                UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes), text, true).isError();
         text.flip();
         int line = 1;
         int end = 0;
@@ -30,8 +31,8 @@ public final class Utf8Text {
         }
         if (isMalformed || end < text.limit()) {
             Arrays.fill(text.array(), '\0');
-            throw new IllegalArgumentException(
-                    place.apply(line) + "invalid UTF-8 text: save the file as UTF-8 (upgrade step \"Save files as UTF-8\")");
+            throw new IllegalArgumentException(place.apply(line)
+                    + "invalid UTF-8 text: save the file as UTF-8 (upgrade step \"Save files as UTF-8\")");
         }
         return text.position(end > 0 && text.get(0) == BYTE_ORDER_MARK ? 1 : 0);
     }

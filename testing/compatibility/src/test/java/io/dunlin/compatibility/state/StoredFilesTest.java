@@ -2,7 +2,6 @@ package io.dunlin.compatibility.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.compatibility.Release;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.Subnet;
@@ -10,6 +9,7 @@ import io.dunlin.ipsec.rotation.KeyId;
 import io.dunlin.ipsec.rotation.KeyRing;
 import io.dunlin.ipsec.rotation.KeyRingFile;
 import io.dunlin.node.state.addresses.StoredAddresses;
+import io.dunlin.node.syntax.files.KeyFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
