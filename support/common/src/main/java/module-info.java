@@ -4,6 +4,15 @@ module io.dunlin.common {
     requires static transitive org.jspecify;
     requires org.slf4j;
 
+    exports io.dunlin.common.crypto to
+            io.dunlin.cluster,
+            io.dunlin.gossip,
+            io.dunlin.ipsec,
+            io.dunlin.kubernetes,
+            io.dunlin.links,
+            io.dunlin.node,
+            io.dunlin.tcp,
+            io.dunlin.vxlan;
     exports io.dunlin.common.host to
             io.dunlin.cluster,
             io.dunlin.daemon,

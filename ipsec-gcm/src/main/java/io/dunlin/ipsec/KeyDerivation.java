@@ -2,7 +2,7 @@ package io.dunlin.ipsec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dunlin.ipsec.secret.Hkdf;
+import io.dunlin.common.crypto.Hkdf;
 import io.dunlin.ipsec.secret.SecretBytes;
 import java.nio.ByteBuffer;
 

@@ -4,13 +4,13 @@ import static io.dunlin.testkit.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.crypto.Hkdf;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.rotation.KeyRingFile;
 import io.dunlin.ipsec.rotation.RotationConfig;
-import io.dunlin.ipsec.secret.Hkdf;
 import io.dunlin.node.state.keys.ClusterKeys;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.vxlan.io.linux.NetworkNamespace;

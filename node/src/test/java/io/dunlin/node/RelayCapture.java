@@ -2,12 +2,12 @@ package io.dunlin.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.common.crypto.Hkdf;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.Message;
 import io.dunlin.gossip.wire.PacketCodec;
 import io.dunlin.ipsec.KeyDerivation;
-import io.dunlin.ipsec.secret.Hkdf;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;

@@ -2,13 +2,12 @@ package io.dunlin.gossip.hooks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.common.crypto.Sha256;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Node IDs, and the stand-in addresses that contain them. A node ID is the first 64 bits of the SHA-256 hash of a
@@ -26,12 +25,7 @@ public final class NodeIds {
     private NodeIds() {}
 
     public static long of(String name) {
-        try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(name.getBytes(UTF_8)))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java platform supports SHA-256", e);
-        }
+        return ByteBuffer.wrap(Sha256.of(name.getBytes(UTF_8))).getLong();
     }
 
     /** Returns the node ID in a stand-in address. */

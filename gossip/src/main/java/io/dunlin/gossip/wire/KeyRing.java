@@ -1,10 +1,10 @@
 package io.dunlin.gossip.wire;
 
+import io.dunlin.common.crypto.Sha256;
 import java.io.NotSerializableException;
 import java.io.ObjectOutputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -254,12 +254,8 @@ public final class KeyRing implements Keys, AutoCloseable {
         Key(byte[] bytes) {
             checkLength(bytes);
             this.bytes = bytes;
-            try {
-                byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
-                this.id = ByteBuffer.wrap(digest).getLong();
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-            }
+            byte[] digest = Sha256.of(bytes);
+            this.id = ByteBuffer.wrap(digest).getLong();
         }
 
         /**

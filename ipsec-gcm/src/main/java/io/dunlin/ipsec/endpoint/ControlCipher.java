@@ -2,8 +2,8 @@ package io.dunlin.ipsec.endpoint;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.common.crypto.Hkdf;
 import io.dunlin.ipsec.aead.Aead;
-import io.dunlin.ipsec.secret.Hkdf;
 import io.dunlin.ipsec.secret.SecretBytes;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;

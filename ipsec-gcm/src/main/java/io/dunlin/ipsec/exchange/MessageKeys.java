@@ -2,13 +2,12 @@ package io.dunlin.ipsec.exchange;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.common.crypto.Sha256;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.KeyPair;
 import java.security.spec.InvalidKeySpecException;
 import java.util.Arrays;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * A node's X25519 key pair, from which it derives an HMAC key with each peer. Those keys only authenticate messages, so
@@ -18,7 +17,6 @@ public final class MessageKeys {
     public static final int SHARE_LENGTH = HybridKem.X25519_LENGTH;
     public static final int TAG_LENGTH = 16;
 
-    private static final String HMAC = "HmacSHA256";
     private static final byte[] CONTEXT = "dunlin message key 1".getBytes(UTF_8);
 
     private final KeyPair own;
@@ -40,7 +38,7 @@ public final class MessageKeys {
     public byte[] agree(byte[] share) throws InvalidKeyException {
         try {
             byte[] secret = HybridKem.agree(own.getPrivate(), share);
-            byte[] key = hmac(CONTEXT, secret);
+            byte[] key = Sha256.hmac(CONTEXT, secret);
             Arrays.fill(secret, (byte) 0);
             return key;
         } catch (InvalidKeyException | InvalidKeySpecException e) {
@@ -52,16 +50,6 @@ public final class MessageKeys {
 
     /** Returns the truncated HMAC-SHA-256 of some data. */
     public static byte[] tag(byte[] key, byte[] data) {
-        return Arrays.copyOf(hmac(key, data), TAG_LENGTH);
-    }
-
-    private static byte[] hmac(byte[] key, byte[] data) {
-        try {
-            Mac mac = Mac.getInstance(HMAC);
-            mac.init(new SecretKeySpec(key, HMAC));
-            return mac.doFinal(data);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK does not provide " + HMAC, e);
-        }
+        return Arrays.copyOf(Sha256.hmac(key, data), TAG_LENGTH);
     }
 }

@@ -2,11 +2,11 @@ package io.dunlin.ipsec.rotation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.common.crypto.Sha256;
 import io.dunlin.ipsec.KeyDerivation;
 import io.dunlin.ipsec.exchange.HybridKem;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * One of the two messages of a key exchange, before fragmentation. It contains no secret. Numbers are big-endian.
@@ -49,12 +49,7 @@ record ExchangeMessage(boolean isReply, BootId from, BootId to, KeyId key, int k
 
     /** Starts a SHA-256 digest with a context string, and with fields that are each preceded by their length. */
     static MessageDigest digest(byte[] context, byte[]... fields) {
-        MessageDigest digest;
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JDK does not provide SHA-256", e);
-        }
+        MessageDigest digest = Sha256.newDigest();
         digest.update(context);
         for (byte[] field : fields) {
             digest.update(

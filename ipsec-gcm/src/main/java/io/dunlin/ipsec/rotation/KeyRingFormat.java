@@ -2,9 +2,9 @@ package io.dunlin.ipsec.rotation;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.dunlin.common.crypto.Sha256;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -112,12 +112,8 @@ final class KeyRingFormat {
     }
 
     private static byte[] hash(byte[] data, int length) {
-        try {
-            MessageDigest sha = MessageDigest.getInstance("SHA-256");
-            sha.update(data, 0, length);
-            return sha.digest();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK does not provide SHA-256", e);
-        }
+        MessageDigest sha = Sha256.newDigest();
+        sha.update(data, 0, length);
+        return sha.digest();
     }
 }

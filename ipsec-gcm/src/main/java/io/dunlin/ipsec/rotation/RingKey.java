@@ -1,8 +1,8 @@
 package io.dunlin.ipsec.rotation;
 
+import io.dunlin.common.crypto.Hkdf;
 import io.dunlin.ipsec.KeyDerivation;
 import io.dunlin.ipsec.SaKey;
-import io.dunlin.ipsec.secret.Hkdf;
 import io.dunlin.ipsec.secret.SecretBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

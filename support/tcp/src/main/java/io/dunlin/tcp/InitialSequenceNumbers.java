@@ -1,9 +1,8 @@
 package io.dunlin.tcp;
 
+import io.dunlin.common.crypto.Sha256;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.random.RandomGenerator;
 
 /**
@@ -40,11 +39,7 @@ final class InitialSequenceNumbers {
         input.putShort((short) tuple.localPort())
                 .putShort((short) tuple.remotePort())
                 .put(secret);
-        try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(input.array()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
+        return ByteBuffer.wrap(Sha256.of(input.array()));
     }
 
     private static void put(ByteBuffer input, IpAddress address) {

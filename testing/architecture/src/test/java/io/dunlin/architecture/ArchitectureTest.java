@@ -82,7 +82,7 @@ class ArchitectureTest {
         classes()
                 .that(resideInAPackage("io.dunlin.vxlan.wire.."))
                 .should()
-                .onlyDependOnClassesThat(resideInAPackage("io.dunlin.vxlan.wire..")
+                .onlyDependOnClassesThat(resideInAnyPackage("io.dunlin.vxlan.wire..", "io.dunlin.common.crypto")
                         .or(JDK_AND_ANNOTATIONS)
                         // This stands for the JDK's allocator. It is in another package only so that it is not
                         // exported.
@@ -91,8 +91,9 @@ class ArchitectureTest {
         classes()
                 .that(resideInAPackage("io.dunlin.gossip.wire.."))
                 .should()
-                .onlyDependOnClassesThat(resideInAnyPackage("io.dunlin.gossip.wire..", "io.dunlin.common.log")
-                        .or(JDK_AND_ANNOTATIONS))
+                .onlyDependOnClassesThat(
+                        resideInAnyPackage("io.dunlin.gossip.wire..", "io.dunlin.common.log", "io.dunlin.common.crypto")
+                                .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
     }
 
@@ -187,8 +188,7 @@ class ArchitectureTest {
                 .onlyDependOnClassesThat(resideInAnyPackage(
                                 "io.dunlin.cluster..",
                                 "io.dunlin.ipam..",
-                                "io.dunlin.common.host",
-                                "io.dunlin.common.threads",
+                                "io.dunlin.common..",
                                 "io.microraft..",
                                 "org.bouncycastle..",
                                 "org.slf4j")
@@ -201,9 +201,12 @@ class ArchitectureTest {
         classes()
                 .that(resideInAPackage("io.dunlin.tcp"))
                 .should()
-                .onlyDependOnClassesThat(
-                        resideInAnyPackage("io.dunlin.tcp", "io.dunlin.vxlan.packet", "io.dunlin.vxlan.wire")
-                                .or(JDK_AND_ANNOTATIONS))
+                .onlyDependOnClassesThat(resideInAnyPackage(
+                                "io.dunlin.tcp",
+                                "io.dunlin.common.crypto",
+                                "io.dunlin.vxlan.packet",
+                                "io.dunlin.vxlan.wire")
+                        .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
     }
 
@@ -215,7 +218,7 @@ class ArchitectureTest {
                 .onlyDependOnClassesThat(resideInAnyPackage(
                                 "io.dunlin.netty..",
                                 "io.dunlin.tcp..",
-                                "io.dunlin.common.threads",
+                                "io.dunlin.common..",
                                 "io.dunlin.vxlan.wire",
                                 "io.netty..")
                         .or(JDK_AND_ANNOTATIONS))
@@ -279,7 +282,7 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
                                 "io.dunlin.kubernetes..",
-                                "io.dunlin.common.threads",
+                                "io.dunlin.common..",
                                 "io.dunlin.vxlan.wire",
                                 "com.fasterxml.jackson.core..")
                         .or(JDK_AND_ANNOTATIONS))
@@ -321,7 +324,7 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
                                 "io.dunlin.lb",
-                                "io.dunlin.common.threads",
+                                "io.dunlin.common..",
                                 "io.dunlin.vxlan",
                                 "io.dunlin.vxlan.packet..",
                                 "io.dunlin.vxlan.wire..",
@@ -349,8 +352,7 @@ class ArchitectureTest {
                                 "io.dunlin.ipsec..",
                                 "io.dunlin.vxlan.wire..",
                                 "io.dunlin.vxlan.packet..",
-                                "io.dunlin.common.host",
-                                "io.dunlin.common.threads",
+                                "io.dunlin.common..",
                                 "org.bouncycastle.crypto..")
                         .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);

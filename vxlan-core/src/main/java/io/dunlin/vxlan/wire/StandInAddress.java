@@ -1,9 +1,8 @@
 package io.dunlin.vxlan.wire;
 
+import io.dunlin.common.crypto.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Stand-in addresses, which identify VTEPs that have no underlay address of their own. A stand-in address consists of
@@ -18,12 +17,8 @@ public final class StandInAddress {
 
     /** Returns the stand-in address of the node with the given name. */
     public static IpAddress of(String node) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(node.getBytes(StandardCharsets.UTF_8));
-            return new IpAddress(PREFIX, ByteBuffer.wrap(hash).getLong());
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java platform supports SHA-256", e);
-        }
+        byte[] hash = Sha256.of(node.getBytes(StandardCharsets.UTF_8));
+        return new IpAddress(PREFIX, ByteBuffer.wrap(hash).getLong());
     }
 
     /** Returns whether an address with the given {@linkplain IpAddress#high() high 64 bits} is a stand-in address. */

@@ -2,13 +2,13 @@ package io.dunlin.kubernetes.pairs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.common.crypto.Hkdf;
 import io.dunlin.gossip.wire.Keys;
 import io.dunlin.ipsec.InboundSa;
 import io.dunlin.ipsec.OutboundSa;
 import io.dunlin.ipsec.SaKey;
 import io.dunlin.ipsec.Spi;
 import io.dunlin.ipsec.exchange.HybridKem;
-import io.dunlin.ipsec.secret.Hkdf;
 import io.dunlin.links.protocol.Handshake;
 import io.dunlin.links.streams.TcpStream;
 import io.dunlin.vxlan.wire.IpAddress;

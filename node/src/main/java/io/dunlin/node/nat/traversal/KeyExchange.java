@@ -1,6 +1,6 @@
 package io.dunlin.node.nat.traversal;
 
-import io.dunlin.ipsec.secret.Hkdf;
+import io.dunlin.common.crypto.Hkdf;
 import io.dunlin.ipsec.secret.KeyProviders;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;

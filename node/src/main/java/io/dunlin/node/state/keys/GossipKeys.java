@@ -1,8 +1,8 @@
 package io.dunlin.node.state.keys;
 
+import io.dunlin.common.crypto.Hkdf;
 import io.dunlin.gossip.wire.TurningKeys;
 import io.dunlin.ipsec.rotation.KeyRing;
-import io.dunlin.ipsec.secret.Hkdf;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,10 +1,9 @@
 package io.dunlin.node.state.queries;
 
+import io.dunlin.common.crypto.Sha256;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.state.records.RecordReader;
 import io.dunlin.node.state.records.RecordWriter;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 
 /**
@@ -48,12 +47,7 @@ record QueryMessage(Kind kind, int topic, long id, String from, String to, Bytes
 
     /** Returns what the proof covers. The magic number distinguishes it from the other digests that a node signs. */
     byte[] digest() {
-        try {
-            return MessageDigest.getInstance("SHA-256")
-                    .digest(unsigned().bytes().array());
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java platform supports SHA-256", e);
-        }
+        return Sha256.of(unsigned().bytes().array());
     }
 
     Bytes encode() {

@@ -2,12 +2,11 @@ package io.dunlin.node.state.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.common.crypto.Sha256;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipsec.rotation.PeerAuthenticator;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Signs and verifies the {@link NodeRecord}s of a swarm, so that no member can announce an address or a path key in
@@ -60,19 +59,15 @@ public final class NodeRecordSigner {
     }
 
     private static byte[] digest(String name, long generation, ByteBuffer content) {
-        try {
-            var digest = MessageDigest.getInstance("SHA-256");
-            byte[] owner = name.getBytes(UTF_8);
-            digest.update(CONTEXT);
-            digest.update(ByteBuffer.allocate(Integer.BYTES + owner.length + Long.BYTES)
-                    .putInt(owner.length)
-                    .put(owner)
-                    .putLong(generation)
-                    .array());
-            digest.update(content);
-            return digest.digest();
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java platform supports SHA-256", e);
-        }
+        var digest = Sha256.newDigest();
+        byte[] owner = name.getBytes(UTF_8);
+        digest.update(CONTEXT);
+        digest.update(ByteBuffer.allocate(Integer.BYTES + owner.length + Long.BYTES)
+                .putInt(owner.length)
+                .put(owner)
+                .putLong(generation)
+                .array());
+        digest.update(content);
+        return digest.digest();
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.node.state.services;
 
+import io.dunlin.common.crypto.Sha256;
 import io.dunlin.common.log.PrintableText;
 import io.dunlin.node.state.addresses.HolderNames;
 import io.dunlin.node.state.peers.Claim;
@@ -12,8 +13,6 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -143,17 +142,10 @@ public record AddressConflicts(
     /** Returns all addresses of a subnet in an order that depends only on the seed. It must be the same in all versions. */
     private static Stream<IpAddress> candidates(Cidr subnet, String seed) {
         int size = 1 << Math.min(subnet.base().bits() - subnet.prefix(), MAX_HOST_BITS);
-        var digest = ByteBuffer.wrap(sha256(seed)).asIntBuffer();
+        var digest = ByteBuffer.wrap(Sha256.of(seed.getBytes(StandardCharsets.UTF_8)))
+                .asIntBuffer();
         return IntStream.range(0, DERIVED + size)
                 .map(i -> i < DERIVED ? digest.get(i) : digest.get(0) + i)
                 .mapToObj(number -> subnet.address(Math.floorMod(number, size)));
-    }
-
-    private static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK must provide SHA-256", e);
-        }
     }
 }

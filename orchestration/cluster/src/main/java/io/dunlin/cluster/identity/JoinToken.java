@@ -1,6 +1,6 @@
 package io.dunlin.cluster.identity;
 
-import io.dunlin.cluster.bytes.Sha256;
+import io.dunlin.common.crypto.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

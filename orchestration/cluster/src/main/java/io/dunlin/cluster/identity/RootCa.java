@@ -1,7 +1,7 @@
 package io.dunlin.cluster.identity;
 
-import io.dunlin.cluster.bytes.Sha256;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.common.crypto.Sha256;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -20,8 +20,6 @@ import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.Extension;
@@ -301,9 +299,7 @@ public final class RootCa {
         return new AesGcmCipher(deriveKey("key of secrets"));
     }
 
-    private byte[] deriveKey(String what) throws GeneralSecurityException {
-        var mac = Mac.getInstance("HmacSHA256");
-        mac.init(new SecretKeySpec(encodedKey, "HmacSHA256"));
-        return mac.doFinal(what.getBytes(StandardCharsets.US_ASCII));
+    private byte[] deriveKey(String what) {
+        return Sha256.hmac(encodedKey, what.getBytes(StandardCharsets.US_ASCII));
     }
 }

@@ -2,9 +2,9 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
-import io.dunlin.cluster.bytes.Sha256;
 import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.common.crypto.Sha256;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;

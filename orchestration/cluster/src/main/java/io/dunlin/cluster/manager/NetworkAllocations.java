@@ -3,7 +3,7 @@ package io.dunlin.cluster.manager;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
-import io.dunlin.cluster.bytes.Sha256;
+import io.dunlin.common.crypto.Sha256;
 import io.dunlin.ipam.Address;
 import java.util.ArrayList;
 import java.util.Collection;

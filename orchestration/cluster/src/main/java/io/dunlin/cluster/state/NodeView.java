@@ -3,7 +3,7 @@ package io.dunlin.cluster.state;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
-import io.dunlin.cluster.bytes.Sha256;
+import io.dunlin.common.crypto.Sha256;
 import io.dunlin.ipam.Address;
 import java.time.Duration;
 import java.util.List;

@@ -11,8 +11,8 @@ import static io.dunlin.cluster.state.ServiceKeys.RUN;
 
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
-import io.dunlin.cluster.bytes.Sha256;
 import io.dunlin.cluster.state.ServiceKeys.Trait;
+import io.dunlin.common.crypto.Sha256;
 import io.dunlin.ipam.Address;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,6 +2,8 @@ package io.dunlin.links.protocol;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.common.crypto.Hkdf;
+import io.dunlin.common.crypto.Sha256;
 import io.dunlin.gossip.wire.Keys;
 import io.dunlin.links.streams.ByteStream;
 import java.io.IOException;
@@ -12,7 +14,6 @@ import java.security.InvalidKeyException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.MessageDigest;
 import java.security.Provider;
 import java.security.SecureRandom;
 import java.security.Security;
@@ -23,8 +24,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import javax.crypto.KeyAgreement;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -180,8 +179,8 @@ public final class Handshake {
         return new String(hello, 1, hello.length - 1, UTF_8);
     }
 
-    private byte[] transcript(byte[] nonce, byte[] clientKey) throws GeneralSecurityException {
-        var digest = MessageDigest.getInstance("SHA-256");
+    private byte[] transcript(byte[] nonce, byte[] clientKey) {
+        var digest = Sha256.newDigest();
         digest.update((keys == null ? "dunlin link 1 open " : "dunlin link 1 keyed").getBytes(UTF_8));
         digest.update(nonce);
         digest.update(clientKey);
@@ -210,29 +209,22 @@ public final class Handshake {
         return agreement.generateSecret();
     }
 
-    /** Derives the secrets of one session with HKDF (RFC 5869). Each is 32 bytes long, which is one block. */
+    /** Derives the secrets of one session with HKDF (RFC 5869). */
     static final class Derivation {
-        private static final String HMAC = "HmacSHA256";
+        private static final int SECRET_LENGTH = 32;
 
         private final byte[] gossipKey;
         private final byte[] serverKey;
-        private final Mac expand;
+        private final byte[] pseudorandomKey;
 
-        Derivation(byte[] gossipKey, byte[] sharedSecret, byte[] transcript, byte[] serverKey)
-                throws GeneralSecurityException {
+        Derivation(byte[] gossipKey, byte[] sharedSecret, byte[] transcript, byte[] serverKey) {
             this.gossipKey = gossipKey;
             this.serverKey = serverKey;
             byte[] salt = ByteBuffer.allocate(transcript.length + serverKey.length)
                     .put(transcript)
                     .put(serverKey)
                     .array();
-            Mac extract = Mac.getInstance(HMAC);
-            extract.init(new SecretKeySpec(salt, HMAC));
-            extract.update(sharedSecret);
-            byte[] pseudorandomKey = extract.doFinal(gossipKey);
-            this.expand = Mac.getInstance(HMAC);
-            expand.init(new SecretKeySpec(pseudorandomKey, HMAC));
-            Arrays.fill(pseudorandomKey, (byte) 0);
+            this.pseudorandomKey = Hkdf.extract(salt, sharedSecret, gossipKey);
             Arrays.fill(sharedSecret, (byte) 0);
         }
 
@@ -247,8 +239,7 @@ public final class Handshake {
         }
 
         byte[] derive(String purpose) {
-            expand.update(purpose.getBytes(UTF_8));
-            return expand.doFinal(new byte[] {1});
+            return Hkdf.expand(pseudorandomKey, purpose.getBytes(UTF_8), SECRET_LENGTH);
         }
     }
 

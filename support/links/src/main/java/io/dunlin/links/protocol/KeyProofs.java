@@ -1,19 +1,17 @@
 package io.dunlin.links.protocol;
 
+import io.dunlin.common.crypto.Sha256;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.Keys;
 import io.dunlin.gossip.wire.TurningKeys;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class KeyProofs {
     static final int PROOF_LENGTH = 32;
     static final int MAX_PROOFS = KeyRing.MAX_KEYS + TurningKeys.MAX_KEYS;
-
-    private static final String ALGORITHM = "HmacSHA256";
 
     private final @Nullable Keys keys;
     private final byte[] ownChallenge;
@@ -38,7 +34,7 @@ public final class KeyProofs {
         this.keys = keys;
         this.ownChallenge = ownChallenge;
         this.peerChallenge = peerChallenge;
-        this.peerProofs = proof(handshakeKey, peerChallenge);
+        this.peerProofs = Sha256.hmac(handshakeKey, peerChallenge);
     }
 
     /** Returns false in a cluster without a key. */
@@ -99,28 +95,18 @@ public final class KeyProofs {
     /** Returns the concatenated proofs for all of {@code secrets}. */
     static byte[] prove(List<byte[]> secrets, byte[] challenge) {
         var proofs = ByteBuffer.allocate(secrets.size() * PROOF_LENGTH);
-        secrets.forEach(secret -> proofs.put(proof(secret, challenge)));
+        secrets.forEach(secret -> proofs.put(Sha256.hmac(secret, challenge)));
         return proofs.array();
     }
 
     /** Returns the index of the proof for {@code secret} among {@code proofs}, or -1 if there is none. */
     static int indexOf(byte[] proofs, byte[] secret, byte[] challenge) {
-        byte[] expected = proof(secret, challenge);
+        byte[] expected = Sha256.hmac(secret, challenge);
         for (int offset = 0; offset < proofs.length; offset += PROOF_LENGTH) {
             if (MessageDigest.isEqual(expected, Arrays.copyOfRange(proofs, offset, offset + PROOF_LENGTH))) {
                 return offset / PROOF_LENGTH;
             }
         }
         return -1;
-    }
-
-    private static byte[] proof(byte[] secret, byte[] challenge) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(secret, ALGORITHM));
-            return mac.doFinal(challenge);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(ALGORITHM + " is not available in this JDK", e);
-        }
     }
 }

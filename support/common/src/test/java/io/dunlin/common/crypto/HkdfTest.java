@@ -1,4 +1,4 @@
-package io.dunlin.ipsec.secret;
+package io.dunlin.common.crypto;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
