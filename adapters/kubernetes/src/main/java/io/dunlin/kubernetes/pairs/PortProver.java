@@ -24,8 +24,11 @@ import java.util.function.LongSupplier;
  * </ol>
  */
 final class PortProver {
-    /** The next attempt takes the place of the kernel's second SYN, which would follow after a second. */
-    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(900);
+    /**
+     * Covers the kernel's second SYN, which follows after a second. Linux disregards a rejection by ICMP that arrives while
+     * the first is still being sent, as it does from a pod on the same node.
+     */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1500);
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(1);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
@@ -51,7 +54,7 @@ final class PortProver {
         this.nanoClock = nanoClock;
     }
 
-    /** Starts an attempt in the background. If the session ends first, the attempt has no result. */
+    /** Starts an attempt in the background. If the session ends first, the attempt counts as unanswered. */
     void start(Session session, int port, PortProof proof) {
         loop.spawn(
                 () -> {
@@ -81,7 +84,7 @@ final class PortProver {
         switch (finding) {
             case SEEN -> proof.onSuccess();
             case ABSENT -> proof.onFailure(Obstacle.FAILED, "a proxy or NAT takes the connections to its port " + port);
-            case PENDING -> proof.end();
+            case PENDING -> proof.onSilence();
         }
     }
 
