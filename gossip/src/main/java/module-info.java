@@ -21,5 +21,12 @@ module io.dunlin.gossip {
             io.dunlin.links,
             io.dunlin.overlay;
     exports io.dunlin.gossip.transport;
+    exports io.dunlin.gossip.transport.internal to
+            io.dunlin.links,
+            io.dunlin.node;
     exports io.dunlin.gossip.wire;
+    exports io.dunlin.gossip.wire.internal to
+            io.dunlin.links,
+            io.dunlin.node,
+            io.dunlin.overlay;
 }

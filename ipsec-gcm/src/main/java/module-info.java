@@ -11,12 +11,20 @@ module io.dunlin.ipsec {
     requires static org.bouncycastle.provider;
 
     exports io.dunlin.ipsec;
+    exports io.dunlin.ipsec.internal to
+            io.dunlin.daemon,
+            io.dunlin.kubernetes,
+            io.dunlin.node;
     exports io.dunlin.ipsec.aead;
     exports io.dunlin.ipsec.endpoint;
     exports io.dunlin.ipsec.exchange to
             io.dunlin.kubernetes,
             io.dunlin.overlay;
     exports io.dunlin.ipsec.rotation;
+    exports io.dunlin.ipsec.rotation.internal to
+            io.dunlin.daemon,
+            io.dunlin.node,
+            io.dunlin.swarm;
     exports io.dunlin.ipsec.secret to
             io.dunlin.kubernetes,
             io.dunlin.node,

@@ -8,13 +8,32 @@ module io.dunlin.vxlan {
     requires static transitive org.jspecify;
 
     exports io.dunlin.vxlan;
+    exports io.dunlin.vxlan.internal to
+            io.dunlin.daemon,
+            io.dunlin.lb,
+            io.dunlin.node,
+            io.dunlin.swarm;
     exports io.dunlin.vxlan.errors to
             io.dunlin.daemon,
             io.dunlin.node;
     exports io.dunlin.vxlan.grouping to
             io.dunlin.node;
     exports io.dunlin.vxlan.io;
+    exports io.dunlin.vxlan.io.internal to
+            io.dunlin.node;
     exports io.dunlin.vxlan.io.linux;
+    exports io.dunlin.vxlan.io.linux.internal to
+            io.dunlin.daemon,
+            io.dunlin.docker,
+            io.dunlin.node,
+            io.dunlin.runners;
     exports io.dunlin.vxlan.packet;
     exports io.dunlin.vxlan.wire;
+    exports io.dunlin.vxlan.wire.internal to
+            io.dunlin.daemon,
+            io.dunlin.lb,
+            io.dunlin.node,
+            io.dunlin.overlay,
+            io.dunlin.swarm,
+            io.dunlin.tcp;
 }

@@ -5,7 +5,9 @@ module io.dunlin.docker {
     requires transitive io.dunlin.node;
     requires static transitive org.jspecify;
 
-    exports io.dunlin.docker;
+    exports io.dunlin.docker to
+            io.dunlin.daemon,
+            io.dunlin.runners;
     exports io.dunlin.docker.engine to
             io.dunlin.engine,
             io.dunlin.runners;

@@ -1,15 +1,15 @@
 package io.dunlin.benchmarks;
 
-import io.dunlin.lb.dns.DnsHeader;
 import io.dunlin.lb.dns.DnsResponder;
-import io.dunlin.lb.dns.NameAnswer;
-import io.dunlin.lb.dns.UpstreamQuery;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.ZoneSpec;
-import io.dunlin.lb.dns.upstream.Exchange;
+import io.dunlin.lb.dns.internal.DnsHeader;
+import io.dunlin.lb.dns.internal.NameAnswer;
+import io.dunlin.lb.dns.internal.UpstreamQuery;
 import io.dunlin.lb.dns.upstream.Forwarder;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
-import io.dunlin.lb.dns.upstream.Upstreams;
+import io.dunlin.lb.dns.upstream.internal.Exchange;
+import io.dunlin.lb.dns.upstream.internal.Upstreams;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.IpCheck;

@@ -1,8 +1,8 @@
 package io.dunlin.benchmarks;
 
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

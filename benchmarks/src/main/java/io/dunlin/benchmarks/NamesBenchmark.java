@@ -1,9 +1,9 @@
 package io.dunlin.benchmarks;
 
 import io.dunlin.lb.dns.DnsResponder;
-import io.dunlin.lb.dns.NameAnswer;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.ZoneSpec;
+import io.dunlin.lb.dns.internal.NameAnswer;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.IpCheck;

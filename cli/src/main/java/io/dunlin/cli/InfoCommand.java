@@ -8,7 +8,7 @@ import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.daemon.text.JsonText;
 import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.vxlan.io.linux.Linux;
+import io.dunlin.vxlan.io.linux.internal.Linux;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.NetworkInterface;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.common.log.PrintableText;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.vxlan.io.linux.Linux;
-import io.dunlin.vxlan.io.linux.UnixDatagram;
+import io.dunlin.vxlan.io.linux.internal.Linux;
+import io.dunlin.vxlan.io.linux.internal.UnixDatagram;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.daemon.swarm.SwarmControl;
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;

@@ -1,7 +1,7 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.hooks.NodeIds;
-import io.dunlin.gossip.wire.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
 import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.HashSet;

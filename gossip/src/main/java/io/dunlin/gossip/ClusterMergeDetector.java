@@ -1,7 +1,7 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.transport.Clock;
-import io.dunlin.gossip.wire.Message.NodeState;
+import io.dunlin.gossip.transport.internal.Clock;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.State;
-import io.dunlin.gossip.wire.Message.Versions;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.State;
+import io.dunlin.gossip.wire.internal.Message.Versions;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;

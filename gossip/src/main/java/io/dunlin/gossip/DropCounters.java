@@ -1,8 +1,8 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.hooks.RoutingDrop;
-import io.dunlin.gossip.transport.Clock;
-import io.dunlin.gossip.wire.Refused;
+import io.dunlin.gossip.transport.internal.Clock;
+import io.dunlin.gossip.wire.internal.Refused;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.transport.internal.Clock;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;

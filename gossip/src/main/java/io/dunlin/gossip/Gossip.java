@@ -6,11 +6,11 @@ import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.hooks.HookedTransport;
 import io.dunlin.gossip.sockets.TransportCounters;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.gossip.transport.MemoryNetwork;
+import io.dunlin.gossip.transport.internal.MemoryNetwork;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.gossip.wire.StreamCodec;
-import io.dunlin.gossip.wire.TurningKeys;
+import io.dunlin.gossip.wire.internal.StreamCodec;
+import io.dunlin.gossip.wire.internal.TurningKeys;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -103,7 +103,10 @@ public final class Gossip implements AutoCloseable {
 
     /**
      * Starts a member that uses no sockets and communicates only with the other members of {@code network} in this JVM.
+     *
+     * @hidden
      */
+    @SuppressWarnings("exports")
     public static Gossip startInMemory(GossipConfig config, GossipListener listener, MemoryNetwork network)
             throws IOException {
         return start(config, listener, null, requireNonNull(network, "network"), null);

@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.KeyAnnouncement;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.gossip.wire.Message;
-import io.dunlin.gossip.wire.MessageCodec;
+import io.dunlin.gossip.wire.internal.KeyAnnouncement;
+import io.dunlin.gossip.wire.internal.Message;
+import io.dunlin.gossip.wire.internal.MessageCodec;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.callbacks.CallbackThread;
 import io.dunlin.gossip.loop.EventLoop;
 import io.dunlin.gossip.loop.LoopClock;
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

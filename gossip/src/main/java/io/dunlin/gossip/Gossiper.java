@@ -1,8 +1,8 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.transport.Clock;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.State;
+import io.dunlin.gossip.transport.internal.Clock;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.State;
 import java.util.List;
 import java.util.random.RandomGenerator;
 

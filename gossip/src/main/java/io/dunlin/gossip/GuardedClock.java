@@ -1,7 +1,7 @@
 package io.dunlin.gossip;
 
 import io.dunlin.common.threads.Supervisor;
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 import java.util.function.BooleanSupplier;
 
 /**

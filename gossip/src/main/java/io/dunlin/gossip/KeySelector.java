@@ -1,8 +1,8 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.TurningKeys;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.TurningKeys;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 

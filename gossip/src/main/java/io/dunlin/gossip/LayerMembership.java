@@ -1,12 +1,12 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.transport.Clock;
-import io.dunlin.gossip.transport.Transport;
+import io.dunlin.gossip.transport.internal.Clock;
+import io.dunlin.gossip.transport.internal.Transport;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.State;
-import io.dunlin.gossip.wire.Message.User;
-import io.dunlin.gossip.wire.StreamCodec;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.State;
+import io.dunlin.gossip.wire.internal.Message.User;
+import io.dunlin.gossip.wire.internal.StreamCodec;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

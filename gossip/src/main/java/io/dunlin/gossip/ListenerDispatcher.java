@@ -7,7 +7,7 @@ import io.dunlin.gossip.hooks.NonBlocking;
 import io.dunlin.gossip.hooks.RoutingDrop;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Refused;
+import io.dunlin.gossip.wire.internal.Refused;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Consumer;

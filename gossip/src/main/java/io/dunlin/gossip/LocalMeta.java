@@ -2,7 +2,7 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.hooks.RoutingAnnouncement;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.TurningKeys;
+import io.dunlin.gossip.wire.internal.TurningKeys;
 import org.jspecify.annotations.Nullable;
 
 /** Composes and announces the local member's metadata: the application's part, routing's, and the key IDs. */

@@ -1,7 +1,7 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message.Versions;
+import io.dunlin.gossip.wire.internal.Message.Versions;
 import java.net.InetSocketAddress;
 
 /**
@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
  * @param versions the protocol versions that the member supports and uses
  * @param state the member's state according to the failure detector
  */
+@SuppressWarnings("exports") // Only memberlist's own protocol needs the versions.
 public record Member(String name, InetSocketAddress address, Bytes meta, Versions versions, State state) {
     /**
      * A member's state according to the failure detector. A suspect member is still part of the cluster. A member that

@@ -1,9 +1,9 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.hooks.RoutingAnnouncement;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.State;
-import io.dunlin.gossip.wire.RunAddress;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.State;
+import io.dunlin.gossip.wire.internal.RunAddress;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.wire.Message.Alive;
-import io.dunlin.gossip.wire.Message.Dead;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.State;
-import io.dunlin.gossip.wire.Message.Suspect;
+import io.dunlin.gossip.wire.internal.Message.Alive;
+import io.dunlin.gossip.wire.internal.Message.Dead;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.State;
+import io.dunlin.gossip.wire.internal.Message.Suspect;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -53,7 +53,7 @@ interface Observer {
      * Called when a message is rejected or dropped. Every drop is counted, but this method is called at most once a
      * minute per reason, so it may log.
      *
-     * @param reason a {@link DropReason}, or a {@link io.dunlin.gossip.wire.Refused} for a decoding failure
+     * @param reason a {@link DropReason}, or a {@link io.dunlin.gossip.wire.internal.Refused} for a decoding failure
      * @param from the sender's address, or null if unknown
      */
     default void dropped(Enum<?> reason, String what, @Nullable InetSocketAddress from) {}

@@ -1,16 +1,16 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.hooks.ClusterScope;
-import io.dunlin.gossip.transport.Transport;
+import io.dunlin.gossip.transport.internal.Transport;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.gossip.wire.Message;
-import io.dunlin.gossip.wire.Message.IndirectPing;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.Ping;
-import io.dunlin.gossip.wire.Message.User;
-import io.dunlin.gossip.wire.MessageCodec;
-import io.dunlin.gossip.wire.PacketCodec;
+import io.dunlin.gossip.wire.internal.Message;
+import io.dunlin.gossip.wire.internal.Message.IndirectPing;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.Ping;
+import io.dunlin.gossip.wire.internal.Message.User;
+import io.dunlin.gossip.wire.internal.MessageCodec;
+import io.dunlin.gossip.wire.internal.PacketCodec;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 
 /**
  * Detects pauses of the local process, such as a stop signal, a garbage collection or a system suspend. A pause is

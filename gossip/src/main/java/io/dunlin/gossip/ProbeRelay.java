@@ -1,11 +1,11 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message.Ack;
-import io.dunlin.gossip.wire.Message.IndirectPing;
-import io.dunlin.gossip.wire.Message.Nack;
-import io.dunlin.gossip.wire.Message.Ping;
+import io.dunlin.gossip.wire.internal.Message.Ack;
+import io.dunlin.gossip.wire.internal.Message.IndirectPing;
+import io.dunlin.gossip.wire.internal.Message.Nack;
+import io.dunlin.gossip.wire.internal.Message.Ping;
 
 /**
  * Handles indirect ping requests: pings the target on the requester's behalf, using a local sequence number, and

@@ -1,12 +1,12 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.hooks.ProtocolHooks;
-import io.dunlin.gossip.transport.Clock;
-import io.dunlin.gossip.wire.Message.IndirectPing;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.Ping;
-import io.dunlin.gossip.wire.Message.State;
-import io.dunlin.gossip.wire.Message.Suspect;
+import io.dunlin.gossip.transport.internal.Clock;
+import io.dunlin.gossip.wire.internal.Message.IndirectPing;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.Ping;
+import io.dunlin.gossip.wire.internal.Message.State;
+import io.dunlin.gossip.wire.internal.Message.Suspect;
 import java.util.List;
 import java.util.random.RandomGenerator;
 

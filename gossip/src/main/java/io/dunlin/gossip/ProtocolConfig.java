@@ -3,10 +3,10 @@ package io.dunlin.gossip;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.Versions;
-import io.dunlin.gossip.wire.MessageCodec;
+import io.dunlin.gossip.wire.internal.Message;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.Versions;
+import io.dunlin.gossip.wire.internal.MessageCodec;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.function.UnaryOperator;

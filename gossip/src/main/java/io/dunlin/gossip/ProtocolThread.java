@@ -4,7 +4,7 @@ import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.callbacks.Callbacks;
 import io.dunlin.gossip.hooks.NonBlocking;
 import io.dunlin.gossip.loop.EventLoop;
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;

@@ -1,17 +1,17 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.hooks.ClusterScope;
-import io.dunlin.gossip.transport.Clock;
-import io.dunlin.gossip.transport.Transport;
+import io.dunlin.gossip.transport.internal.Clock;
+import io.dunlin.gossip.transport.internal.Transport;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.gossip.wire.Message;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.PushPull;
-import io.dunlin.gossip.wire.Message.Refusal;
-import io.dunlin.gossip.wire.Message.State;
-import io.dunlin.gossip.wire.ProtocolException;
-import io.dunlin.gossip.wire.StreamCodec;
+import io.dunlin.gossip.wire.internal.Message;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.PushPull;
+import io.dunlin.gossip.wire.internal.Message.Refusal;
+import io.dunlin.gossip.wire.internal.Message.State;
+import io.dunlin.gossip.wire.internal.ProtocolException;
+import io.dunlin.gossip.wire.internal.StreamCodec;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.hooks.ClusterScope;
-import io.dunlin.gossip.wire.Message;
-import io.dunlin.gossip.wire.Message.Ping;
-import io.dunlin.gossip.wire.Message.Suspect;
-import io.dunlin.gossip.wire.MessageCodec;
+import io.dunlin.gossip.wire.internal.Message;
+import io.dunlin.gossip.wire.internal.Message.Ping;
+import io.dunlin.gossip.wire.internal.Message.Suspect;
+import io.dunlin.gossip.wire.internal.MessageCodec;
 
 /**
  * Names the member that a packet is meant for, so that the next owner of its address does not apply the updates in it.

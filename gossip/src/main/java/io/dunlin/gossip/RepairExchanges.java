@@ -2,9 +2,9 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.Departures.Departure;
 import io.dunlin.gossip.PushPuller.Exchange;
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.transport.Clock;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.Ping;
-import io.dunlin.gossip.wire.Message.Source;
+import io.dunlin.gossip.transport.internal.Clock;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.Ping;
+import io.dunlin.gossip.wire.internal.Message.Source;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.dunlin.gossip;
 import io.dunlin.gossip.hooks.ProtocolHooks;
 import io.dunlin.gossip.hooks.RoutingAnnouncement;
 import io.dunlin.gossip.hooks.RoutingDrop;
-import io.dunlin.gossip.wire.Refused;
+import io.dunlin.gossip.wire.internal.Refused;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 

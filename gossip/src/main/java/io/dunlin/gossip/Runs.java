@@ -1,9 +1,9 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.transport.Clock;
-import io.dunlin.gossip.wire.Message.Alive;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.RunAddress;
+import io.dunlin.gossip.transport.internal.Clock;
+import io.dunlin.gossip.wire.internal.Message.Alive;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.RunAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 

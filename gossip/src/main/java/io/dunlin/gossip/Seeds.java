@@ -1,10 +1,10 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.hooks.ClusterScope;
-import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.gossip.transport.Transport;
-import io.dunlin.gossip.wire.Message.NodeState;
+import io.dunlin.gossip.transport.internal.Clock;
+import io.dunlin.gossip.transport.internal.Transport;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

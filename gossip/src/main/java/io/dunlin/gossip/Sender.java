@@ -1,7 +1,7 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.gossip.wire.Message.Source;
+import io.dunlin.gossip.wire.internal.Message.Source;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 

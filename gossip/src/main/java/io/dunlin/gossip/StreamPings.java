@@ -1,12 +1,12 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.transport.Transport;
-import io.dunlin.gossip.wire.Message;
-import io.dunlin.gossip.wire.Message.Ack;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.Ping;
-import io.dunlin.gossip.wire.ProtocolException;
-import io.dunlin.gossip.wire.StreamCodec;
+import io.dunlin.gossip.transport.internal.Transport;
+import io.dunlin.gossip.wire.internal.Message;
+import io.dunlin.gossip.wire.internal.Message.Ack;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.Ping;
+import io.dunlin.gossip.wire.internal.ProtocolException;
+import io.dunlin.gossip.wire.internal.StreamCodec;
 
 /** Sends pings over TCP, as a fallback for members that are unreachable over UDP. */
 final class StreamPings {

@@ -2,7 +2,7 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.table.TableCodec;
 import io.dunlin.gossip.table.TableMessage;
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;

@@ -7,7 +7,7 @@ import io.dunlin.gossip.table.TableMessage;
 import io.dunlin.gossip.table.TableMessage.Buckets;
 import io.dunlin.gossip.table.TableMessage.Digests;
 import io.dunlin.gossip.table.TableMessage.Summary;
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

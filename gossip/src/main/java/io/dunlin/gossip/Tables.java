@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.dunlin.gossip.callbacks.Callbacks;
 import io.dunlin.gossip.hooks.NonBlocking;
 import io.dunlin.gossip.table.TableCodec;
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 

@@ -1,8 +1,8 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.State;
-import io.dunlin.gossip.wire.Message.Versions;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.State;
+import io.dunlin.gossip.wire.internal.Message.Versions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

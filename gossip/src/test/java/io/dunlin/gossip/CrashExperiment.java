@@ -1,8 +1,8 @@
 package io.dunlin.gossip;
 
 import io.dunlin.gossip.SimulatedCluster.Event;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.State;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.State;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Locale;

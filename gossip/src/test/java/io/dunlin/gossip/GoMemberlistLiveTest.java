@@ -3,10 +3,10 @@ package io.dunlin.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.gossip.transport.Transport;
+import io.dunlin.gossip.transport.internal.Transport;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.gossip.wire.Message.Versions;
+import io.dunlin.gossip.wire.internal.Message.Versions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.gossip.transport.MemoryNetwork;
+import io.dunlin.gossip.transport.internal.MemoryNetwork;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.gossip.wire.PacketCodec;
-import io.dunlin.gossip.wire.TurningKeys;
+import io.dunlin.gossip.wire.internal.PacketCodec;
+import io.dunlin.gossip.wire.internal.TurningKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

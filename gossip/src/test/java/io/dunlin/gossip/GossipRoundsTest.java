@@ -5,11 +5,11 @@ import static io.dunlin.gossip.ScriptedMember.addressOf;
 import static io.dunlin.gossip.ScriptedMember.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.gossip.wire.Message;
-import io.dunlin.gossip.wire.Message.Alive;
-import io.dunlin.gossip.wire.Message.Dead;
-import io.dunlin.gossip.wire.Message.Ping;
-import io.dunlin.gossip.wire.Message.Suspect;
+import io.dunlin.gossip.wire.internal.Message;
+import io.dunlin.gossip.wire.internal.Message.Alive;
+import io.dunlin.gossip.wire.internal.Message.Dead;
+import io.dunlin.gossip.wire.internal.Message.Ping;
+import io.dunlin.gossip.wire.internal.Message.Suspect;
 import java.util.HashSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.transport.Transport;
+import io.dunlin.gossip.transport.internal.Transport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;

@@ -3,8 +3,8 @@ package io.dunlin.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.State;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.State;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

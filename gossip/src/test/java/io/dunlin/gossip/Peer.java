@@ -1,13 +1,13 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.transport.Transport;
+import io.dunlin.gossip.transport.internal.Transport;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message;
-import io.dunlin.gossip.wire.Message.Alive;
-import io.dunlin.gossip.wire.MessageCodec;
-import io.dunlin.gossip.wire.PacketCodec;
-import io.dunlin.gossip.wire.ProtocolException;
-import io.dunlin.gossip.wire.StreamCodec;
+import io.dunlin.gossip.wire.internal.Message;
+import io.dunlin.gossip.wire.internal.Message.Alive;
+import io.dunlin.gossip.wire.internal.MessageCodec;
+import io.dunlin.gossip.wire.internal.PacketCodec;
+import io.dunlin.gossip.wire.internal.ProtocolException;
+import io.dunlin.gossip.wire.internal.StreamCodec;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

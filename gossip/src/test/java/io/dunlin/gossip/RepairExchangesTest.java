@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.PushPuller.Exchange;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.State;
-import io.dunlin.gossip.wire.Message.Versions;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.State;
+import io.dunlin.gossip.wire.internal.Message.Versions;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

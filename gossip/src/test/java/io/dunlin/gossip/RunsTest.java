@@ -6,11 +6,11 @@ import static io.dunlin.gossip.ScriptedMember.addressOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message.Alive;
-import io.dunlin.gossip.wire.Message.Dead;
-import io.dunlin.gossip.wire.Message.State;
-import io.dunlin.gossip.wire.Message.Suspect;
-import io.dunlin.gossip.wire.RunAddress;
+import io.dunlin.gossip.wire.internal.Message.Alive;
+import io.dunlin.gossip.wire.internal.Message.Dead;
+import io.dunlin.gossip.wire.internal.Message.State;
+import io.dunlin.gossip.wire.internal.Message.Suspect;
+import io.dunlin.gossip.wire.internal.RunAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

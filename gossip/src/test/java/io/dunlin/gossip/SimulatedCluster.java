@@ -2,11 +2,11 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.hooks.ProtocolHooks;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.State;
-import io.dunlin.gossip.wire.PacketCodec;
-import io.dunlin.gossip.wire.StreamCodec;
-import io.dunlin.gossip.wire.TurningKeys;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.State;
+import io.dunlin.gossip.wire.internal.PacketCodec;
+import io.dunlin.gossip.wire.internal.StreamCodec;
+import io.dunlin.gossip.wire.internal.TurningKeys;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

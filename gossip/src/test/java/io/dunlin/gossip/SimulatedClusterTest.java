@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.gossip.SimulatedCluster.Event;
 import io.dunlin.gossip.SimulatedCluster.Options;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message.Suspect;
+import io.dunlin.gossip.wire.internal.Message.Suspect;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.transport.Clock;
-import io.dunlin.gossip.transport.Transport;
+import io.dunlin.gossip.transport.internal.Clock;
+import io.dunlin.gossip.transport.internal.Transport;
 import io.dunlin.gossip.wire.Bytes;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;

@@ -9,7 +9,7 @@ import io.dunlin.gossip.RowChange.Removed;
 import io.dunlin.gossip.RowChange.Updated;
 import io.dunlin.gossip.callbacks.CallbackThread;
 import io.dunlin.gossip.callbacks.Callbacks;
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 import io.dunlin.gossip.wire.Bytes;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.dunlin.gossip;
 
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message.Versions;
+import io.dunlin.gossip.wire.internal.Message.Versions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;

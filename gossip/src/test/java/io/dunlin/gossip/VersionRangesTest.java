@@ -3,9 +3,9 @@ package io.dunlin.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.State;
-import io.dunlin.gossip.wire.Message.Versions;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.State;
+import io.dunlin.gossip.wire.internal.Message.Versions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

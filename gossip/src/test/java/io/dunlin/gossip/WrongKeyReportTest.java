@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.SimulatedCluster.Options;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.gossip.wire.Refused;
-import io.dunlin.gossip.wire.TurningKeys;
+import io.dunlin.gossip.wire.internal.Refused;
+import io.dunlin.gossip.wire.internal.TurningKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -86,7 +86,8 @@ public final class InboundSa {
         return (long) HIGHEST.getOpaque(this);
     }
 
-    SaKey key() {
+    /** @hidden */
+    public SaKey key() {
         return key;
     }
 

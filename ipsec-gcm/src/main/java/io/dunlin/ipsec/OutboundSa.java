@@ -79,7 +79,8 @@ public final class OutboundSa {
         return isExtended;
     }
 
-    SaKey key() {
+    /** @hidden */
+    public SaKey key() {
         return key;
     }
 

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.ipsec.aead.AeadEngines;
+import io.dunlin.ipsec.internal.EspTable;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.ipsec.wire.EspHeader;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;

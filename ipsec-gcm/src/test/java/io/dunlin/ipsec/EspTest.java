@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.ipsec.aead.AeadEngines;
+import io.dunlin.ipsec.internal.EspTrailer;
 import io.dunlin.ipsec.wire.EspHeader;
-import io.dunlin.ipsec.wire.EspTrailer;
 import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.dunlin.lb;
 
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.IcmpHeader;
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
-import io.dunlin.vxlan.wire.UdpHeader;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 
 /**
  * Rewrites the addresses and ports of a packet (NAT). Checksums are updated incrementally (RFC 1624) instead of being

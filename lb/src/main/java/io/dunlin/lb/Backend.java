@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import io.dunlin.lb.internal.AvoidedPort;
 import java.util.ArrayList;
 import java.util.List;
 

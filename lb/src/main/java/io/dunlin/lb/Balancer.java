@@ -1,13 +1,13 @@
 package io.dunlin.lb;
 
 import io.dunlin.common.threads.OverlapCheck;
-import io.dunlin.vxlan.UnreachableAnswer;
+import io.dunlin.vxlan.internal.UnreachableAnswer;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;

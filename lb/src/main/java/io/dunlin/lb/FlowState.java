@@ -1,7 +1,7 @@
 package io.dunlin.lb;
 
 import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 
 /**
  * The connection tracking state of a flow. This is a simplified TCP state machine (RFC 9293 section 3.3.2), with only

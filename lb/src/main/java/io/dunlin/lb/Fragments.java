@@ -1,7 +1,7 @@
 package io.dunlin.lb;
 
 import io.dunlin.lb.Balancer.Verdict;
-import io.dunlin.vxlan.FragmentId;
+import io.dunlin.vxlan.internal.FragmentId;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;

@@ -1,9 +1,9 @@
 package io.dunlin.lb;
 
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.IcmpHeader;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**

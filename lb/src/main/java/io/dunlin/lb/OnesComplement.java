@@ -1,7 +1,7 @@
 package io.dunlin.lb;
 
 /**
- * Computes one's complement sums of 16-bit words, as input for {@link io.dunlin.vxlan.wire.InternetChecksum#update}.
+ * Computes one's complement sums of 16-bit words, as input for {@link io.dunlin.vxlan.wire.internal.InternetChecksum#update}.
  */
 final class OnesComplement {
     private OnesComplement() {}

@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;

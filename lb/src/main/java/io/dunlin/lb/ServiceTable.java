@@ -1,6 +1,7 @@
 package io.dunlin.lb;
 
-import io.dunlin.vxlan.AddressMap;
+import io.dunlin.lb.internal.AvoidedPort;
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
@@ -187,7 +188,9 @@ public final class ServiceTable {
      * Returns the ports on which this node avoids backends of a service, omitting the backends that have none.
      *
      * @param nowNanos the current time on the balancer's clock
+     * @hidden
      */
+    @SuppressWarnings("exports")
     public Map<Backend, List<AvoidedPort>> avoided(int vni, String service, long nowNanos) {
         VirtualService found = services.get(Name.of(vni, service));
         return found == null ? Map.of() : found.avoided(nowNanos);

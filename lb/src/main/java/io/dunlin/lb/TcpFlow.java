@@ -2,7 +2,7 @@ package io.dunlin.lb;
 
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 
 /**
  * Updates a flow's connection tracking state for each TCP segment. The flow tracks the next sequence number in each

@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import io.dunlin.lb.internal.AvoidedPort;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
 import java.util.ArrayList;

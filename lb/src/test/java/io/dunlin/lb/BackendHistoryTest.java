@@ -2,6 +2,7 @@ package io.dunlin.lb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.lb.internal.AvoidedPort;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 

@@ -15,8 +15,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
 import io.dunlin.vxlan.wire.Vni;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -14,8 +14,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.packet.DropReason;
-import io.dunlin.vxlan.wire.IcmpHeader;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;

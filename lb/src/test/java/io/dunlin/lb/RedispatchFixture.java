@@ -14,7 +14,7 @@ import io.dunlin.lb.Balancer.Verdict;
 import io.dunlin.lb.RedispatcherTest.Sent;
 import io.dunlin.lb.TestPackets.AddressPort;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.IcmpHeader;
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.Ipv4Header;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
-import io.dunlin.vxlan.wire.UdpHeader;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 
 /** Builds IP packets with valid checksums, as workloads send them, and inspects their fields. */
 final class TestPackets {

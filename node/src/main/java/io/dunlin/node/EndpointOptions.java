@@ -1,6 +1,6 @@
 package io.dunlin.node;
 
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.syntax.EndpointLabels;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.dunlin.node;
 
 import io.dunlin.lb.Backend;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.nio.file.Path;

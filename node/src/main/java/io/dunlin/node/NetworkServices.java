@@ -1,11 +1,12 @@
 package io.dunlin.node;
 
-import io.dunlin.lb.AvoidedPort;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.dns.Zone;
+import io.dunlin.lb.internal.AvoidedPort;
 import io.dunlin.node.network.services.LocalBackends;
 import io.dunlin.node.network.services.LocalServices;
 import io.dunlin.node.network.services.ServiceCatalog;
+import io.dunlin.node.reconcile.loops.BackendAdmission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +74,10 @@ public final class NetworkServices {
      * Returns a snapshot of the TCP ports on which this node avoids each backend of a service, because it failed a
      * connection that another backend accepted. Each node decides from the connections of its own clients. Watchers are
      * not notified of changes.
+     *
+     * @hidden
      */
+    @SuppressWarnings("exports")
     public Function<ServiceStatus.BackendStatus, List<AvoidedPort>> avoided(String service) {
         return catalog.avoided(service);
     }
@@ -173,7 +177,9 @@ public final class NetworkServices {
      * workload and an operator cannot undo each other's decision.
      *
      * @throws IllegalStateException if this node has no such endpoint
+     * @hidden
      */
+    @SuppressWarnings("exports")
     public void setAdmission(String endpoint, BackendAdmission admission) {
         backends.setAdmission(endpoint, Objects.requireNonNull(admission, "admission"));
     }

@@ -1,7 +1,7 @@
 package io.dunlin.node;
 
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.dunlin.node;
 
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.ipsec.SecurityAssociations;
-import io.dunlin.ipsec.rotation.KeyProtection;
+import io.dunlin.ipsec.internal.SecurityAssociations;
+import io.dunlin.ipsec.rotation.internal.KeyProtection;
 import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.assembly.NodeAssembly;
 import io.dunlin.node.background.Limits;
@@ -272,7 +272,9 @@ public final class OverlayNode implements AutoCloseable {
      *
      * @throws IllegalArgumentException if the configured engine is not available on this machine
      * @throws RefusedException if the node is closed
+     * @hidden
      */
+    @SuppressWarnings("exports")
     public void associate(SecurityAssociations associations) throws IOException {
         Objects.requireNonNull(associations, "associations");
         node.encryption.setStatic(associations);
@@ -309,7 +311,12 @@ public final class OverlayNode implements AutoCloseable {
         return node.membership.keys().map(ClusterKeys::status);
     }
 
-    /** Returns how the keys shared with each peer are protected, by name. Peers without keys are absent. */
+    /**
+     * Returns how the keys shared with each peer are protected, by name. Peers without keys are absent.
+     *
+     * @hidden
+     */
+    @SuppressWarnings("exports")
     public Map<String, KeyProtection> keyProtection() {
         return node.membership.keys().map(ClusterKeys::protection).orElse(Map.of());
     }
@@ -335,9 +342,10 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Returns the supervisor of the node's threads. This method serves Dunlin's own modules, and may change in any version.
+     * Returns the supervisor of the node's threads.
      *
      * @since 0.7.0
+     * @hidden
      */
     @SuppressWarnings("exports")
     public Supervisor supervisor() {
@@ -345,10 +353,10 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Returns the limits that the node's health report includes. This method serves Dunlin's own modules, and may change
-     * in any version.
+     * Returns the limits that the node's health report includes.
      *
      * @since 0.7.0
+     * @hidden
      */
     @SuppressWarnings("exports")
     public Limits limits() {
@@ -363,7 +371,10 @@ public final class OverlayNode implements AutoCloseable {
     /**
      * Returns the buffer memory budget shared by the node's TCP connections, including endpoint sockets, published
      * ports and egress gateways.
+     *
+     * @hidden
      */
+    @SuppressWarnings("exports")
     public BufferBudget bufferBudget() {
         return node.bufferBudget;
     }

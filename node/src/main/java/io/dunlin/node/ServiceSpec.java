@@ -1,10 +1,10 @@
 package io.dunlin.node;
 
 import io.dunlin.lb.FlowTimeouts;
-import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.time.Duration;

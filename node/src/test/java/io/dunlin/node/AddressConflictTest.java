@@ -12,6 +12,7 @@ import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.TcpStack;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -105,14 +106,16 @@ class AddressConflictTest {
         InetAddress cached = client.socketHost().resolve("web.net");
         web.close();
         await(() -> first.peers().count() == 0);
-        TcpConnection pending =
-                client.socketHost().tcpSockets().connect(new InetSocketAddress(cached, PORT), null, () -> {});
+        TcpConnection pending = SocketStack.of(client.socketHost())
+                .tcpSockets()
+                .connect(new InetSocketAddress(cached, PORT), null, () -> {});
 
         Endpoint db = second.attach(EndpointSpec.named("db").address("10.7.0.3").sockets());
         try (ServerSocket _ = db.serverSocketFactory().createServerSocket(PORT)) {
             awaitRoute(first, db);
 
-            boolean hasFailed = client.socketHost().withTcp(_ -> pending.failure() == TcpFailure.UNREACHABLE);
+            boolean hasFailed =
+                    SocketStack.of(client.socketHost()).withTcp(_ -> pending.failure() == TcpFailure.UNREACHABLE);
             assertThat(hasFailed).isTrue();
             assertThatThrownBy(() -> client.socketFactory().createSocket(cached, PORT))
                     .isInstanceOf(NoRouteToHostException.class)
@@ -140,7 +143,7 @@ class AddressConflictTest {
                 Socket _ = listener.accept()) {
             first.attach(EndpointSpec.named("admin").address("10.7.0.3").sockets());
 
-            List<TcpConnection> remaining = server.socketHost().withTcp(TcpStack::connections);
+            List<TcpConnection> remaining = SocketStack.of(server.socketHost()).withTcp(TcpStack::connections);
             assertThat(remaining).isEmpty();
             assertThat(first.services().zone().orElseThrow().addressesOf("guest"))
                     .isEmpty();

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.ipsec.InboundSa;
 import io.dunlin.ipsec.OutboundSa;
-import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.Spi;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.packet.path.Associations;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.vxlan.packet.Counter;

@@ -3,7 +3,7 @@ package io.dunlin.node;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.packet.path.Associations;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.vxlan.packet.Counter;

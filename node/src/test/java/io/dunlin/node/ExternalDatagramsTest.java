@@ -10,6 +10,7 @@ import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.tcp.UdpFlow;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -58,19 +59,19 @@ class ExternalDatagramsTest {
     }
 
     private static UdpFlow open(Endpoint ingress, String client, String vip) {
-        return ingress.socketHost()
+        return SocketStack.of(ingress.socketHost())
                 .withUdp(udp -> Objects.requireNonNull(
                         udp.openFrom(IpAddress.parse(client), 4000, IpAddress.parse(vip), 53, () -> {})));
     }
 
     private static void send(Endpoint ingress, UdpFlow flow, byte[] data) {
-        boolean isSent = ingress.socketHost().withUdp(_ -> flow.send(ByteBuffer.wrap(data)));
+        boolean isSent = SocketStack.of(ingress.socketHost()).withUdp(_ -> flow.send(ByteBuffer.wrap(data)));
         assertThat(isSent).isTrue();
     }
 
     private static byte[] receive(Endpoint ingress, UdpFlow flow) {
         var received = new ArrayList<byte[]>();
-        await(() -> ingress.socketHost().withUdp(_ -> {
+        await(() -> SocketStack.of(ingress.socketHost()).withUdp(_ -> {
             byte[] next = flow.poll();
             return next != null && received.add(next);
         }));
@@ -124,7 +125,7 @@ class ExternalDatagramsTest {
             }
             UdpFlow refused = open(ingress, "203.0.113.11", "10.0.0.80");
             send(ingress, refused, new byte[1]);
-            await(() -> ingress.socketHost().withUdp(_ -> refused.takeRefusal()));
+            await(() -> SocketStack.of(ingress.socketHost()).withUdp(_ -> refused.takeRefusal()));
         }
     }
 

@@ -1,9 +1,9 @@
 package io.dunlin.node;
 
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.gossip.wire.PacketCodec;
-import io.dunlin.gossip.wire.ProtocolException;
-import io.dunlin.gossip.wire.StreamCodec;
+import io.dunlin.gossip.wire.internal.PacketCodec;
+import io.dunlin.gossip.wire.internal.ProtocolException;
+import io.dunlin.gossip.wire.internal.StreamCodec;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -7,8 +7,8 @@ import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.testkit.Program;
 import io.dunlin.testkit.Transport;
-import io.dunlin.vxlan.io.KernelRelease;
 import io.dunlin.vxlan.io.MemoryDevice;
+import io.dunlin.vxlan.io.internal.KernelRelease;
 import io.dunlin.vxlan.packet.Counter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -243,8 +243,8 @@ class GsoNamespaceTest {
         MemoryDevice memory = onA.attach(
                         EndpointSpec.named("memory").address("10.0.0.9").inMemory())
                 .packets();
-        try (var client =
-                io.dunlin.vxlan.io.linux.NetworkNamespace.of(lab.path("w1")).call(SocketChannel::open)) {
+        try (var client = io.dunlin.vxlan.io.linux.internal.NetworkNamespace.of(lab.path("w1"))
+                .call(SocketChannel::open)) {
             var sent = new FutureTask<>(() -> {
                 client.connect(new InetSocketAddress("10.0.0.9", 80));
                 var buffer = ByteBuffer.wrap(content);

@@ -11,6 +11,7 @@ import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.tcp.BufferBudget;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.packet.Counter;
@@ -100,7 +101,7 @@ class LimitProblemsTest {
         start(config, NodeOptions.DEFAULT.bufferLimit(1 << 20));
         Endpoint client = network.attach(spec(2).sockets());
         var _ = network.attach(spec(3).sockets());
-        BufferBudget budget = client.socketHost().budget();
+        BufferBudget budget = SocketStack.of(client.socketHost()).budget();
         assertThat(budget.tryReserve(1 << 20)).isTrue();
         assertThat(node.health().problems()).isEmpty();
 

@@ -3,7 +3,7 @@ package io.dunlin.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.testkit.LossyRelay;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;

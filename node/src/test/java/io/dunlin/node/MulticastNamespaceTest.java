@@ -10,7 +10,7 @@ import io.dunlin.node.network.endpoints.EndpointGroups;
 import io.dunlin.node.state.multicast.MembershipReport.Change;
 import io.dunlin.node.state.multicast.MembershipReport.Kind;
 import io.dunlin.testkit.NamespaceLab;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.dunlin.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.dns.ZoneSpec;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.vxlan.wire.Vni;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,7 +6,7 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.testkit.Await;
 import io.dunlin.testkit.NamespaceLab;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;

@@ -3,7 +3,7 @@ package io.dunlin.node;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.dunlin.testkit.NamespaceLab;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

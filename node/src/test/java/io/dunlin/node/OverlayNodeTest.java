@@ -6,7 +6,7 @@ import static io.dunlin.testkit.Frames.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.NodeConfig.SocketKind;
 import io.dunlin.node.packet.path.Associations;
 import io.dunlin.testkit.Ipv4Packet;

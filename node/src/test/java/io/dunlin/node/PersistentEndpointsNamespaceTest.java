@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.NodeConfig.SocketKind;
 import io.dunlin.testkit.NamespaceLab;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.DatagramPacket;

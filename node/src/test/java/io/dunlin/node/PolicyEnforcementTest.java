@@ -16,6 +16,7 @@ import io.dunlin.node.PolicyNodes.Connection;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.UdpFlow;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
@@ -228,7 +229,7 @@ class PolicyEnforcementTest {
         allow("api");
         try (Connection revoked = connect(api, IPV4 + 80, listener)) {
             allow("cache");
-            var _ = (clientProbes ? api : db).socketHost().withTcp(tcp -> {
+            var _ = SocketStack.of((clientProbes ? api : db).socketHost()).withTcp(tcp -> {
                 tcp.connections().forEach(TcpConnection::probePeer);
                 return true;
             });
@@ -304,7 +305,7 @@ class PolicyEnforcementTest {
     }
 
     private static void sendAs(Endpoint ingress, String client) {
-        boolean isSent = ingress.socketHost().withUdp(udp -> {
+        boolean isSent = SocketStack.of(ingress.socketHost()).withUdp(udp -> {
             UdpFlow flow = udp.openFrom(IpAddress.parse(client), 4000, IpAddress.parse(IPV4 + 80), 53, () -> {});
             return Objects.requireNonNull(flow).send(ByteBuffer.allocate(1));
         });

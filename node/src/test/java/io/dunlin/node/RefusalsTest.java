@@ -3,7 +3,7 @@ package io.dunlin.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.RefusedException.Reason;
 import java.io.IOException;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.node.packet.path.Associations;
 import io.dunlin.testkit.NamespaceLab;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import io.dunlin.vxlan.packet.DropReason;
 import java.io.IOException;
 import java.net.DatagramPacket;

@@ -15,7 +15,7 @@ import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.rotation.RotationConfig;
 import io.dunlin.node.NodeConfig.SocketKind;
 import io.dunlin.node.state.records.NodeRecord;
-import io.dunlin.vxlan.io.linux.Linux;
+import io.dunlin.vxlan.io.linux.internal.Linux;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.dunlin.node;
 
 import io.dunlin.testkit.NamespaceLab;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -11,7 +11,7 @@ import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.testkit.NamespaceLab;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -7,7 +7,6 @@ import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.nio.OverlaySelectorProvider;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
-import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.Caller;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
@@ -18,6 +17,7 @@ import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.background.NodeClosing;
+import io.dunlin.node.reconcile.loops.BackendAdmission;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.MemberValues;
@@ -31,6 +31,7 @@ import io.dunlin.overlay.settings.RuleMode;
 import io.dunlin.overlay.settings.Secret;
 import io.dunlin.overlay.settings.Wording;
 import io.dunlin.swarm.assembly.SwarmMembership;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
@@ -180,8 +181,7 @@ public final class Overlay implements Closeable {
         // Another network can have the same addresses, so the connection must be one of this endpoint's.
         IpAddress local = IpAddress.of(socket.getLocalAddress());
         int localPort = socket.getLocalPort();
-        boolean isOurs = endpoint()
-                .socketHost()
+        boolean isOurs = SocketStack.of(endpoint().socketHost())
                 .withTcp(tcp ->
                         tcp.hasConnection(local, localPort, IpAddress.of(remote.getAddress()), remote.getPort()));
         return isOurs ? caller(remote) : Optional.empty();

@@ -1,5 +1,6 @@
 package io.dunlin.vxlan;
 
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.Objects;

@@ -1,17 +1,18 @@
 package io.dunlin.vxlan;
 
+import io.dunlin.vxlan.internal.FlowHash;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.IcmpHeader;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.Ipv4Header;
-import io.dunlin.vxlan.wire.Ipv6Extension;
-import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
-import io.dunlin.vxlan.wire.UdpHeader;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.Ipv6Extension;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -253,7 +254,8 @@ public final class IpCheck {
         return null;
     }
 
-    static boolean isNeighbourDiscovery(int icmpv6Type) {
+    /** @hidden */
+    public static boolean isNeighbourDiscovery(int icmpv6Type) {
         return icmpv6Type >= IcmpHeader.V6_ROUTER_SOLICITATION && icmpv6Type <= IcmpHeader.V6_REDIRECT;
     }
 

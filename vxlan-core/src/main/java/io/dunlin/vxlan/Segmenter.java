@@ -1,16 +1,17 @@
 package io.dunlin.vxlan;
 
+import io.dunlin.vxlan.internal.EspRoom;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.Ipv4Header;
-import io.dunlin.vxlan.wire.Ipv6Extension;
-import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
-import io.dunlin.vxlan.wire.UdpHeader;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.Ipv6Extension;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 
 /**
  * Performs in software the offloads that a workload's kernel delegated to its device: TCP and UDP segmentation (TSO,
@@ -104,7 +105,8 @@ public final class Segmenter {
                         <= PacketBatch.MAX_SEGMENTS;
     }
 
-    static boolean isFragment(Memory memory, int ip, int transport) {
+    /** @hidden */
+    public static boolean isFragment(Memory memory, int ip, int transport) {
         if (IpHeader.version(memory, ip) == 4) {
             return Ipv4Header.isFragment(memory, ip);
         }
@@ -118,8 +120,12 @@ public final class Segmenter {
         return at < transport;
     }
 
-    /** Returns the combined length of the IP and transport headers of a TCP or UDP packet, in bytes. */
-    static int headers(PacketBatch batch, int index) {
+    /**
+     * Returns the combined length of the IP and transport headers of a TCP or UDP packet, in bytes.
+     *
+     * @hidden
+     */
+    public static int headers(PacketBatch batch, int index) {
         int transport = batch.transport(index);
         int length = batch.protocol(index) == IpProtocol.TCP
                 ? TcpHeader.headerLength(batch.memory(), transport)

@@ -2,11 +2,11 @@ package io.dunlin.vxlan;
 
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.EthernetHeader;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.MacAddress;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.VxlanHeader;
+import io.dunlin.vxlan.wire.internal.EthernetHeader;
+import io.dunlin.vxlan.wire.internal.VxlanHeader;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,11 @@
 package io.dunlin.vxlan;
 
+import io.dunlin.vxlan.internal.TunnelEcn;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.Ecn;
-import io.dunlin.vxlan.wire.EthernetHeader;
 import io.dunlin.vxlan.wire.IpHeader;
-import io.dunlin.vxlan.wire.VxlanHeader;
+import io.dunlin.vxlan.wire.internal.Ecn;
+import io.dunlin.vxlan.wire.internal.EthernetHeader;
+import io.dunlin.vxlan.wire.internal.VxlanHeader;
 
 /**
  * The pipeline stage that prepends Ethernet and VXLAN headers (RFC 7348 section 5) in place to an IP packet, or to each
@@ -33,8 +34,10 @@ public final class VxlanEncap {
 
     /**
      * Encapsulates a reply that was built in place from a received packet. The received packet's ECN mark is cleared.
+     *
+     * @hidden
      */
-    static void encap(PacketBatch batch, int index, int vni, long sourceMac, long destinationMac, int type) {
+    public static void encap(PacketBatch batch, int index, int vni, long sourceMac, long destinationMac, int type) {
         batch.setEcn(index, Ecn.NOT_ECT);
         write(batch, batch.prepend(index, OVERHEAD), vni, sourceMac, destinationMac, type);
     }

@@ -3,8 +3,11 @@ package io.dunlin.vxlan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.testkit.Frames;
+import io.dunlin.vxlan.internal.GroCoalescer;
+import io.dunlin.vxlan.internal.HeaderRun;
+import io.dunlin.vxlan.internal.PeerOffloads;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.VxlanHeader;
+import io.dunlin.vxlan.wire.internal.VxlanHeader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,15 +17,15 @@ import java.util.Map;
  * A batch of received packets, and the oracle for the output of {@link GroCoalescer}. Segmenting the coalesced packets
  * again with {@link SlowSegmenter} must reproduce exactly the received packets, in order within each flow.
  */
-final class Deliveries implements AutoCloseable {
+public final class Deliveries implements AutoCloseable {
     /** The length of the VXLAN and Ethernet headers before each packet. */
     private static final int STRIPPED = 22;
 
     /** The length of the header that a TUN device prepends to a packet. */
     private static final int DEVICE_HEADER = 10;
 
-    final PacketBatch batch;
-    final GroCoalescer coalescer;
+    public final PacketBatch batch;
+    public final GroCoalescer coalescer;
     private final HeaderRun run = new HeaderRun();
 
     /** The bytes of each packet after {@link IpCheck}, or an empty array if it was dropped. */
@@ -30,14 +33,14 @@ final class Deliveries implements AutoCloseable {
 
     private final List<Integer> vnis = new ArrayList<>();
 
-    Deliveries(int slots, int slotBytes) {
+    public Deliveries(int slots, int slotBytes) {
         batch = new PacketBatch(slots, slotBytes, slots + 512);
         coalescer = new GroCoalescer(batch.capacity(), PacketBatch.MAX_SEGMENTS);
         coalescer.begin();
     }
 
     /** Receives packets into one slot. All have the same length, except that the last may be shorter. */
-    void receive(List<byte[]> packets) {
+    public void receive(List<byte[]> packets) {
         int at = batch.nextStart();
         int from = at;
         for (byte[] packet : packets) {
@@ -51,7 +54,7 @@ final class Deliveries implements AutoCloseable {
     }
 
     /** Runs the next packet through the stages. */
-    void add(int vni) {
+    public void add(int vni) {
         add(vni, 0);
     }
 
@@ -60,7 +63,7 @@ final class Deliveries implements AutoCloseable {
      *
      * @param hashes the number of distinct hashes, or 0 to keep those of {@link IpCheck}
      */
-    void add(int vni, int hashes) {
+    public void add(int vni, int hashes) {
         int i = given.size();
         VxlanHeader.write(batch.memory(), batch.start(i), vni);
         vnis.add(vni);
@@ -86,7 +89,7 @@ final class Deliveries implements AutoCloseable {
     }
 
     /** Finishes coalescing, verifies the result, and returns the packet indexes of each delivery. */
-    List<List<Integer>> deliver() {
+    public List<List<Integer>> deliver() {
         coalescer.finish(batch);
         assertThat(given).hasSize(batch.count());
         writeDeviceHeaders();
@@ -184,7 +187,7 @@ final class Deliveries implements AutoCloseable {
     }
 
     /** Returns the concatenated parts of a coalesced packet, as a device gathers them. */
-    byte[] whole(List<Integer> parts) {
+    public byte[] whole(List<Integer> parts) {
         return Frames.concat(parts.stream().map(this::bytes).toArray(byte[][]::new));
     }
 

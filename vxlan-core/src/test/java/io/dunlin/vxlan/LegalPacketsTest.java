@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.testkit.Ipv6Packet;
 import io.dunlin.testkit.Transport;
+import io.dunlin.vxlan.internal.FlowHash;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import java.util.Arrays;

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
  * A batch with a single packet, for testing a stage. The rest of the slot is filled with garbage, to expose reads
  * beyond the packet.
  */
-final class OnePacket implements AutoCloseable {
-    final PacketBatch batch = new PacketBatch(1, 65_535);
+public final class OnePacket implements AutoCloseable {
+    public final PacketBatch batch = new PacketBatch(1, 65_535);
 
-    OnePacket(byte[] packet) {
+    public OnePacket(byte[] packet) {
         put(packet);
     }
 
@@ -41,7 +41,7 @@ final class OnePacket implements AutoCloseable {
         return one;
     }
 
-    byte[] bytes() {
+    public byte[] bytes() {
         return slice(batch.start(0), batch.length(0));
     }
 

@@ -8,6 +8,8 @@ import io.dunlin.testkit.Frames;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Ipv6Packet;
 import io.dunlin.testkit.Transport;
+import io.dunlin.vxlan.internal.GroCoalescer;
+import io.dunlin.vxlan.internal.HeaderRun;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import java.nio.ByteBuffer;

@@ -9,41 +9,41 @@ import java.util.HexFormat;
  * Reads and writes the fields of a TCP or UDP packet in a byte array, directly following RFC 791, 8200, 9293 and 768.
  * It is a reference implementation, and shares no code with the production classes.
  */
-final class SlowPacket {
-    static final int TCP = 6;
-    static final int UDP = 17;
+public final class SlowPacket {
+    public static final int TCP = 6;
+    public static final int UDP = 17;
 
-    static final int FIN = 0x01;
-    static final int PSH = 0x08;
-    static final int CWR = 0x80;
+    public static final int FIN = 0x01;
+    public static final int PSH = 0x08;
+    public static final int CWR = 0x80;
 
     private SlowPacket() {}
 
-    static int u8(byte[] packet, int at) {
+    public static int u8(byte[] packet, int at) {
         return packet[at] & 0xff;
     }
 
-    static int u16(byte[] packet, int at) {
+    public static int u16(byte[] packet, int at) {
         return u8(packet, at) << 8 | u8(packet, at + 1);
     }
 
-    static int i32(byte[] packet, int at) {
+    public static int i32(byte[] packet, int at) {
         return ByteBuffer.wrap(packet).getInt(at);
     }
 
-    static void put8(byte[] packet, int at, int value) {
+    public static void put8(byte[] packet, int at, int value) {
         packet[at] = (byte) value;
     }
 
-    static void put16(byte[] packet, int at, int value) {
+    public static void put16(byte[] packet, int at, int value) {
         ByteBuffer.wrap(packet).putShort(at, (short) value);
     }
 
-    static void put32(byte[] packet, int at, int value) {
+    public static void put32(byte[] packet, int at, int value) {
         ByteBuffer.wrap(packet).putInt(at, value);
     }
 
-    static boolean isIpv4(byte[] packet) {
+    public static boolean isIpv4(byte[] packet) {
         return u8(packet, 0) >>> 4 == 4;
     }
 
@@ -51,16 +51,16 @@ final class SlowPacket {
      * Returns whether the packet is an atomic IPv4 datagram, whose identification is meaningless (RFC 6864 section
      * 4.1).
      */
-    static boolean isAtomicIpv4(byte[] packet) {
+    public static boolean isAtomicIpv4(byte[] packet) {
         return isIpv4(packet) && (u16(packet, 6) & 0x7fff) == 0x4000;
     }
 
-    static int protocol(byte[] packet) {
+    public static int protocol(byte[] packet) {
         return (int) transportAndProtocol(packet);
     }
 
     /** Returns the offset of the transport header. */
-    static int transport(byte[] packet) {
+    public static int transport(byte[] packet) {
         return (int) (transportAndProtocol(packet) >>> 32);
     }
 
@@ -107,7 +107,7 @@ final class SlowPacket {
     }
 
     /** Returns the offset of the payload, which is the total length of the headers. */
-    static int payload(byte[] packet) {
+    public static int payload(byte[] packet) {
         int transport = transport(packet);
         return transport + (protocol(packet) == TCP ? u8(packet, transport + 12) / 16 * 4 : 8);
     }
@@ -123,7 +123,7 @@ final class SlowPacket {
     }
 
     /** Updates the IP and UDP length fields and the IPv4 header checksum to match the array. */
-    static void fixLengths(byte[] packet) {
+    public static void fixLengths(byte[] packet) {
         if (isIpv4(packet)) {
             put16(packet, 2, packet.length);
             fixIpv4Checksum(packet);
@@ -135,7 +135,7 @@ final class SlowPacket {
         }
     }
 
-    static void fixIpv4Checksum(byte[] packet) {
+    public static void fixIpv4Checksum(byte[] packet) {
         if (isIpv4(packet)) {
             put16(packet, 10, 0);
             put16(packet, 10, Checksum.of(Arrays.copyOf(packet, (u8(packet, 0) & 15) * 4)));
@@ -143,7 +143,7 @@ final class SlowPacket {
     }
 
     /** Sets a valid transport checksum. For UDP, 0 is written as 0xffff (RFC 768). */
-    static void complete(byte[] packet) {
+    public static void complete(byte[] packet) {
         put16(packet, checksum(packet), 0);
         int checksum = Checksum.of(pseudoHeader(packet), segment(packet));
         put16(packet, checksum(packet), checksum == 0 && protocol(packet) == UDP ? 0xffff : checksum);

@@ -8,7 +8,7 @@ import java.util.List;
  * The reference model for {@link Segmenter}: software segmentation according to the RFCs and Linux (tcp_gso_segment,
  * __udp_gso_segment, inet_gso_segment). Each segment is built separately, from its own copy of the headers.
  */
-final class SlowSegmenter {
+public final class SlowSegmenter {
     private SlowSegmenter() {}
 
     /**
@@ -18,7 +18,7 @@ final class SlowSegmenter {
      * @param size the payload size of each segment, in bytes
      * @param summed false for UDP without a checksum (RFC 768)
      */
-    static List<byte[]> cut(byte[] whole, int size, boolean summed) {
+    public static List<byte[]> cut(byte[] whole, int size, boolean summed) {
         int headers = SlowPacket.payload(whole);
         var segments = new ArrayList<byte[]>();
         for (int from = headers; from < whole.length; from += size) {

@@ -4,6 +4,7 @@ import io.dunlin.testkit.Checksum;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Ipv6Packet;
 import io.dunlin.testkit.Transport;
+import io.dunlin.vxlan.internal.GroCoalescer;
 import io.dunlin.vxlan.packet.PacketBatch;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -20,7 +21,7 @@ import net.jqwik.api.Combinators;
  * @param partial whether the checksum covers only the pseudo-header
  */
 @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-record SuperPacket(byte[] bytes, int size, boolean partial) {
+public record SuperPacket(byte[] bytes, int size, boolean partial) {
     private static final int MAX_PACKET = 65_535;
     private static final int ACK = 0x10;
     private static final int ECE = 0x40;
@@ -37,7 +38,7 @@ record SuperPacket(byte[] bytes, int size, boolean partial) {
      * Generates packets that {@link GroCoalescer} can produce: at least two segments, no IP options, and only the flags
      * ACK, ECE, PSH and FIN.
      */
-    static Arbitrary<SuperPacket> joined() {
+    public static Arbitrary<SuperPacket> joined() {
         return built(SuperPacket::joined);
     }
 
@@ -185,7 +186,7 @@ record SuperPacket(byte[] bytes, int size, boolean partial) {
     }
 
     /** Returns the segments according to the reference model. */
-    List<byte[]> segments() {
+    public List<byte[]> segments() {
         boolean none = !partial
                 && SlowPacket.protocol(bytes) == SlowPacket.UDP
                 && SlowPacket.u16(bytes, SlowPacket.checksum(bytes)) == 0;

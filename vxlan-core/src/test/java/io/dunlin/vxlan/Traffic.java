@@ -13,12 +13,13 @@ import java.util.Random;
  * Generates the contents of one receive batch from a seed. A few senders send segments, which occasionally differ in a
  * field that prevents coalescing. The segments are interleaved, dropped, duplicated, reordered and corrupted.
  */
-final class Traffic {
+public final class Traffic {
     private static final int ACK = 0x10;
     private static final int MAX_PACKETS = 200;
 
     /** A received packet and its network. Different networks may use the same addresses, protocol and ports. */
-    record Arrival(@SuppressWarnings("ArrayRecordComponent") byte[] packet, int vni) {}
+    public record Arrival(
+            @SuppressWarnings("ArrayRecordComponent") byte[] packet, int vni) {}
 
     private final Random random;
     private final boolean changes;
@@ -28,7 +29,7 @@ final class Traffic {
         this.changes = random.nextInt(4) > 0;
     }
 
-    static List<Arrival> of(Random random) {
+    public static List<Arrival> of(Random random) {
         var traffic = new Traffic(random);
         var senders = new ArrayList<List<Arrival>>();
         int most = MAX_PACKETS;

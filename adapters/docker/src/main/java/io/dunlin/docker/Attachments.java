@@ -2,8 +2,8 @@ package io.dunlin.docker;
 
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.vxlan.io.linux.Linux;
 import io.dunlin.vxlan.io.linux.TunDevice;
+import io.dunlin.vxlan.io.linux.internal.Linux;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HexFormat;

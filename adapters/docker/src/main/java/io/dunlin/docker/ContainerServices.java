@@ -1,6 +1,6 @@
 package io.dunlin.docker;
 
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;

@@ -5,7 +5,7 @@ import io.dunlin.common.threads.Supervisor;
 import io.dunlin.docker.dns.ContainerDns;
 import io.dunlin.docker.engine.DaemonUnreachableException;
 import io.dunlin.docker.engine.Engine;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;

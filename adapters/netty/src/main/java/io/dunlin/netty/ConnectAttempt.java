@@ -1,8 +1,8 @@
 package io.dunlin.netty;
 
 import io.dunlin.common.threads.BlockingThreads;
-import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.tcp.sockets.TcpSockets;
+import io.dunlin.tcp.sockets.internal.SocketStack;
+import io.dunlin.tcp.sockets.internal.TcpSockets;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.ConnectTimeoutException;
@@ -49,7 +49,7 @@ final class ConnectAttempt {
      * @param onResolved receives the resolved address
      * @param onFailure receives the cause if the name is unknown, the attempt times out, or the application cancels it
      */
-    void begin(SocketHost host, Consumer<InetSocketAddress> onResolved, Consumer<Throwable> onFailure) {
+    void begin(SocketStack host, Consumer<InetSocketAddress> onResolved, Consumer<Throwable> onFailure) {
         int millis = channel.config().getConnectTimeoutMillis();
         if (millis > 0) {
             var timeoutException =
@@ -77,7 +77,7 @@ final class ConnectAttempt {
         LOOKUPS.execute(() -> resolve(host, address));
     }
 
-    private void resolve(SocketHost host, Promise<InetAddress> address) {
+    private void resolve(SocketStack host, Promise<InetAddress> address) {
         try {
             address.setSuccess(host.resolve(remote.getHostString()));
         } catch (UnknownHostException | RuntimeException e) {
@@ -89,7 +89,7 @@ final class ConnectAttempt {
      * Schedules a delayed reachability check. The check fails the connection attempt if it is still pending and the
      * destination address is not assigned to any endpoint. The check may block, so it runs outside the event loop.
      */
-    void watchNeighbor(SocketHost host, InetSocketAddress address, Consumer<Throwable> onFailure) {
+    void watchNeighbor(SocketStack host, InetSocketAddress address, Consumer<Throwable> onFailure) {
         Promise<Boolean> assigned = channel.eventLoop().newPromise();
         assigned.addListener(_ -> {
             if (!assigned.isSuccess()) {

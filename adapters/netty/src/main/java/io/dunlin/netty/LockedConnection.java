@@ -2,7 +2,7 @@ package io.dunlin.netty;
 
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpFailure;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * data, and never waits for the peer. The state cached by {@link #refresh} can be read without the lock.
  */
 final class LockedConnection implements WritableByteChannel {
-    private final SocketHost host;
+    private final SocketStack host;
     private final TcpConnection tcp;
     private final InetSocketAddress remote;
 
@@ -27,14 +27,14 @@ final class LockedConnection implements WritableByteChannel {
     private boolean isWritable;
     private @Nullable TcpFailure failure;
 
-    private LockedConnection(SocketHost host, TcpConnection tcp, InetSocketAddress remote) {
+    private LockedConnection(SocketStack host, TcpConnection tcp, InetSocketAddress remote) {
         this.host = host;
         this.tcp = tcp;
         this.remote = remote;
     }
 
     /** Wraps an accepted connection. */
-    static LockedConnection of(SocketHost host, TcpConnection accepted) {
+    static LockedConnection of(SocketStack host, TcpConnection accepted) {
         var remote = new InetSocketAddress(accepted.remoteAddress().toInetAddress(), accepted.remotePort());
         return new LockedConnection(host, accepted, remote);
     }
@@ -46,7 +46,7 @@ final class LockedConnection implements WritableByteChannel {
      * @param listener the state change callback; see {@link #setChangeListener}
      */
     static LockedConnection connect(
-            SocketHost host, InetSocketAddress remote, @Nullable InetSocketAddress local, Runnable listener)
+            SocketStack host, InetSocketAddress remote, @Nullable InetSocketAddress local, Runnable listener)
             throws IOException {
         TcpConnection begun = host.tcpSockets().connect(remote, local, listener);
         var connection = new LockedConnection(host, begun, remote);

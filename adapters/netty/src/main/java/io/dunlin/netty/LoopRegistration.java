@@ -1,6 +1,6 @@
 package io.dunlin.netty;
 
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoEventLoop;
@@ -67,7 +67,7 @@ final class LoopRegistration {
     }
 
     /** Returns the socket stack that the event loop's channels use. */
-    SocketHost host() {
+    SocketStack host() {
         return Objects.requireNonNull(registration, "not registered").attachment();
     }
 }

@@ -1,6 +1,7 @@
 package io.dunlin.netty;
 
 import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * channels, but does not shut down the group.
  */
 public final class OverlayIoHandler implements IoHandler {
-    private final SocketHost host;
+    private final SocketStack host;
     private final ThreadAwareExecutor loop;
 
     /** The registered channels. Confined to the event loop, as is {@link #round}. */
@@ -47,7 +48,7 @@ public final class OverlayIoHandler implements IoHandler {
 
     private long round;
 
-    private OverlayIoHandler(SocketHost host, ThreadAwareExecutor loop) {
+    private OverlayIoHandler(SocketStack host, ThreadAwareExecutor loop) {
         this.host = host;
         this.loop = loop;
     }
@@ -57,7 +58,7 @@ public final class OverlayIoHandler implements IoHandler {
      * the given socket stack.
      */
     public static IoHandlerFactory newFactory(SocketHost host) {
-        return loop -> new OverlayIoHandler(host, loop);
+        return loop -> new OverlayIoHandler(SocketStack.of(host), loop);
     }
 
     @Override
@@ -156,7 +157,7 @@ public final class OverlayIoHandler implements IoHandler {
             }
         }
 
-        /** Returns the {@link SocketHost}. */
+        /** Returns the {@link SocketStack}. */
         @Override
         @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
         public <T> T attachment() {

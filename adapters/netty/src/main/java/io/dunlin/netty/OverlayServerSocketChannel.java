@@ -2,7 +2,7 @@ package io.dunlin.netty;
 
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpListener;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.netty.channel.AbstractServerChannel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OverlayServerSocketChannel extends AbstractServerChannel implements ServerSocketChannel {
     /** An open TCP listener, together with its socket stack and bound address. */
-    private record Listening(SocketHost host, TcpListener tcp, InetSocketAddress address) {
+    private record Listening(SocketStack host, TcpListener tcp, InetSocketAddress address) {
         @Nullable
         TcpConnection accept() {
             return host.withTcp(_ -> Optional.ofNullable(tcp.accept())).orElse(null);
@@ -119,7 +119,7 @@ public final class OverlayServerSocketChannel extends AbstractServerChannel impl
         if (requested.isUnresolved()) {
             throw new UnresolvedAddressException();
         }
-        SocketHost host = loopRegistration.host();
+        SocketStack host = loopRegistration.host();
         if (host.isClosed()) {
             throw new ClosedChannelException();
         }

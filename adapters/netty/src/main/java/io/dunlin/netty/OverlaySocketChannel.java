@@ -2,7 +2,7 @@ package io.dunlin.netty;
 
 import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.tcp.TcpConnection;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AbstractChannel;
 import io.netty.channel.ChannelFuture;
@@ -86,7 +86,7 @@ public final class OverlaySocketChannel extends AbstractChannel implements Socke
     }
 
     /** Wraps an accepted connection. */
-    OverlaySocketChannel(OverlayServerSocketChannel parent, SocketHost host, TcpConnection accepted) {
+    OverlaySocketChannel(OverlayServerSocketChannel parent, SocketStack host, TcpConnection accepted) {
         this(parent);
         connection = LockedConnection.of(host, accepted);
         isConnected = true;

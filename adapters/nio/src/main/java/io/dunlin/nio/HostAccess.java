@@ -2,7 +2,7 @@ package io.dunlin.nio;
 
 import io.dunlin.nio.routing.HostFirewall;
 import io.dunlin.nio.routing.Routing;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.net.InetAddress;
 import java.nio.channels.spi.AsynchronousChannelProvider;
 import java.nio.channels.spi.SelectorProvider;
@@ -79,7 +79,7 @@ public final class HostAccess {
         return new HostAccess(isOverlay, listensOnHost, firewall, selectors, () -> provider);
     }
 
-    Routing routing(SocketHost sockets) {
+    Routing routing(SocketStack sockets) {
         return Routing.withHost(sockets, selectors.get(), isOverlay, listensOnHost, firewall);
     }
 

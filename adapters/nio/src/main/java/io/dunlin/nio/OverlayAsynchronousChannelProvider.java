@@ -6,6 +6,7 @@ import io.dunlin.nio.async.RoutedServerChannel;
 import io.dunlin.nio.async.RoutedSocketChannel;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.io.IOException;
 import java.nio.channels.AsynchronousChannelGroup;
 import java.nio.channels.AsynchronousServerSocketChannel;
@@ -35,12 +36,13 @@ public final class OverlayAsynchronousChannelProvider extends AsynchronousChanne
     /** Returns a provider whose channels all use the given socket stack, even for loopback addresses. */
     public static OverlayAsynchronousChannelProvider of(SocketHost sockets) {
         return new OverlayAsynchronousChannelProvider(
-                Routing.overlayOnly(sockets), AsynchronousChannelProvider.provider());
+                Routing.overlayOnly(SocketStack.of(sockets)), AsynchronousChannelProvider.provider());
     }
 
     /** Returns a provider whose channels choose between the socket stack and the host when they bind or connect. */
     public static OverlayAsynchronousChannelProvider of(SocketHost sockets, HostAccess access) {
-        return new OverlayAsynchronousChannelProvider(access.routing(sockets), access.asynchronousChannels());
+        return new OverlayAsynchronousChannelProvider(
+                access.routing(SocketStack.of(sockets)), access.asynchronousChannels());
     }
 
     /**

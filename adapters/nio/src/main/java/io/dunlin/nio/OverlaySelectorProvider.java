@@ -6,6 +6,7 @@ import io.dunlin.nio.select.OverlaySelector;
 import io.dunlin.nio.stream.OverlayServerSocketChannel;
 import io.dunlin.nio.stream.OverlaySocketChannel;
 import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.io.IOException;
 import java.net.ProtocolFamily;
 import java.net.StandardProtocolFamily;
@@ -34,12 +35,12 @@ public final class OverlaySelectorProvider extends SelectorProvider {
 
     /** Returns a provider whose IP channels all use the given socket stack, even for loopback addresses. */
     public static OverlaySelectorProvider of(SocketHost sockets) {
-        return new OverlaySelectorProvider(Routing.overlayOnly(sockets));
+        return new OverlaySelectorProvider(Routing.overlayOnly(SocketStack.of(sockets)));
     }
 
     /** Returns a provider whose IP channels choose between the socket stack and the host when they bind or connect. */
     public static OverlaySelectorProvider of(SocketHost sockets, HostAccess access) {
-        return new OverlaySelectorProvider(access.routing(sockets));
+        return new OverlaySelectorProvider(access.routing(SocketStack.of(sockets)));
     }
 
     /**

@@ -5,7 +5,7 @@ import static io.dunlin.nio.EndpointPair.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.Cleaner.Cleanable;
@@ -30,8 +30,8 @@ class DroppedSocketsTest {
     private static final int PORT = 80;
 
     private final EndpointPair endpoints = new EndpointPair("127.0.231.1");
-    private final SocketHost client = endpoints.first().socketHost();
-    private final SocketHost server = endpoints.second().socketHost();
+    private final SocketStack client = SocketStack.of(endpoints.first().socketHost());
+    private final SocketStack server = SocketStack.of(endpoints.second().socketHost());
 
     DroppedSocketsTest() throws IOException {}
 
@@ -48,7 +48,7 @@ class DroppedSocketsTest {
     }
 
     /** Drops an object, and returns the thread that has cleaned up after it. */
-    private static Thread awaitCleanup(SocketHost host) {
+    private static Thread awaitCleanup(SocketStack host) {
         var thread = new CompletableFuture<Thread>();
         host.udpSockets().closeWhenUnreachable(new Object(), true, () -> thread.complete(Thread.currentThread()));
         collectUntil(thread::isDone);

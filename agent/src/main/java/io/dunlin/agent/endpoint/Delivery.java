@@ -5,7 +5,7 @@ import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.tcp.TcpConnection;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -40,7 +40,7 @@ public record Delivery(OverlayNetwork network, Endpoint endpoint) {
     }
 
     private void closeConnections() {
-        SocketHost sockets = endpoint.socketHost();
+        SocketStack sockets = SocketStack.of(endpoint.socketHost());
         ClassLoader agent = Delivery.class.getClassLoader();
         sockets.haltThreadsExcept(thread -> agent.equals(thread.getContextClassLoader()));
         sockets.closeConnections();
@@ -65,7 +65,7 @@ public record Delivery(OverlayNetwork network, Endpoint endpoint) {
     /** Resets the stalled connections, so that the node does not wait for them again when it closes. */
     private void giveUp(Duration stallLimit) {
         Predicate<TcpConnection> isPending = pendingDelivery();
-        int reset = endpoint.socketHost().withTcp(tcp -> {
+        int reset = SocketStack.of(endpoint.socketHost()).withTcp(tcp -> {
             List<TcpConnection> stalled =
                     tcp.connections().stream().filter(isPending).toList();
             stalled.forEach(TcpConnection::abort);
@@ -81,7 +81,7 @@ public record Delivery(OverlayNetwork network, Endpoint endpoint) {
 
     private long undelivered() {
         Predicate<TcpConnection> isPending = pendingDelivery();
-        return endpoint.socketHost()
+        return SocketStack.of(endpoint.socketHost())
                 .withTcp(tcp -> tcp.connections().stream()
                         .filter(isPending)
                         .mapToLong(TcpConnection::unacknowledgedBytes)

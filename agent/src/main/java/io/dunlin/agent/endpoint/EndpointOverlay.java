@@ -11,7 +11,7 @@ import io.dunlin.lb.dns.Zone;
 import io.dunlin.nio.routing.HostFirewall;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
@@ -26,7 +26,7 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
 
     private final OverlayNetwork network;
     private final Endpoint endpoint;
-    private final SocketHost sockets;
+    private final SocketStack sockets;
     private final EndpointFirewall firewall;
     private final Cidr[] subnets;
     private final OverlayNames names;
@@ -54,7 +54,7 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
         this.managementPorts = managementPorts;
         this.network = network;
         this.endpoint = endpoint;
-        this.sockets = endpoint.socketHost();
+        this.sockets = SocketStack.of(endpoint.socketHost());
         this.firewall = firewall;
         this.subnets = network.spec().subnets().toArray(new Cidr[0]);
         this.names = new OverlayNames(network.spec().name(), policy, network.services()::zone);
@@ -92,7 +92,7 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
     }
 
     @Override
-    public SocketHost sockets() {
+    public SocketStack sockets() {
         return sockets;
     }
 

@@ -1,7 +1,7 @@
 package io.dunlin.agent.endpoint;
 
-import io.dunlin.lb.LegalName;
 import io.dunlin.lb.dns.Zone;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.dunlin.agent.patch;
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.nio.routing.HostFirewall;
 import io.dunlin.nio.routing.Routing;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.net.InetAddress;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
@@ -15,7 +15,7 @@ public interface Overlay {
     record Address(InetAddress address, int prefixLength) {}
 
     /** Returns the endpoint's TCP and UDP stack. */
-    SocketHost sockets();
+    SocketStack sockets();
 
     /** Returns the endpoint's name, which becomes the JVM's host name. */
     String name();

@@ -6,7 +6,7 @@ import io.dunlin.nio.routing.HostFirewall.Shutdown;
 import io.dunlin.nio.routing.PendingRoute;
 import io.dunlin.nio.routing.RefusedClient;
 import io.dunlin.nio.routing.SharedAddress;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -51,7 +51,7 @@ final class PodGate implements HostFirewall, SharedAddress {
     }
 
     @Override
-    public Optional<SocketHost> sockets() {
+    public Optional<SocketStack> sockets() {
         return membership.member().map(PodMember::sockets);
     }
 

@@ -24,7 +24,7 @@ import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.join.Resources;
 import io.dunlin.overlay.secrets.FollowedKeys;
 import io.dunlin.tcp.TcpStack;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -233,8 +233,8 @@ public final class PodMember implements Closeable {
         node.node().supervisor().include(other);
     }
 
-    SocketHost sockets() {
-        return node.endpoint().socketHost();
+    SocketStack sockets() {
+        return SocketStack.of(node.endpoint().socketHost());
     }
 
     private boolean step() throws InterruptedException {

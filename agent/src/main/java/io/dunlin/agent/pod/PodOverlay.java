@@ -4,7 +4,7 @@ import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.patch.Overlay;
 import io.dunlin.nio.routing.HostFirewall;
 import io.dunlin.nio.routing.Routing;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.nio.channels.spi.SelectorProvider;
@@ -20,7 +20,7 @@ record PodOverlay(PodGate firewall) implements Overlay {
     }
 
     @Override
-    public SocketHost sockets() {
+    public SocketStack sockets() {
         return firewall.sockets().orElseThrow();
     }
 

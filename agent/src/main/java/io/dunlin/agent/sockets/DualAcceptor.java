@@ -43,7 +43,30 @@ final class DualAcceptor implements Closeable {
         this.router = router;
         this.host = host;
         this.selector = router.newSelector(host);
-        this.overlay = new OverlayAcceptor(router, overlay, selector::wakeup);
+        this.overlay = new OverlayAcceptor(
+                new OverlayListener(router, overlay), router.routing()::supervisor, selector::wakeup);
+    }
+
+    private record OverlayListener(SocketRouter router, SocketDelegate socket) implements OverlayAcceptor.Listener {
+        @Override
+        public int port() {
+            return socket.localPort();
+        }
+
+        @Override
+        public SocketDelegate accept() throws IOException {
+            return router.accept(socket);
+        }
+
+        @Override
+        public boolean isOverlayClosed() {
+            return router.isOverlayClosed();
+        }
+
+        @Override
+        public void close() throws IOException {
+            socket.close();
+        }
     }
 
     /**

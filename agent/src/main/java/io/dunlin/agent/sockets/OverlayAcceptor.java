@@ -1,11 +1,14 @@
 package io.dunlin.agent.sockets;
 
+import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Supervisor;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.SocketOptions;
 import java.util.Objects;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,8 +18,18 @@ import org.jspecify.annotations.Nullable;
  * backlog still limits the pending connections.
  */
 final class OverlayAcceptor implements Closeable {
-    private final SocketRouter router;
-    private final SocketDelegate listener;
+    /** A blocking listener of the overlay. Closing it ends its accept. */
+    interface Listener extends Closeable {
+        int port();
+
+        SocketDelegate accept() throws IOException;
+
+        /** Returns whether the node has stopped. */
+        boolean isOverlayClosed();
+    }
+
+    private final Listener listener;
+    private final Supplier<Supervisor> supervisor;
     private final Runnable onResult;
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -31,8 +44,8 @@ final class OverlayAcceptor implements Closeable {
     private @Nullable SocketDelegate connection;
     private @Nullable Throwable failure;
 
-    OverlayAcceptor(SocketRouter router, SocketDelegate listener, Runnable onResult) {
-        this.router = router;
+    OverlayAcceptor(Listener listener, Supplier<Supervisor> supervisor, Runnable onResult) {
+        this.supervisor = supervisor;
         this.listener = listener;
         this.onResult = onResult;
     }
@@ -44,7 +57,7 @@ final class OverlayAcceptor implements Closeable {
             if (connection != null || failure != null) {
                 return true;
             }
-            if (!isStarted && !router.isOverlayClosed()) {
+            if (!isStarted && !listener.isOverlayClosed()) {
                 start();
                 isStarted = true;
             }
@@ -60,13 +73,10 @@ final class OverlayAcceptor implements Closeable {
 
     private void start() {
         // A virtual thread would stall while the program's own occupy all carriers.
-        Thread thread = Thread.ofPlatform()
-                .daemon()
-                .name("dunlin-accept-" + listener.localPort())
-                .inheritInheritableThreadLocals(false)
-                .unstarted(this::run);
-        thread.setContextClassLoader(null);
-        thread.start();
+        Loop loop =
+                supervisor.get().platformLoop("dunlin-accept-" + listener.port(), Loop.OnFailure.RESTART, this::step);
+        loop.thread().setContextClassLoader(null);
+        loop.start();
     }
 
     /** Returns the connection, or throws the failure, that {@link #request} has reported. */
@@ -84,20 +94,25 @@ final class OverlayAcceptor implements Closeable {
         }
     }
 
-    private void run() {
-        while (awaitRequest()) {
-            try {
-                finish(router.accept(listener), null);
-            } catch (IOException | RuntimeException | Error e) {
-                if (router.isOverlayClosed()) {
-                    // The node has stopped, which must not keep the program from serving the host.
-                    finish(null, null);
-                    return;
-                }
-                finish(null, e);
-            }
-            onResult.run();
+    /** Any call here can fail on a full heap, so the step first announces the result of the previous one. */
+    private boolean step() {
+        onResult.run();
+        if (!awaitRequest()) {
+            return false;
         }
+        SocketDelegate accepted = null;
+        Throwable thrown = null;
+        try {
+            accepted = listener.accept();
+        } catch (IOException | RuntimeException | Error e) {
+            if (listener.isOverlayClosed()) {
+                return false; // The node has stopped, which must not keep the program from serving the host.
+            }
+            thrown = e;
+        } finally {
+            finish(accepted, thrown);
+        }
+        return true;
     }
 
     private boolean awaitRequest() {

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.lb.NamedEndpoint;
 import io.dunlin.lb.ServiceTable;
-import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.ZoneSpec;
+import io.dunlin.lb.dns.internal.ServiceDirectory;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.List;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.nio.routing.HostFirewall;
-import io.dunlin.tcp.sockets.Names;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.Names;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
@@ -83,10 +83,10 @@ class OverlayNamesTest {
         };
         var device = new MemoryDevice("web", 1450);
         try (var sockets =
-                new SocketHost("web", device, List.of(IpAddress.of(IPV4)), zone, System::nanoTime, new Random(1))) {
+                new SocketStack("web", device, List.of(IpAddress.of(IPV4)), zone, System::nanoTime, new Random(1))) {
             var withSockets = new OverlayNames(new ClaimsEveryName() {
                 @Override
-                public SocketHost sockets() {
+                public SocketStack sockets() {
                     return sockets;
                 }
             });
@@ -105,7 +105,7 @@ class OverlayNamesTest {
 
     private static class ClaimsEveryName implements Overlay {
         @Override
-        public SocketHost sockets() {
+        public SocketStack sockets() {
             throw new UnsupportedOperationException();
         }
 

@@ -3,7 +3,7 @@ package io.dunlin.agent.patch;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.lb.dns.DnsHeader;
+import io.dunlin.lb.dns.internal.DnsHeader;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;

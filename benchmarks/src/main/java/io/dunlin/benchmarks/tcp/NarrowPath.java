@@ -9,7 +9,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.RemoteSpec;
 import io.dunlin.testkit.LossyRelay;
 import io.dunlin.testkit.NamespaceLab;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,7 +3,7 @@ package io.dunlin.cli.demo;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.dunlin.common.host.PrivateFiles;
-import io.dunlin.vxlan.io.FileOwner;
+import io.dunlin.vxlan.io.internal.FileOwner;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;

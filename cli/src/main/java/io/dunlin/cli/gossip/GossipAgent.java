@@ -8,7 +8,7 @@ import io.dunlin.gossip.Member;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.gossip.wire.Message.Versions;
+import io.dunlin.gossip.wire.internal.Message.Versions;
 import io.dunlin.node.syntax.TypedAddress;
 import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.overlay.input.BadInput;

@@ -2,7 +2,7 @@ package io.dunlin.daemon.cni;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.dunlin.daemon.cni;
 
 import io.dunlin.daemon.cni.CniAttachments.Attached;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.dunlin.daemon.config;
 
 import io.dunlin.ipsec.InboundSa;
 import io.dunlin.ipsec.OutboundSa;
-import io.dunlin.ipsec.SecurityAssociations;
-import io.dunlin.ipsec.SecurityAssociations.Inbound;
-import io.dunlin.ipsec.SecurityAssociations.Outbound;
 import io.dunlin.ipsec.Spi;
+import io.dunlin.ipsec.internal.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations.Inbound;
+import io.dunlin.ipsec.internal.SecurityAssociations.Outbound;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;

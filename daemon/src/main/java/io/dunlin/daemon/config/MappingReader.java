@@ -1,7 +1,7 @@
 package io.dunlin.daemon.config;
 
 import io.dunlin.daemon.errors.Suggestion;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.overlay.input.BadInput;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.dunlin.daemon.config;
 
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.NamesConfig;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;

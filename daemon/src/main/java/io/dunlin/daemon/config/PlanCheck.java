@@ -1,6 +1,6 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
@@ -9,7 +9,7 @@ import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
 import io.dunlin.node.state.security.KeyPolicy;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.vxlan.InnerMtu;
+import io.dunlin.vxlan.internal.InnerMtu;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;

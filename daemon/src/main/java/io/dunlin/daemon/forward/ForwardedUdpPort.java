@@ -7,6 +7,7 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -58,7 +59,7 @@ public final class ForwardedUdpPort implements Forwarding {
         this.target = InetSocketAddress.createUnresolved(target.host(), target.port());
         this.supervisor = supervisor;
         this.endpoint = endpoint;
-        this.budget = endpoint.socketHost().budget();
+        this.budget = SocketStack.of(endpoint.socketHost()).budget();
         this.errors = errors;
         this.channel = DatagramChannel.open();
         try {

@@ -6,6 +6,7 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.syntax.TypedAddress;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.errors.SocketError;
 import java.io.IOException;
 import java.net.BindException;
@@ -73,7 +74,7 @@ public record ForwardingSpec(
                     supervisor,
                     listen == null ? ForwardListener.privateSocket() : ForwardListener.bind(listen),
                     dialer(endpoint),
-                    endpoint.socketHost().budget(),
+                    SocketStack.of(endpoint.socketHost()).budget(),
                     errors);
         } catch (IOException e) {
             String hint = e instanceof BindException && SocketError.EADDRINUSE.isCauseOf(e)

@@ -9,7 +9,7 @@ import io.dunlin.daemon.forward.ForwardingSpec;
 import io.dunlin.daemon.handlers.plane.LocalNetworks;
 import io.dunlin.node.Endpoint;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import java.io.IOException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;

@@ -21,7 +21,7 @@ import io.dunlin.node.FlowFilter;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

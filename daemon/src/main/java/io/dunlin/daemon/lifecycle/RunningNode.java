@@ -10,7 +10,7 @@ import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.daemon.swarm.ClusterMode;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;

@@ -1,7 +1,7 @@
 package io.dunlin.daemon.swarm;
 
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.PortPolicy;

@@ -3,7 +3,7 @@ package io.dunlin.gossip.callbacks;
 import io.dunlin.common.threads.Loop;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.callbacks.Backlog.Entry;
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

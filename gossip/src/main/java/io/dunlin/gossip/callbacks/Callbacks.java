@@ -1,7 +1,7 @@
 package io.dunlin.gossip.callbacks;
 
 import io.dunlin.common.log.PrintableLog;
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

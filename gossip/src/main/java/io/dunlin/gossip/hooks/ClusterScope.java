@@ -2,8 +2,8 @@ package io.dunlin.gossip.hooks;
 
 import io.dunlin.common.log.PrintableText;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message.NodeState;
-import io.dunlin.gossip.wire.Message.State;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.State;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.dunlin.gossip.hooks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dunlin.gossip.wire.ProtocolException;
+import io.dunlin.gossip.wire.internal.ProtocolException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;

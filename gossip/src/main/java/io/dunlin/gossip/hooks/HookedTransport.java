@@ -1,7 +1,7 @@
 package io.dunlin.gossip.hooks;
 
-import io.dunlin.gossip.transport.Clock;
-import io.dunlin.gossip.transport.Transport;
+import io.dunlin.gossip.transport.internal.Clock;
+import io.dunlin.gossip.transport.internal.Transport;
 import java.security.SecureRandom;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;

@@ -1,6 +1,6 @@
 package io.dunlin.gossip.hooks;
 
-import io.dunlin.gossip.wire.Message.NodeState;
+import io.dunlin.gossip.wire.internal.Message.NodeState;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 

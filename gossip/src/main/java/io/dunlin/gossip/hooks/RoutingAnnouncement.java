@@ -1,9 +1,9 @@
 package io.dunlin.gossip.hooks;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.KeyAnnouncement;
-import io.dunlin.gossip.wire.Message;
-import io.dunlin.gossip.wire.ProtocolException;
+import io.dunlin.gossip.wire.internal.KeyAnnouncement;
+import io.dunlin.gossip.wire.internal.Message;
+import io.dunlin.gossip.wire.internal.ProtocolException;
 import java.net.InetSocketAddress;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.dunlin.gossip.hooks;
 
-import io.dunlin.gossip.wire.Refused;
+import io.dunlin.gossip.wire.internal.Refused;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 

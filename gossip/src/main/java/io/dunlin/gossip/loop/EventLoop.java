@@ -2,7 +2,7 @@ package io.dunlin.gossip.loop;
 
 import io.dunlin.common.threads.Loop;
 import io.dunlin.common.threads.Supervisor;
-import io.dunlin.gossip.transport.Clock.Timer;
+import io.dunlin.gossip.transport.internal.Clock.Timer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectableChannel;

@@ -1,6 +1,6 @@
 package io.dunlin.gossip.loop;
 
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 import java.util.function.LongSupplier;
 
 /**

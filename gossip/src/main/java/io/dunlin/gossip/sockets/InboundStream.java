@@ -2,9 +2,9 @@ package io.dunlin.gossip.sockets;
 
 import io.dunlin.gossip.hooks.PortGuest;
 import io.dunlin.gossip.loop.EventLoop;
-import io.dunlin.gossip.transport.Clock.Timer;
-import io.dunlin.gossip.transport.Transport.Receiver;
 import io.dunlin.gossip.transport.TransportCounter;
+import io.dunlin.gossip.transport.internal.Clock.Timer;
+import io.dunlin.gossip.transport.internal.Transport.Receiver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.dunlin.gossip.sockets;
 
-import io.dunlin.gossip.transport.Transport.Framer;
+import io.dunlin.gossip.transport.internal.Transport.Framer;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.IntFunction;

@@ -1,9 +1,9 @@
 package io.dunlin.gossip.sockets;
 
 import io.dunlin.gossip.loop.EventLoop;
-import io.dunlin.gossip.transport.Clock.Timer;
-import io.dunlin.gossip.transport.Transport.CallResult;
 import io.dunlin.gossip.transport.TransportCounter;
+import io.dunlin.gossip.transport.internal.Clock.Timer;
+import io.dunlin.gossip.transport.internal.Transport.CallResult;
 import io.dunlin.gossip.wire.Bytes;
 import java.io.IOException;
 import java.net.InetSocketAddress;

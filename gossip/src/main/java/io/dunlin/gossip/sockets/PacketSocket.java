@@ -1,8 +1,8 @@
 package io.dunlin.gossip.sockets;
 
 import io.dunlin.gossip.loop.EventLoop;
-import io.dunlin.gossip.transport.Transport.Receiver;
 import io.dunlin.gossip.transport.TransportCounter;
+import io.dunlin.gossip.transport.internal.Transport.Receiver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

@@ -1,5 +1,5 @@
 /**
- * The production implementation of {@link io.dunlin.gossip.transport.Transport}: UDP and TCP sockets on an event loop,
+ * The production implementation of {@link io.dunlin.gossip.transport.internal.Transport}: UDP and TCP sockets on an event loop,
  * and the limits on what peers can make them hold.
  */
 @NullMarked

@@ -8,8 +8,8 @@ import io.dunlin.gossip.table.TableMessage.Rows;
 import io.dunlin.gossip.table.TableMessage.Summary;
 import io.dunlin.gossip.table.TableMessage.Update;
 import io.dunlin.gossip.table.TableMessage.Want;
-import io.dunlin.gossip.wire.MessageCodec;
-import io.dunlin.gossip.wire.ProtocolException;
+import io.dunlin.gossip.wire.internal.MessageCodec;
+import io.dunlin.gossip.wire.internal.ProtocolException;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.dunlin.gossip.table;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.ProtocolException;
+import io.dunlin.gossip.wire.internal.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;

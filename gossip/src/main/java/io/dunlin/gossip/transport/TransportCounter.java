@@ -1,5 +1,7 @@
 package io.dunlin.gossip.transport;
 
+import io.dunlin.gossip.transport.internal.Transport;
+
 /**
  * The counters of a gossip transport. New constants must be added at the end.
  *

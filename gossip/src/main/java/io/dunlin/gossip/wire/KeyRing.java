@@ -235,8 +235,12 @@ public final class KeyRing implements Keys, AutoCloseable {
         private final AtomicLong sealed = new AtomicLong();
         private transient byte @Nullable [] bytes;
 
-        /** Copies and validates a key. The copy is checked, because another thread may be wiping the original. */
-        static Key nonZero(byte[] bytes) {
+        /**
+         * Copies and validates a key. The copy is checked, because another thread may be wiping the original.
+         *
+         * @hidden
+         */
+        public static Key nonZero(byte[] bytes) {
             Key key = copyOf(bytes);
             if (key.matches(new byte[bytes.length])) {
                 throw new IllegalArgumentException(
@@ -265,8 +269,12 @@ public final class KeyRing implements Keys, AutoCloseable {
             return HexFormat.of().toHexDigits((int) (id >>> 32));
         }
 
-        /** Returns the first 8 bytes of the key's SHA-256 hash. */
-        long id() {
+        /**
+         * Returns the first 8 bytes of the key's SHA-256 hash.
+         *
+         * @hidden
+         */
+        public long id() {
             return id;
         }
 
@@ -275,11 +283,13 @@ public final class KeyRing implements Keys, AutoCloseable {
             return sealed.get();
         }
 
-        void countEncryption() {
+        /** @hidden */
+        public void countEncryption() {
             sealed.incrementAndGet();
         }
 
-        synchronized boolean matches(byte[] other) {
+        /** @hidden */
+        public synchronized boolean matches(byte[] other) {
             return bytes != null && MessageDigest.isEqual(bytes, other);
         }
 
@@ -302,7 +312,8 @@ public final class KeyRing implements Keys, AutoCloseable {
             return bytes == null ? null : bytes.clone();
         }
 
-        synchronized void wipe() {
+        /** @hidden */
+        public synchronized void wipe() {
             if (bytes != null) {
                 Arrays.fill(bytes, (byte) 0);
                 bytes = null;

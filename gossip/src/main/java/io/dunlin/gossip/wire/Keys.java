@@ -1,5 +1,6 @@
 package io.dunlin.gossip.wire;
 
+import io.dunlin.gossip.wire.internal.TurningKeys;
 import java.util.List;
 
 /** The keys that a member uses to encrypt and decrypt gossip traffic. Thread-safe. */

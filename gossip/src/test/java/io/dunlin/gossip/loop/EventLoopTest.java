@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.common.threads.Supervisor;
-import io.dunlin.gossip.transport.Clock.Timer;
+import io.dunlin.gossip.transport.internal.Clock.Timer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;

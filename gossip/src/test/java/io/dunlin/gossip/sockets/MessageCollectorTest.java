@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.gossip.sockets.MessageCollector.Progress;
-import io.dunlin.gossip.transport.Transport.Framer;
+import io.dunlin.gossip.transport.internal.Transport.Framer;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package io.dunlin.gossip.sockets;
 import static io.dunlin.gossip.transport.TransportCounter.STREAMS_NOT_ACCEPTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.gossip.transport.Transport.CallResult;
+import io.dunlin.gossip.transport.internal.Transport.CallResult;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.dunlin.gossip.transport.Transport.CallResult;
+import io.dunlin.gossip.transport.internal.Transport.CallResult;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;

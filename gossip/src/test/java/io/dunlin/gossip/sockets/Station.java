@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.loop.EventLoop;
-import io.dunlin.gossip.transport.Transport;
-import io.dunlin.gossip.transport.Transport.CallResult;
 import io.dunlin.gossip.transport.TransportCounter;
+import io.dunlin.gossip.transport.internal.Transport;
+import io.dunlin.gossip.transport.internal.Transport.CallResult;
 import io.dunlin.gossip.wire.Bytes;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -8,7 +8,7 @@ import io.dunlin.gossip.table.TableMessage.Rows;
 import io.dunlin.gossip.table.TableMessage.Summary;
 import io.dunlin.gossip.table.TableMessage.Update;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.ProtocolException;
+import io.dunlin.gossip.wire.internal.ProtocolException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;

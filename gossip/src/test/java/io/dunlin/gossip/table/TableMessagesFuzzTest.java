@@ -3,7 +3,7 @@ package io.dunlin.gossip.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.dunlin.gossip.wire.ProtocolException;
+import io.dunlin.gossip.wire.internal.ProtocolException;
 
 /**
  * Fuzzes the table codec. Any input must either throw the documented exception, or decode to a message that survives a

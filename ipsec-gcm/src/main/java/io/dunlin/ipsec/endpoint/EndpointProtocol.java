@@ -2,17 +2,17 @@ package io.dunlin.ipsec.endpoint;
 
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.ipsec.endpoint.EspEndpoint.Message;
-import io.dunlin.ipsec.rotation.AssociationTable;
-import io.dunlin.ipsec.rotation.BootId;
-import io.dunlin.ipsec.rotation.GenerationWatch;
-import io.dunlin.ipsec.rotation.KeyId;
-import io.dunlin.ipsec.rotation.KeyRing;
-import io.dunlin.ipsec.rotation.LeaderRule;
-import io.dunlin.ipsec.rotation.Member;
-import io.dunlin.ipsec.rotation.Outlet;
-import io.dunlin.ipsec.rotation.PeerAuthenticator;
-import io.dunlin.ipsec.rotation.Rotation;
 import io.dunlin.ipsec.rotation.RotationConfig;
+import io.dunlin.ipsec.rotation.internal.AssociationTable;
+import io.dunlin.ipsec.rotation.internal.BootId;
+import io.dunlin.ipsec.rotation.internal.GenerationWatch;
+import io.dunlin.ipsec.rotation.internal.KeyId;
+import io.dunlin.ipsec.rotation.internal.KeyRing;
+import io.dunlin.ipsec.rotation.internal.LeaderRule;
+import io.dunlin.ipsec.rotation.internal.Member;
+import io.dunlin.ipsec.rotation.internal.Outlet;
+import io.dunlin.ipsec.rotation.internal.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.internal.Rotation;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * <p>It gives a {@link Rotation} what gossip gives it in a node: an encrypted channel, and the live members. Peers send
  * each other empty control messages as heartbeats, and a rotation does not wait for one that was silent for a grace period.
  */
-@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class EndpointProtocol implements AutoCloseable {
     private static final int HEARTBEATS_PER_GRACE = 6;
     private static final int TICKS_PER_RETRY = 4;

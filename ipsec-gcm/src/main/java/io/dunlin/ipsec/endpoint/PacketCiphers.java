@@ -6,7 +6,7 @@ import io.dunlin.ipsec.InboundSa;
 import io.dunlin.ipsec.OutboundSa;
 import io.dunlin.ipsec.Spi;
 import io.dunlin.ipsec.aead.AeadEngine;
-import io.dunlin.ipsec.rotation.AssociationTable;
+import io.dunlin.ipsec.rotation.internal.AssociationTable;
 import io.dunlin.ipsec.wire.EspHeader;
 import io.dunlin.vxlan.wire.Memory;
 import java.util.Collection;

@@ -1,5 +1,6 @@
 package io.dunlin.ipsec.rotation;
 
+import io.dunlin.ipsec.rotation.internal.RingKey;
 import java.time.Duration;
 
 /**
@@ -73,8 +74,10 @@ public record RotationConfig(
 
     /**
      * Returns the soft packet limit: a security association that has sent this many packets triggers a key rotation.
+     *
+     * @hidden
      */
-    long packetLimit() {
+    public long packetLimit() {
         return Math.min(packets, bytes / mtu);
     }
 }

@@ -11,7 +11,7 @@ import io.dunlin.ipsec.Spi;
 import io.dunlin.ipsec.aead.Aead;
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.ipsec.aead.AeadEngines;
-import io.dunlin.ipsec.rotation.AssociationTable;
+import io.dunlin.ipsec.rotation.internal.AssociationTable;
 import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;

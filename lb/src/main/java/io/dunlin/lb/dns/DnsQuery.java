@@ -1,5 +1,9 @@
 package io.dunlin.lb.dns;
 
+import io.dunlin.lb.dns.internal.DnsHeader;
+import io.dunlin.lb.dns.internal.DnsName;
+import io.dunlin.lb.dns.internal.Rcode;
+import io.dunlin.lb.dns.internal.RecordType;
 import io.dunlin.vxlan.wire.Memory;
 
 /**

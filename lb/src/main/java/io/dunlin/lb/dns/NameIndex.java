@@ -1,6 +1,7 @@
 package io.dunlin.lb.dns;
 
 import io.dunlin.lb.dns.NameEntry.Kind;
+import io.dunlin.lb.dns.internal.DnsName;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,15 +1,16 @@
 package io.dunlin.lb.dns;
 
 import io.dunlin.common.threads.OverlapCheck;
+import io.dunlin.lb.dns.internal.NameAnswer;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.Ipv4Header;
-import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

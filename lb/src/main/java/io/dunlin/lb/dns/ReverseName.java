@@ -1,5 +1,6 @@
 package io.dunlin.lb.dns;
 
+import io.dunlin.lb.dns.internal.DnsName;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Arrays;
 

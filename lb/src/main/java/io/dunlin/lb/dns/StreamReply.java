@@ -1,13 +1,14 @@
 package io.dunlin.lb.dns;
 
+import io.dunlin.lb.dns.internal.NameAnswer;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 
 /**
  * Builds the TCP segments sent by the DNS-over-TCP server, {@link NameStreams}. Each reply overwrites the received

@@ -4,7 +4,8 @@ import io.dunlin.lb.Backend;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.dns.NameEntry.Kind;
-import io.dunlin.vxlan.AddressMap;
+import io.dunlin.lb.dns.internal.DnsName;
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.nio.charset.StandardCharsets;
@@ -95,7 +96,8 @@ public final class Zone {
         return edit.commit();
     }
 
-    Edit edit() {
+    /** @hidden */
+    public Edit edit() {
         return new Edit(this);
     }
 
@@ -206,7 +208,8 @@ public final class Zone {
             owners = before.owners.edit();
         }
 
-        Zone commit() {
+        /** @hidden */
+        public Zone commit() {
             return new Zone(spec, names.commit(), owners.commit());
         }
 
@@ -215,8 +218,12 @@ public final class Zone {
             putService(service, Map.of());
         }
 
-        /** Adds or replaces a service whose backends may be starting. */
-        void putService(Service service, Map<Backend, Readiness> readiness) {
+        /**
+         * Adds or replaces a service whose backends may be starting.
+         *
+         * @hidden
+         */
+        public void putService(Service service, Map<Backend, Readiness> readiness) {
             ServiceAddresses addresses = ServiceAddresses.of(List.of(service), _ -> readiness);
             putService(service.name(), service.vips(), addresses.ofTasks());
             if (service.mode() == Service.Mode.DNS_ROUND_ROBIN) {
@@ -253,8 +260,13 @@ public final class Zone {
             put(Kind.TASKS, TASKS + name, backends);
         }
 
-        /** Makes a name resolve to all of the given services, or removes it if there are none. It gets no PTR record. */
-        void putAlias(String name, List<Service> services, Function<Service, Map<Backend, Readiness>> readiness) {
+        /**
+         * Makes a name resolve to all of the given services, or removes it if there are none. It gets no PTR record.
+         *
+         * @hidden
+         */
+        public void putAlias(
+                String name, List<Service> services, Function<Service, Map<Backend, Readiness>> readiness) {
             ServiceAddresses addresses = ServiceAddresses.of(services, readiness);
             put(Kind.SERVICE, name, services.isEmpty() ? null : addresses.ofName());
             put(Kind.TASKS, TASKS + name, services.isEmpty() ? null : addresses.ofTasks());
@@ -284,8 +296,12 @@ public final class Zone {
             put(Kind.ENDPOINT, name, null);
         }
 
-        /** Makes an alias resolve to the addresses of its endpoints, or removes it if there are none. */
-        void putEndpointAlias(String name, List<IpAddress> addresses) {
+        /**
+         * Makes an alias resolve to the addresses of its endpoints, or removes it if there are none.
+         *
+         * @hidden
+         */
+        public void putEndpointAlias(String name, List<IpAddress> addresses) {
             put(Kind.ENDPOINT_ALIAS, name, addresses.isEmpty() ? null : addresses);
         }
 
@@ -302,8 +318,12 @@ public final class Zone {
             names.put(qualified, ofNetwork(kind), after);
         }
 
-        /** Sets whether the current records of a name also resolve without the network's name. */
-        void serveUnqualified(String name, boolean isServed) {
+        /**
+         * Sets whether the current records of a name also resolve without the network's name.
+         *
+         * @hidden
+         */
+        public void serveUnqualified(String name, boolean isServed) {
             serveUnqualified(Kind.SERVICE, name, isServed);
             serveUnqualified(Kind.TASKS, TASKS + name, isServed);
             serveUnqualified(Kind.ENDPOINT, name, isServed);

@@ -2,6 +2,9 @@ package io.dunlin.lb.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.lb.dns.internal.DnsName;
+import io.dunlin.lb.dns.internal.Rcode;
+import io.dunlin.lb.dns.internal.RecordType;
 import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;
 import java.util.List;

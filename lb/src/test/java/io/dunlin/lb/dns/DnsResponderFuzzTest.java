@@ -3,6 +3,7 @@ package io.dunlin.lb.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.dunlin.lb.dns.internal.DnsHeader;
 import java.io.IOException;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;

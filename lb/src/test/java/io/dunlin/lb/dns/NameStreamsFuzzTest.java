@@ -9,7 +9,7 @@ import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.Segmenter;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.nio.ByteBuffer;
 import java.util.Random;
 

@@ -3,12 +3,13 @@ package io.dunlin.lb.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.lb.dns.NameStreams.Outcome;
+import io.dunlin.lb.dns.internal.Rcode;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -3,6 +3,7 @@ package io.dunlin.lb.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.lb.dns.internal.DnsName;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;

@@ -6,6 +6,7 @@ import io.dunlin.lb.Backend;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServiceTable;
+import io.dunlin.lb.dns.internal.ServiceDirectory;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.List;

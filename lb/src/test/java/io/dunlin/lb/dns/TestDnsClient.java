@@ -19,8 +19,8 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.TextParseException;
 
 /** A test client for a responder. Its messages are encoded and decoded by an independent implementation, dnsjava. */
-final class TestDnsClient {
-    static final int ID = 0x1234;
+public final class TestDnsClient {
+    public static final int ID = 0x1234;
     /** The number of guard bytes on each side of a message. */
     private static final int MARGIN = 64;
 
@@ -29,11 +29,11 @@ final class TestDnsClient {
     private final DnsResponder responder = new DnsResponder();
     private final Zone zone;
 
-    TestDnsClient(Zone zone) {
+    public TestDnsClient(Zone zone) {
         this.zone = zone;
     }
 
-    static Message query(String name, int type) {
+    public static Message query(String name, int type) {
         try {
             Message query = Message.newQuery(Record.newRecord(Name.fromString(name + "."), type, DClass.IN));
             query.getHeader().setID(ID);
@@ -43,21 +43,21 @@ final class TestDnsClient {
         }
     }
 
-    static Message edns(Message query, int version, int size, int flags) {
+    public static Message edns(Message query, int version, int size, int flags) {
         query.addRecord(new OPTRecord(size, 0, version, flags), Section.ADDITIONAL);
         return query;
     }
 
     /** Sends a query and returns the response, which must exist. */
-    Message ask(Message query) {
+    public Message ask(Message query) {
         return ask(query.toWire());
     }
 
-    Message ask(String name, int type) {
+    public Message ask(String name, int type) {
         return ask(query(name, type));
     }
 
-    Message ask(byte[] query) {
+    public Message ask(byte[] query) {
         try {
             return new Message(bytes(query, 1232));
         } catch (IOException e) {
@@ -75,7 +75,7 @@ final class TestDnsClient {
         }
     }
 
-    byte[] bytes(byte[] query, int capacity) {
+    public byte[] bytes(byte[] query, int capacity) {
         Memory memory = placed(query, capacity);
         int length = responder.answerDatagram(memory, MARGIN, query.length, capacity, zone);
         if (length < 0) {

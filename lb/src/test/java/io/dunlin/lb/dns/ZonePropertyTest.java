@@ -2,6 +2,7 @@ package io.dunlin.lb.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.lb.dns.internal.Rcode;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.HashMap;
 import java.util.List;

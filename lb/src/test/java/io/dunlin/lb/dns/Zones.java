@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The zones that most tests query. */
-final class Zones {
+public final class Zones {
     private static final ZoneSpec SPEC =
             ZoneSpec.named("backend").subnets(List.of(Cidr.parse("10.0.0.0/24"), Cidr.parse("fd00::/64")));
 
     private Zones() {}
 
-    static Zone backend() {
+    public static Zone backend() {
         return fill(SPEC);
     }
 

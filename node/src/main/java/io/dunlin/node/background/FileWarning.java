@@ -1,7 +1,7 @@
 package io.dunlin.node.background;
 
 import io.dunlin.common.log.PrintableLog;
-import io.dunlin.vxlan.io.FileOwner;
+import io.dunlin.vxlan.io.internal.FileOwner;
 import java.nio.file.Path;
 
 /**

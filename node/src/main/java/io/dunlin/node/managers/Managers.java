@@ -1,7 +1,7 @@
 package io.dunlin.node.managers;
 
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.ipsec.rotation.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.internal.PeerAuthenticator;
 import io.dunlin.links.LinkServer;
 import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.addresses.AddressCluster;

@@ -2,7 +2,7 @@ package io.dunlin.node.nat;
 
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.ipsec.rotation.GenerationWatch;
+import io.dunlin.ipsec.rotation.internal.GenerationWatch;
 import io.dunlin.links.Link;
 import io.dunlin.links.routing.Routing;
 import io.dunlin.node.PathStatus;
@@ -19,7 +19,7 @@ import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.peers.AnnouncedPeer;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;

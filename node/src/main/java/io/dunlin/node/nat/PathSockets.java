@@ -6,7 +6,7 @@ import io.dunlin.links.Link;
 import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.node.packet.workers.DataPaths;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

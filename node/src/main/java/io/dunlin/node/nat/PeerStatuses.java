@@ -12,7 +12,7 @@ import io.dunlin.node.state.peers.AnnouncedPeer;
 import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.node.packet.routes.PacketLink;
 import io.dunlin.node.packet.workers.DataPaths;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.dunlin.node.packet;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.common.log.PrintableLog;
-import io.dunlin.ipsec.EspTable;
-import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
+import io.dunlin.ipsec.internal.EspTable;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.packet.workers.DataPaths;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;

@@ -2,7 +2,7 @@ package io.dunlin.node.platform;
 
 import io.dunlin.node.PortPolicy;
 import io.dunlin.vxlan.io.linux.LinuxException;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.dunlin.node.platform;
 
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
-import io.dunlin.vxlan.io.NioPoller;
-import io.dunlin.vxlan.io.NioUdpSocket;
 import io.dunlin.vxlan.io.PacketDevice;
-import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.UdpBatchSocket;
+import io.dunlin.vxlan.io.internal.NioPoller;
+import io.dunlin.vxlan.io.internal.NioUdpSocket;
+import io.dunlin.vxlan.io.internal.Poller;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;

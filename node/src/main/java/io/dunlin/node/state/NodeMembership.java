@@ -1,7 +1,7 @@
 package io.dunlin.node.state;
 
-import io.dunlin.ipsec.rotation.PeerAuthenticator;
-import io.dunlin.ipsec.rotation.PeerIdentity;
+import io.dunlin.ipsec.rotation.internal.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.internal.PeerIdentity;
 import io.dunlin.node.Problem;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.managers.PeerListener;

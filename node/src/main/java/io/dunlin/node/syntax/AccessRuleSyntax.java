@@ -1,6 +1,6 @@
 package io.dunlin.node.syntax;
 
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.AccessRule.Kind;
 import io.dunlin.vxlan.wire.Cidr;

@@ -1,6 +1,6 @@
 package io.dunlin.swarm;
 
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

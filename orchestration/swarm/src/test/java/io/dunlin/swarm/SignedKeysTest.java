@@ -3,8 +3,8 @@ package io.dunlin.swarm;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.ipsec.rotation.KeyProtection;
 import io.dunlin.ipsec.rotation.RotationConfig;
+import io.dunlin.ipsec.rotation.internal.KeyProtection;
 import io.dunlin.node.KeysConfig;
 import io.dunlin.node.KeysStatus;
 import io.dunlin.node.NodeConfig;

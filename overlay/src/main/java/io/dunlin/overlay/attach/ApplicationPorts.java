@@ -1,7 +1,7 @@
 package io.dunlin.overlay.attach;
 
 import io.dunlin.tcp.TcpStack;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,7 +19,7 @@ final class ApplicationPorts {
         ignored.add(tcpPort);
     }
 
-    boolean isListening(SocketHost sockets, long startNanos) {
+    boolean isListening(SocketStack sockets, long startNanos) {
         int limit =
                 System.nanoTime() - startNanos < CLIENT_PORT_DELAY.toNanos() ? FIRST_EPHEMERAL_PORT : Integer.MAX_VALUE;
         return sockets.withTcp(TcpStack::listeners).stream().anyMatch(each -> !ignored.contains(each.getPort()))

@@ -5,7 +5,6 @@ import io.dunlin.common.log.PrintableLog;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Subnet;
-import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.NetworkSpec;
@@ -16,6 +15,7 @@ import io.dunlin.node.Problem;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.Origin;
+import io.dunlin.node.reconcile.loops.BackendAdmission;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
@@ -35,6 +35,7 @@ import io.dunlin.overlay.settings.Wording;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import io.dunlin.swarm.assembly.SwarmMembership;
 import io.dunlin.swarm.overlay.PlaintextNetworkException;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
@@ -213,7 +214,8 @@ public final class Member implements Closeable {
         rules.beforeAttach(network);
         Endpoint endpoint = started.attach(wanted.spec(), node);
         attachment = started;
-        readiness.start(node, endpoint.socketHost(), started.backend().orElse(null));
+        readiness.start(
+                node, SocketStack.of(endpoint.socketHost()), started.backend().orElse(null));
         return new Attached(node, network, endpoint, cluster.membership(), swarm);
     }
 

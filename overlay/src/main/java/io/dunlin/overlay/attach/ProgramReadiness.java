@@ -1,13 +1,13 @@
 package io.dunlin.overlay.attach;
 
 import io.dunlin.common.threads.Loop;
-import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
+import io.dunlin.node.reconcile.loops.BackendAdmission;
 import io.dunlin.overlay.ready.CheckLoop;
 import io.dunlin.overlay.ready.CheckResults;
 import io.dunlin.overlay.ready.ReadinessCheck;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +55,7 @@ public final class ProgramReadiness {
     }
 
     /** Begins to follow the application, and to apply its readiness to its backend, if it has a service. */
-    void start(OverlayNode node, SocketHost sockets, @Nullable ServiceBackend own) throws InterruptedException {
+    void start(OverlayNode node, SocketStack sockets, @Nullable ServiceBackend own) throws InterruptedException {
         long begin = System.nanoTime();
         isListening = () -> ports.isListening(sockets, begin);
         backend = own;
@@ -79,7 +79,7 @@ public final class ProgramReadiness {
         }
     }
 
-    private boolean admitWhenListening(ServiceBackend own, SocketHost sockets) throws InterruptedException {
+    private boolean admitWhenListening(ServiceBackend own, SocketStack sockets) throws InterruptedException {
         if (!isListening.getAsBoolean() && !sockets.isClosed()) {
             Thread.sleep(POLL_INTERVAL);
             return true;

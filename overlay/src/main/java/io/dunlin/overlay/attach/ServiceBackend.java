@@ -2,15 +2,15 @@ package io.dunlin.overlay.attach;
 
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.lb.Backend;
-import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.ServiceStatus;
+import io.dunlin.node.reconcile.loops.BackendAdmission;
 import io.dunlin.overlay.join.PeerConfirmation;
 import io.dunlin.tcp.TcpStack;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -115,7 +115,7 @@ final class ServiceBackend {
     /** Withdraws the backend, and waits until its listeners can close without resetting a connection. */
     void drain(BackendAdmission remaining) throws InterruptedException {
         withdraw(remaining);
-        SocketHost sockets = endpoint.socketHost();
+        SocketStack sockets = SocketStack.of(endpoint.socketHost());
         if (!isRegistered || sockets.isClosed() || !sockets.withTcp(TcpStack::hasListeners)) {
             return;
         }

@@ -1,7 +1,7 @@
 package io.dunlin.overlay.input;
 
 import io.dunlin.common.host.SystemName;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import java.security.SecureRandom;
 
 /** Derives node names from the host name. */

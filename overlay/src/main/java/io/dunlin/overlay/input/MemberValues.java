@@ -2,7 +2,7 @@ package io.dunlin.overlay.input;
 
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.syntax.TypedAddress;
 import io.dunlin.vxlan.wire.IpAddress;

@@ -3,7 +3,7 @@ package io.dunlin.overlay.join;
 import io.dunlin.ipam.AddressPool;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.Subnet;
-import io.dunlin.lb.dns.upstream.ResolvConf;
+import io.dunlin.lb.dns.upstream.internal.ResolvConf;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.vxlan.wire.Cidr;

@@ -4,7 +4,7 @@ import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.threads.Loop;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.overlay.input.OneLine;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,7 +28,7 @@ public final class CheckLoop {
 
     private final String name;
     private final ReadinessCheck check;
-    private final SocketHost sockets;
+    private final SocketStack sockets;
     private final BooleanSupplier isNeeded;
     private final Consumer<CheckResults> listener;
     private final Supervisor supervisor;
@@ -48,7 +48,7 @@ public final class CheckLoop {
             Supervisor supervisor,
             String name,
             ReadinessCheck check,
-            SocketHost sockets,
+            SocketStack sockets,
             BooleanSupplier isNeeded,
             Consumer<CheckResults> listener) {
         this.name = name;

@@ -1,6 +1,6 @@
 package io.dunlin.overlay.ready;
 
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -12,7 +12,7 @@ public sealed interface ReadinessCheck permits CallbackCheck, PortCheck, UrlChec
      *
      * @throws IOException if the application gives no answer
      */
-    Optional<String> whyNotReady(SocketHost sockets) throws IOException;
+    Optional<String> whyNotReady(SocketStack sockets) throws IOException;
 
     /** Returns the pause between two checks. */
     default Duration interval() {

@@ -1,6 +1,6 @@
 package io.dunlin.overlay.ready;
 
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -55,7 +55,7 @@ public record UrlCheck(URI url) implements ReadinessCheck {
     }
 
     @Override
-    public Optional<String> whyNotReady(SocketHost sockets) throws IOException {
+    public Optional<String> whyNotReady(SocketStack sockets) throws IOException {
         int port = url.getPort() < 0 ? 80 : url.getPort();
         Optional<InetSocketAddress> onOverlay = PortCheck.listener(sockets, port);
         InetAddress address = onOverlay

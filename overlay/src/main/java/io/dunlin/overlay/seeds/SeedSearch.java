@@ -4,7 +4,7 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.hooks.ClusterScope;
 import io.dunlin.gossip.sockets.HostLookup;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.gossip.wire.Message;
+import io.dunlin.gossip.wire.internal.Message;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.Reachability;
 import io.dunlin.overlay.seeds.MemberQuery.Answer;

@@ -2,8 +2,8 @@ package io.dunlin.links;
 
 import io.dunlin.common.log.PrintableText;
 import io.dunlin.gossip.loop.EventLoop;
-import io.dunlin.gossip.transport.Clock.Timer;
 import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.transport.internal.Clock.Timer;
 import io.dunlin.gossip.wire.Keys;
 import io.dunlin.links.LinkException.Reason;
 import io.dunlin.links.protocol.Handshake;

@@ -1,7 +1,7 @@
 package io.dunlin.links;
 
 import io.dunlin.gossip.loop.EventLoop;
-import io.dunlin.gossip.transport.Clock.Timer;
+import io.dunlin.gossip.transport.internal.Clock.Timer;
 import io.dunlin.links.streams.SocketStream;
 import java.nio.channels.SocketChannel;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.dunlin.tcp;
 
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 
 /**
  * The Explicit Congestion Notification state of a connection (ECN, RFC 3168). Routers mark packets instead of dropping

@@ -1,11 +1,11 @@
 package io.dunlin.tcp;
 
-import io.dunlin.vxlan.wire.IcmpHeader;
 import io.dunlin.vxlan.wire.IpHeader;
-import io.dunlin.vxlan.wire.Ipv4Header;
-import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.UdpHeader;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 import org.jspecify.annotations.Nullable;
 
 /** A received ICMP error (RFC 792, RFC 4443). It embeds the beginning of the outgoing packet that caused the error. */

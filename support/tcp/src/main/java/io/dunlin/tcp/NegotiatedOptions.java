@@ -1,6 +1,6 @@
 package io.dunlin.tcp;
 
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,12 +1,12 @@
 package io.dunlin.tcp;
 
-import io.dunlin.vxlan.wire.Fragmenter;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpPacket;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.SctpPacket;
+import io.dunlin.vxlan.wire.internal.Fragmenter;
+import io.dunlin.vxlan.wire.internal.SctpPacket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;

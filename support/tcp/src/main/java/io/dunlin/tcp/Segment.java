@@ -1,10 +1,10 @@
 package io.dunlin.tcp;
 
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 
 /** A parsed incoming segment. Mutable, and reused for every segment. */
 final class Segment {

@@ -1,7 +1,7 @@
 package io.dunlin.tcp;
 
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 
 /**
  * The parsed options of an incoming segment: MSS (RFC 9293 section 3.7.1), window scale and timestamps (RFC 7323), and

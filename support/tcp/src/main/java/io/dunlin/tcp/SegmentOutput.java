@@ -1,7 +1,7 @@
 package io.dunlin.tcp;
 
-import io.dunlin.vxlan.wire.Ecn;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.Ecn;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 import org.jspecify.annotations.Nullable;
 
 /**

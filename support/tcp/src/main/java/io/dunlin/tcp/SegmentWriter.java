@@ -1,11 +1,11 @@
 package io.dunlin.tcp;
 
-import io.dunlin.vxlan.wire.Ecn;
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.Ecn;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 
 /** Writes TCP packets directly into the memory of an {@link Outlet}. */
 final class SegmentWriter {

@@ -1,7 +1,7 @@
 package io.dunlin.tcp;
 
 import io.dunlin.tcp.SendTimer.Reason;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 
 /**
  * The send side of a TCP connection. After every write, ACK and timeout, {@link #transmit} sends segments in this order,

@@ -1,8 +1,8 @@
 package io.dunlin.tcp;
 
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 
 /**
  * An output device without offloads. It completes the checksum of each segment and passes the segment to a

@@ -1,7 +1,7 @@
 package io.dunlin.tcp;
 
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

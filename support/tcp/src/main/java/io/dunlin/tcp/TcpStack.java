@@ -1,12 +1,12 @@
 package io.dunlin.tcp;
 
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.Ecn;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.Ecn;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;

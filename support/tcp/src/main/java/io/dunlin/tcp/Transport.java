@@ -3,9 +3,9 @@ package io.dunlin.tcp;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.Ipv4Header;
-import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
 
 /** Locates the transport header of an IP packet. */
 final class Transport {

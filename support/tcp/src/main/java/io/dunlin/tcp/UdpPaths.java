@@ -1,7 +1,7 @@
 package io.dunlin.tcp;
 
-import io.dunlin.vxlan.wire.Fragmenter;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.internal.Fragmenter;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;

@@ -1,12 +1,12 @@
 package io.dunlin.tcp;
 
-import io.dunlin.vxlan.wire.IcmpHeader;
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.UdpHeader;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.dunlin.tcp;
 
 import static io.dunlin.tcp.ScriptedPeer.PEER_FIRST;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_ACK;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_FIN;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_RST;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_SYN;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_ACK;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_FIN;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_RST;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_SYN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.dunlin.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 

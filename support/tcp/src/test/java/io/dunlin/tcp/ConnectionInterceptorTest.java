@@ -1,8 +1,8 @@
 package io.dunlin.tcp;
 
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_ACK;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_RST;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_SYN;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_ACK;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_RST;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_SYN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.vxlan.wire.IpAddress;

@@ -1,15 +1,15 @@
 package io.dunlin.tcp;
 
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_ACK;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_CWR;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_ECE;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_FIN;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_RST;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_SYN;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_ACK;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_CWR;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_ECE;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_FIN;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_RST;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_SYN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.vxlan.wire.Ecn;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.internal.Ecn;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 

@@ -5,13 +5,13 @@ import static io.dunlin.tcp.ScriptedPeer.PEER;
 import static io.dunlin.tcp.ScriptedPeer.PEER_FIRST;
 import static io.dunlin.tcp.ScriptedPeer.PEER_PORT;
 import static io.dunlin.tcp.ScriptedPeer.PORT;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_ACK;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_RST;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_SYN;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_ACK;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_RST;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_SYN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.vxlan.wire.IcmpHeader;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;

@@ -1,10 +1,10 @@
 package io.dunlin.tcp;
 
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_ACK;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_FIN;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_ACK;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_FIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.vxlan.wire.Ecn;
+import io.dunlin.vxlan.wire.internal.Ecn;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -4,13 +4,13 @@ import static io.dunlin.tcp.ScriptedPeer.HOST;
 import static io.dunlin.tcp.ScriptedPeer.PEER;
 import static io.dunlin.tcp.ScriptedPeer.PEER_FIRST;
 import static io.dunlin.tcp.ScriptedPeer.PORT;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_ACK;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_RST;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_SYN;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_ACK;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_RST;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_SYN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

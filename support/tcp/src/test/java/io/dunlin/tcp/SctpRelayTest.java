@@ -7,7 +7,7 @@ import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpPacket;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.SctpPacket;
+import io.dunlin.vxlan.wire.internal.SctpPacket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.dunlin.tcp;
 
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_ACK;
-import static io.dunlin.vxlan.wire.TcpHeader.FLAG_SYN;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_ACK;
+import static io.dunlin.vxlan.wire.internal.TcpHeader.FLAG_SYN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;

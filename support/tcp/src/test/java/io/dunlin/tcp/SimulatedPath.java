@@ -2,9 +2,9 @@ package io.dunlin.tcp;
 
 import io.dunlin.tcp.linux.Packets;
 import io.dunlin.testkit.VirtualTime;
-import io.dunlin.vxlan.wire.Ecn;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.internal.Ecn;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;

@@ -2,11 +2,11 @@ package io.dunlin.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.vxlan.wire.IcmpHeader;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpPacket;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -155,7 +155,7 @@ class ArchitectureTest {
                                 "io.dunlin.nio..",
                                 "io.dunlin.tcp..",
                                 "io.dunlin.common.threads",
-                                "io.dunlin.vxlan.wire")
+                                "io.dunlin.vxlan.wire..")
                         .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
     }
@@ -205,7 +205,7 @@ class ArchitectureTest {
                                 "io.dunlin.tcp",
                                 "io.dunlin.common.crypto",
                                 "io.dunlin.vxlan.packet",
-                                "io.dunlin.vxlan.wire")
+                                "io.dunlin.vxlan.wire..")
                         .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
     }
@@ -219,7 +219,7 @@ class ArchitectureTest {
                                 "io.dunlin.netty..",
                                 "io.dunlin.tcp..",
                                 "io.dunlin.common..",
-                                "io.dunlin.vxlan.wire",
+                                "io.dunlin.vxlan.wire..",
                                 "io.netty..")
                         .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
@@ -283,7 +283,7 @@ class ArchitectureTest {
                 .onlyDependOnClassesThat(resideInAnyPackage(
                                 "io.dunlin.kubernetes..",
                                 "io.dunlin.common..",
-                                "io.dunlin.vxlan.wire",
+                                "io.dunlin.vxlan.wire..",
                                 "com.fasterxml.jackson.core..")
                         .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
@@ -320,12 +320,14 @@ class ArchitectureTest {
     @Test
     void servicesNeedTheCoreWithoutItsDevicesAndPersistentMaps() {
         classes()
-                .that(resideInAPackage("io.dunlin.lb"))
+                .that(resideInAnyPackage("io.dunlin.lb", "io.dunlin.lb.internal"))
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
                                 "io.dunlin.lb",
+                                "io.dunlin.lb.internal",
                                 "io.dunlin.common..",
                                 "io.dunlin.vxlan",
+                                "io.dunlin.vxlan.internal",
                                 "io.dunlin.vxlan.packet..",
                                 "io.dunlin.vxlan.wire..",
                                 "org.pcollections..")
@@ -363,7 +365,7 @@ class ArchitectureTest {
         noClasses()
                 .that(resideInAPackage("io.dunlin.vxlan.io.."))
                 .should()
-                .dependOnClassesThat(resideInAPackage("io.dunlin.vxlan"))
+                .dependOnClassesThat(resideInAnyPackage("io.dunlin.vxlan", "io.dunlin.vxlan.internal"))
                 .check(CLASSES);
     }
 
@@ -400,13 +402,13 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** Assigns one slice to each package. The tests of node and swarm check the cycles through their facades. */
+    /** Assigns one slice to each package, together with its internal part. The tests of node and swarm check the cycles through their facades. */
     private static final class PackagesWithoutFacades implements SliceAssignment {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
             return Set.of("io.dunlin.node", "io.dunlin.swarm").contains(type.getPackageName())
                     ? SliceIdentifier.ignore()
-                    : SliceIdentifier.of(type.getPackageName());
+                    : SliceIdentifier.of(type.getPackageName().replaceAll("\\.internal$", ""));
         }
 
         @Override

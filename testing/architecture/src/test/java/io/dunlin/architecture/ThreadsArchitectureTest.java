@@ -51,15 +51,15 @@ class ThreadsArchitectureTest {
     private static final String WARM_UP = "the node works without a warm-up";
 
     private static final Map<String, String> EXCEPTIONS = Map.ofEntries(
-            entry("vxlan.io.linux.MountNamespace", AWAITED),
-            entry("vxlan.io.linux.NetworkNamespace", AWAITED),
+            entry("vxlan.io.linux.internal.MountNamespace", AWAITED),
+            entry("vxlan.io.linux.internal.NetworkNamespace", AWAITED),
             entry("gossip.callbacks.Answer", PER_REQUEST),
             entry("gossip.sockets.NameLookup", PER_REQUEST),
             entry("links.DialRace", PER_REQUEST),
             entry("links.LinkServer", PER_REQUEST),
             entry("links.Links", PER_REQUEST),
             entry("lb.dns.upstream.Forwarder", PER_REQUEST),
-            entry("tcp.sockets.NeighborCheck", PER_REQUEST),
+            entry("tcp.sockets.internal.NeighborCheck", PER_REQUEST),
             entry("nio.async.HandlerThreads", "the threads run the application's completion handlers"),
             entry("node.background.NodeClosing", "the thread must keep the JVM alive while it closes the node"),
             entry("node.diagnosis.explain.Explainer", AWAITED),
@@ -106,8 +106,6 @@ class ThreadsArchitectureTest {
             "the threads start and stop the node",
             "CommonPoolSize",
             "the pool is the JDK's common pool",
-            "OverlayAcceptor",
-            "the thread accepts for the application, and passes each failure to it",
             "PremainExit",
             "the thread is a shutdown hook",
             "ThreadBuilder",

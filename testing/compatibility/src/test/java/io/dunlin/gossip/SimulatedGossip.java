@@ -2,10 +2,10 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.hooks.ClusterScope;
 import io.dunlin.gossip.hooks.ProtocolHooks;
-import io.dunlin.gossip.transport.Clock;
-import io.dunlin.gossip.transport.Transport;
-import io.dunlin.gossip.wire.PacketCodec;
-import io.dunlin.gossip.wire.StreamCodec;
+import io.dunlin.gossip.transport.internal.Clock;
+import io.dunlin.gossip.transport.internal.Transport;
+import io.dunlin.gossip.wire.internal.PacketCodec;
+import io.dunlin.gossip.wire.internal.StreamCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

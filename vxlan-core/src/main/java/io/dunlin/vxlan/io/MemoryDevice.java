@@ -1,6 +1,7 @@
 package io.dunlin.vxlan.io;
 
 import io.dunlin.common.threads.BargingLock;
+import io.dunlin.vxlan.io.internal.TrafficCount;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import java.io.IOException;

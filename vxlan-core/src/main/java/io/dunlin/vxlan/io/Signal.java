@@ -1,5 +1,7 @@
 package io.dunlin.vxlan.io;
 
+import io.dunlin.vxlan.io.internal.Poller;
+
 /** Wakes a worker that may be blocked in {@link Poller#poll}. Cheap if the worker is not blocked. Thread-safe. */
 @FunctionalInterface
 public interface Signal {

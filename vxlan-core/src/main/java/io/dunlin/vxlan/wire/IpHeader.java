@@ -1,5 +1,8 @@
 package io.dunlin.vxlan.wire;
 
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
+
 /**
  * Version-independent accessors for IPv4 and IPv6 headers.
  *

@@ -1,5 +1,10 @@
 package io.dunlin.vxlan.wire;
 
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 import java.nio.ByteBuffer;
 
 /**

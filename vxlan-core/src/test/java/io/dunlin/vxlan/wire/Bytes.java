@@ -5,38 +5,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HexFormat;
 
 /** Creates exactly sized memory regions, so that any access past the end throws. */
-final class Bytes {
+public final class Bytes {
     private Bytes() {}
 
-    static Memory zeros(int length) {
+    public static Memory zeros(int length) {
         return Memory.of(new byte[length]);
     }
 
     /** Returns memory with all bits set, which exposes bytes that a writer leaves untouched. */
-    static Memory ones(int length) {
+    public static Memory ones(int length) {
         Memory memory = zeros(length);
         memory.segment().fill((byte) -1);
         return memory;
     }
 
     /** @param hex hexadecimal digits; whitespace is ignored */
-    static Memory of(String hex) {
+    public static Memory of(String hex) {
         return Memory.of(HexFormat.of().parseHex(hex.replaceAll("\\s", "")));
     }
 
-    static Memory slice(Memory memory, int at, int length) {
+    public static Memory slice(Memory memory, int at, int length) {
         return Memory.of(memory.segment().asSlice(at, length));
     }
 
-    static Memory slice(Memory memory, int at) {
+    public static Memory slice(Memory memory, int at) {
         return slice(memory, at, memory.size() - at);
     }
 
-    static Memory copy(Memory memory) {
+    public static Memory copy(Memory memory) {
         return Memory.of(memory.toArray());
     }
 
-    static String hex(Memory memory) {
+    public static String hex(Memory memory) {
         return HexFormat.of().formatHex(memory.toArray());
     }
 
@@ -44,7 +44,7 @@ final class Bytes {
      * Checks that an accessor or writer stays within {@code length} bytes: it must work at the very end of a region,
      * and must not modify the bytes before its offset.
      */
-    static void assertStaysWithin(int length, BoundedAccess access) {
+    public static void assertStaysWithin(int length, BoundedAccess access) {
         for (int at = 0; at < 4; at++) {
             Memory memory = ones(at + length);
             access.at(memory, at);
@@ -55,7 +55,7 @@ final class Bytes {
     }
 
     /** Checks that {@code checkLength} rejects every length below {@code length} and accepts lengths from there on. */
-    static void assertMinimumLength(int length, LengthCheck check) {
+    public static void assertMinimumLength(int length, LengthCheck check) {
         for (int available = -1; available < length; available++) {
             assertThat(check.fits(available))
                     .as("%d of %d bytes", available, length)
@@ -65,11 +65,11 @@ final class Bytes {
         assertThat(check.fits(Integer.MAX_VALUE)).isTrue();
     }
 
-    interface BoundedAccess {
+    public interface BoundedAccess {
         void at(Memory memory, int at);
     }
 
-    interface LengthCheck {
+    public interface LengthCheck {
         boolean fits(int available);
     }
 }

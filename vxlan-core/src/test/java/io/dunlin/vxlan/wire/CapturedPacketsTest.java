@@ -2,6 +2,7 @@ package io.dunlin.vxlan.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.vxlan.wire.internal.EthernetHeader;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,16 @@
 package io.dunlin.vxlan.wire;
 
+import io.dunlin.vxlan.wire.internal.ArpMessage;
+import io.dunlin.vxlan.wire.internal.EthernetHeader;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.Ipv6Extension;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
+import io.dunlin.vxlan.wire.internal.NeighbourMessage;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
+import io.dunlin.vxlan.wire.internal.VxlanHeader;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.dunlin.vxlan.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.dunlin.vxlan.wire.internal.EthernetHeader;
 
 /** Dissects arbitrary bytes as a frame, down to the packet quoted by an ICMP error inside a VXLAN datagram. */
 class FrameFuzzTest {

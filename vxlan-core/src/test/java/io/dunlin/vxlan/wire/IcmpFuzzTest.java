@@ -3,6 +3,8 @@ package io.dunlin.vxlan.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
 
 /** Parses arbitrary bytes as an ICMP or ICMPv6 message. */
 class IcmpFuzzTest {

@@ -3,6 +3,7 @@ package io.dunlin.vxlan.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
 
 /** Parses arbitrary bytes as an IPv4 header, including its options. */
 class Ipv4FuzzTest {

@@ -3,6 +3,8 @@ package io.dunlin.vxlan.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.dunlin.vxlan.wire.internal.Ipv6Extension;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
 
 /** Parses arbitrary bytes as an IPv6 header and its chain of extension headers. */
 class Ipv6FuzzTest {

@@ -3,6 +3,9 @@ package io.dunlin.vxlan.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 
 /** Parses arbitrary bytes as a UDP datagram with an IPv4 pseudo-header. */
 class UdpFuzzTest {

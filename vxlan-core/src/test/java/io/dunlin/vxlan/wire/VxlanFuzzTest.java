@@ -3,6 +3,7 @@ package io.dunlin.vxlan.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.dunlin.vxlan.wire.internal.VxlanHeader;
 
 /** Parses arbitrary bytes as a VXLAN header. */
 class VxlanFuzzTest {

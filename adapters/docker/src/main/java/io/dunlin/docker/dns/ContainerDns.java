@@ -5,7 +5,7 @@ import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.file.Path;

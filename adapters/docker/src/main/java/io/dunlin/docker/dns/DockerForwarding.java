@@ -1,7 +1,7 @@
 package io.dunlin.docker.dns;
 
 import io.dunlin.docker.engine.Engine;
-import io.dunlin.lb.dns.upstream.ResolvConf;
+import io.dunlin.lb.dns.upstream.internal.ResolvConf;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.dunlin.docker.dns;
 
-import io.dunlin.lb.dns.upstream.StreamMessages;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.lb.dns.upstream.internal.StreamMessages;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.DatagramPacket;

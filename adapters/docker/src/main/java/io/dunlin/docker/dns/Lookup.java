@@ -1,9 +1,9 @@
 package io.dunlin.docker.dns;
 
-import io.dunlin.lb.dns.DnsHeader;
 import io.dunlin.lb.dns.DnsResponder;
-import io.dunlin.lb.dns.Rcode;
 import io.dunlin.lb.dns.Zone;
+import io.dunlin.lb.dns.internal.DnsHeader;
+import io.dunlin.lb.dns.internal.Rcode;
 import io.dunlin.vxlan.wire.Memory;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

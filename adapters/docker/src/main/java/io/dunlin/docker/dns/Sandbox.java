@@ -2,7 +2,7 @@ package io.dunlin.docker.dns;
 
 import io.dunlin.common.threads.Loop;
 import io.dunlin.common.threads.Supervisor;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

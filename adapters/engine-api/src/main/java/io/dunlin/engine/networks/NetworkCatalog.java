@@ -8,7 +8,7 @@ import io.dunlin.engine.host.SwarmUnavailableException;
 import io.dunlin.engine.http.ApiException;
 import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.proxy.HostEngine;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.SwarmNetwork;

@@ -1,6 +1,6 @@
 package io.dunlin.kubernetes.pairs;
 
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;

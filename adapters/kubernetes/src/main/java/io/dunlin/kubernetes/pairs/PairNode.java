@@ -3,7 +3,7 @@ package io.dunlin.kubernetes.pairs;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.threads.Flag;
 import io.dunlin.common.threads.Loop;
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
@@ -16,6 +16,7 @@ import io.dunlin.node.RemoteSpec;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
@@ -159,7 +160,7 @@ public final class PairNode implements DataPath, Closeable {
     public void removePeer(IpAddress peer) {
         peers.remove(peer);
         if (!isClosed) {
-            var _ = endpoint.socketHost().withTcp(tcp -> {
+            var _ = SocketStack.of(endpoint.socketHost()).withTcp(tcp -> {
                 connectionsWith(tcp, peer).forEach(TcpConnection::onPeerGone);
                 return tcp;
             });
@@ -172,7 +173,8 @@ public final class PairNode implements DataPath, Closeable {
 
     @Override
     public boolean isCalling(IpAddress peer) {
-        return endpoint.socketHost().withTcp(tcp -> connectionsWith(tcp, peer).anyMatch(TcpConnection::isOutgoing));
+        return SocketStack.of(endpoint.socketHost())
+                .withTcp(tcp -> connectionsWith(tcp, peer).anyMatch(TcpConnection::isOutgoing));
     }
 
     private static Stream<TcpConnection> connectionsWith(TcpStack tcp, IpAddress peer) {
@@ -182,7 +184,7 @@ public final class PairNode implements DataPath, Closeable {
 
     @Override
     public Set<Integer> listeningPorts() {
-        return endpoint.socketHost().withTcp(TcpStack::listeners).stream()
+        return SocketStack.of(endpoint.socketHost()).withTcp(TcpStack::listeners).stream()
                 .map(InetSocketAddress::getPort)
                 .collect(Collectors.toSet());
     }

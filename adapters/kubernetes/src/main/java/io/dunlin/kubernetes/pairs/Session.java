@@ -3,7 +3,7 @@ package io.dunlin.kubernetes.pairs;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.ipsec.InboundSa;
 import io.dunlin.ipsec.OutboundSa;
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.links.streams.SocketStream;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.dunlin.kubernetes.pairs;
 
 import io.dunlin.common.log.PrintableLog;
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.ipsec.EspTable;
 import io.dunlin.ipsec.OutboundSa;
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.EspTable;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.kubernetes.pairs.Answer.Obstacle;
 import io.dunlin.testkit.Await;
 import io.dunlin.vxlan.wire.IpAddress;

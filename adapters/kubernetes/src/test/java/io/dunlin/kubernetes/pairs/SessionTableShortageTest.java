@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.ipsec.EspTable;
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.EspTable;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.RemoteEndpoint;
 import io.dunlin.shortages.FailingAllocations;
 import io.dunlin.shortages.HeapShortage;

@@ -2,7 +2,7 @@ package io.dunlin.nio.datagram;
 
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.select.Readiness;
-import io.dunlin.tcp.sockets.UdpSocket;
+import io.dunlin.tcp.sockets.internal.UdpSocket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

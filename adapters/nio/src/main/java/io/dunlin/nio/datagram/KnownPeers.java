@@ -1,6 +1,6 @@
 package io.dunlin.nio.datagram;
 
-import io.dunlin.tcp.sockets.UdpSockets;
+import io.dunlin.tcp.sockets.internal.UdpSockets;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.net.InterfaceAddress;

@@ -1,7 +1,7 @@
 package io.dunlin.nio.datagram;
 
 import io.dunlin.nio.routing.Routing;
-import io.dunlin.tcp.sockets.UdpSockets;
+import io.dunlin.tcp.sockets.internal.UdpSockets;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

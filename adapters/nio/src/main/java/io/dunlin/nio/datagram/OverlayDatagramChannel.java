@@ -6,7 +6,7 @@ import io.dunlin.nio.select.OverlaySelectable;
 import io.dunlin.nio.select.Readiness;
 import io.dunlin.nio.select.Timeout;
 import io.dunlin.nio.stream.Addresses;
-import io.dunlin.tcp.sockets.UdpSockets;
+import io.dunlin.tcp.sockets.internal.UdpSockets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.Cleaner;

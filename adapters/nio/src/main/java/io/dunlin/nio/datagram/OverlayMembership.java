@@ -1,6 +1,6 @@
 package io.dunlin.nio.datagram;
 
-import io.dunlin.tcp.sockets.MulticastState;
+import io.dunlin.tcp.sockets.internal.MulticastState;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.channels.MembershipKey;

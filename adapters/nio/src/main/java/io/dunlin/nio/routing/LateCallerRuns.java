@@ -1,7 +1,7 @@
 package io.dunlin.nio.routing;
 
-import io.dunlin.tcp.sockets.CallerRuns;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.CallerRuns;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ final class LateCallerRuns implements CallerRuns {
     private CallerRuns current() {
         CallerRuns known = started;
         if (known == null) {
-            known = shared.sockets().map(SocketHost::callerRuns).orElse(null);
+            known = shared.sockets().map(SocketStack::callerRuns).orElse(null);
             if (known == null) {
                 return NEVER;
             }

@@ -1,9 +1,9 @@
 package io.dunlin.nio.routing;
 
 import io.dunlin.common.threads.Supervisor;
-import io.dunlin.tcp.sockets.CallerRuns;
-import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.tcp.sockets.UdpSockets;
+import io.dunlin.tcp.sockets.internal.CallerRuns;
+import io.dunlin.tcp.sockets.internal.SocketStack;
+import io.dunlin.tcp.sockets.internal.UdpSockets;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.BindException;
 import java.net.Inet4Address;
@@ -38,8 +38,8 @@ public final class Routing {
     private final @Nullable SharedAddress shared;
 
     /** The overlay's socket stack, which with a {@link SharedAddress} starts after the channels, or never. */
-    private record Stack(Supplier<SocketHost> sockets, CallerRuns callerRuns, Supplier<Supervisor> supervisor) {
-        static Stack of(SocketHost sockets) {
+    private record Stack(Supplier<SocketStack> sockets, CallerRuns callerRuns, Supplier<Supervisor> supervisor) {
+        static Stack of(SocketStack sockets) {
             Objects.requireNonNull(sockets, "sockets");
             return new Stack(() -> sockets, sockets.callerRuns(), sockets::supervisor);
         }
@@ -60,13 +60,13 @@ public final class Routing {
     }
 
     /** Returns the rules under which every IP address, including loopback, belongs to the overlay. */
-    public static Routing overlayOnly(SocketHost sockets) {
+    public static Routing overlayOnly(SocketStack sockets) {
         return new Routing(Stack.of(sockets), SelectorProvider.provider(), null, false, HostFirewall.NONE);
     }
 
     /** Returns the rules under which every address that fails the predicate belongs to the host. */
     public static Routing withHost(
-            SocketHost sockets,
+            SocketStack sockets,
             SelectorProvider host,
             Predicate<InetAddress> overlay,
             boolean listensOnHost,
@@ -87,7 +87,7 @@ public final class Routing {
     }
 
     /** Returns the socket stack. With a {@link SharedAddress}, it exists only after a socket has been routed to it. */
-    public SocketHost sockets() {
+    public SocketStack sockets() {
         return stack.sockets().get();
     }
 

@@ -1,7 +1,7 @@
 package io.dunlin.nio.routing;
 
 import io.dunlin.common.threads.Supervisor;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -21,7 +21,7 @@ public interface SharedAddress {
     InetAddress address();
 
     /** Returns the overlay's socket stack, or nothing while that has not started. It may never start. */
-    Optional<SocketHost> sockets();
+    Optional<SocketStack> sockets();
 
     /** Returns the supervisor for the channels' own threads. */
     Supervisor supervisor();

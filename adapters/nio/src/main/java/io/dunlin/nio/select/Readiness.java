@@ -1,6 +1,6 @@
 package io.dunlin.nio.select;
 
-import io.dunlin.tcp.sockets.CallerRuns;
+import io.dunlin.tcp.sockets.internal.CallerRuns;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ClosedSelectorException;

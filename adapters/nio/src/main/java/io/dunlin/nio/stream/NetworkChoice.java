@@ -4,7 +4,7 @@ import io.dunlin.nio.routing.ConnectRoute;
 import io.dunlin.nio.routing.PendingRoute;
 import io.dunlin.nio.routing.RecordedOptions;
 import io.dunlin.nio.routing.Routing;
-import io.dunlin.tcp.sockets.NonBlockingSocket;
+import io.dunlin.tcp.sockets.internal.NonBlockingSocket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ProtocolFamily;

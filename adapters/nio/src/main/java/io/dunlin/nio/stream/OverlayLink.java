@@ -7,7 +7,7 @@ import static java.nio.channels.SelectionKey.OP_WRITE;
 import io.dunlin.nio.select.BlockingRules;
 import io.dunlin.nio.select.Readiness;
 import io.dunlin.nio.select.Timeout;
-import io.dunlin.tcp.sockets.NonBlockingSocket;
+import io.dunlin.tcp.sockets.internal.NonBlockingSocket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;

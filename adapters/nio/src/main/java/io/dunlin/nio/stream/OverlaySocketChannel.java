@@ -3,7 +3,7 @@ package io.dunlin.nio.stream;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.select.OverlaySelectable;
 import io.dunlin.nio.select.Readiness;
-import io.dunlin.tcp.sockets.NonBlockingSocket;
+import io.dunlin.tcp.sockets.internal.NonBlockingSocket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

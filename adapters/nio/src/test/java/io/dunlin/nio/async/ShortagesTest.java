@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.nio.routing.Routing;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.io.MemoryDevice;
 import java.io.IOException;
 import java.nio.channels.AsynchronousChannelGroup;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class ShortagesTest {
     private final OutOfMemoryError shortage = new OutOfMemoryError("simulated by the test");
     private final List<Object> outcomes = new CopyOnWriteArrayList<>();
-    private final SocketHost sockets = new SocketHost(
+    private final SocketStack sockets = new SocketStack(
             "shortages", new MemoryDevice("shortages", 1450), List.of(), _ -> List.of(), () -> 0, new Random(1));
 
     /** A group that cannot start a thread. */

@@ -13,6 +13,7 @@ import com.sun.management.ThreadMXBean;
 import io.dunlin.nio.EndpointPair;
 import io.dunlin.nio.HostAccess;
 import io.dunlin.nio.OverlaySelectorProvider;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -112,7 +113,7 @@ class DatagramRoutingTest {
     }
 
     private boolean isBoundOnOverlay(int port) {
-        return pair.first().socketHost().udpSockets().isBound(new InetSocketAddress(FIRST, port));
+        return SocketStack.of(pair.first().socketHost()).udpSockets().isBound(new InetSocketAddress(FIRST, port));
     }
 
     private static void assertRefused(DatagramChannel client, InetSocketAddress address) throws IOException {

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.dunlin.nio.stream.TwoWorkloads.Pair;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -142,7 +142,7 @@ class ChannelTransferTest {
 
         for (Background<?> blocked : List.of(accepting, reading)) {
             // Closing needs the stack's lock.
-            workloads.webEndpoint.socketHost().withTcp(_ -> {
+            SocketStack.of(workloads.webEndpoint.socketHost()).withTcp(_ -> {
                 var interrupting = Background.start(Executors.callable(blocked.thread()::interrupt));
                 await(() -> "the interrupt has not returned", interrupting.result()::isDone);
                 return true;
@@ -179,9 +179,9 @@ class ChannelTransferTest {
         for (int i = -100; i < 100; i++) {
             source.clear();
             target.clear();
-            long bytes = allocatedBy(write, workloads.appEndpoint.socketHost());
+            long bytes = allocatedBy(write, SocketStack.of(workloads.appEndpoint.socketHost()));
             selector.select(_ -> {});
-            bytes += allocatedBy(read, workloads.webEndpoint.socketHost());
+            bytes += allocatedBy(read, SocketStack.of(workloads.webEndpoint.socketHost()));
             assertThat(target.hasRemaining()).isFalse();
             allocatingRounds += i >= 0 && bytes > 0 ? 1 : 0;
         }
@@ -190,7 +190,7 @@ class ChannelTransferTest {
     }
 
     /** Measures a call with the stack's lock already held, because waiting for the lock allocates a queue node. */
-    private static long allocatedBy(Callable<?> call, SocketHost sockets) {
+    private static long allocatedBy(Callable<?> call, SocketStack sockets) {
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         return sockets.withTcp(_ -> {
             long before = threads.getCurrentThreadAllocatedBytes();

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.nio.HostAccess;
 import io.dunlin.nio.OverlaySelectorProvider;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.BindException;
@@ -126,7 +127,9 @@ class NetworkChoiceTest {
         InetSocketAddress server = at(WEB, workloads.listen(WEB));
         SocketChannel client = client().bind(null);
         int port = client.socket().getLocalPort();
-        var _ = workloads.appEndpoint.socketHost().tcpSockets().connect(server, new InetSocketAddress(port), () -> {});
+        var _ = SocketStack.of(workloads.appEndpoint.socketHost())
+                .tcpSockets()
+                .connect(server, new InetSocketAddress(port), () -> {});
 
         client.connect(server);
 

@@ -14,7 +14,7 @@ import io.dunlin.nio.routing.PendingRoute;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.nio.routing.SharedAddress;
 import io.dunlin.nio.routing.SharedAddress.Choice;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -75,13 +75,13 @@ class PendingConnectTest implements HostFirewall, SharedAddress {
     }
 
     @Override
-    public Optional<SocketHost> sockets() {
-        return hasStarted ? Optional.of(workloads.appEndpoint.socketHost()) : Optional.empty();
+    public Optional<SocketStack> sockets() {
+        return hasStarted ? Optional.of(SocketStack.of(workloads.appEndpoint.socketHost())) : Optional.empty();
     }
 
     @Override
     public Supervisor supervisor() {
-        return workloads.appEndpoint.socketHost().supervisor();
+        return SocketStack.of(workloads.appEndpoint.socketHost()).supervisor();
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.dunlin.daemon.api.reply;
 
-import io.dunlin.ipsec.rotation.KeyProtection;
+import io.dunlin.ipsec.rotation.internal.KeyProtection;
 import io.dunlin.node.OverlayNode;
 import java.util.Collection;
 import java.util.Collections;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.PathStatus;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.dunlin.daemon.api.reply;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.dunlin.ipsec.rotation.KeyProtection;
+import io.dunlin.ipsec.rotation.internal.KeyProtection;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNetwork;
@@ -10,7 +10,7 @@ import io.dunlin.node.PeerStatus;
 import io.dunlin.node.Problem;
 import io.dunlin.node.Reachability;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;

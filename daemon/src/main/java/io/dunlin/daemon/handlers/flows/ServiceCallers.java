@@ -5,7 +5,7 @@ import io.dunlin.daemon.api.reply.PublishedPorts;
 import io.dunlin.daemon.api.reply.ServiceAccess;
 import io.dunlin.daemon.api.reply.ServiceMapReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.FlowVerdict;

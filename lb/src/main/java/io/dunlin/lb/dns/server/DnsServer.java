@@ -6,7 +6,7 @@ import io.dunlin.common.threads.Supervisor;
 import io.dunlin.lb.dns.DnsResponder;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.upstream.Forwarder;
-import io.dunlin.lb.dns.upstream.StreamMessages;
+import io.dunlin.lb.dns.upstream.internal.StreamMessages;
 import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;
 import java.net.BindException;

@@ -2,7 +2,10 @@ package io.dunlin.lb.dns.upstream;
 
 import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.common.threads.Supervisor;
-import io.dunlin.lb.dns.DnsHeader;
+import io.dunlin.lb.dns.internal.DnsHeader;
+import io.dunlin.lb.dns.upstream.internal.CachingResolver;
+import io.dunlin.lb.dns.upstream.internal.SearchDomains;
+import io.dunlin.lb.dns.upstream.internal.Upstreams;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,7 +41,12 @@ public final class Forwarder implements AutoCloseable {
     private final Set<Thread> inCallback = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads;
 
-    /** Creates a forwarder with the concurrency limits of {@code config} and no search domains. */
+    /**
+     * Creates a forwarder with the concurrency limits of {@code config} and no search domains.
+     *
+     * @hidden
+     */
+    @SuppressWarnings("exports")
     public Forwarder(UpstreamConfig config, Upstreams upstreams) {
         this(config, upstreams, List::of);
     }
@@ -48,7 +56,9 @@ public final class Forwarder implements AutoCloseable {
      * domain appended.
      *
      * @param search supplies the current search domains, in order
+     * @hidden
      */
+    @SuppressWarnings("exports")
     public Forwarder(UpstreamConfig config, Upstreams upstreams, Supplier<List<String>> search) {
         Objects.requireNonNull(search, "search");
         this.maxInFlight = config.maxInFlight();

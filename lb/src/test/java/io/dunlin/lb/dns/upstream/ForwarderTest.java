@@ -2,6 +2,8 @@ package io.dunlin.lb.dns.upstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.lb.dns.upstream.internal.Exchange;
+import io.dunlin.lb.dns.upstream.internal.Upstreams;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

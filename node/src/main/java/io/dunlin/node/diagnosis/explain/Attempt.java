@@ -2,7 +2,7 @@ package io.dunlin.node.diagnosis.explain;
 
 import io.dunlin.node.edge.host.HostSockets.NamespaceRunner;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -59,7 +59,7 @@ record Attempt(Outcome outcome, String error) {
     /** Connects with the sockets and from the address of a local endpoint, as its workload would. */
     static Attempt from(NodeView node, LocalEndpoint source, IpAddress to, Port port, Duration timeout) {
         var remote = new InetSocketAddress(to.toInetAddress(), port.number());
-        SocketHost stack = source.sockets();
+        SocketStack stack = source.sockets();
         if (stack != null) {
             return of(() -> withStack(stack, remote, port, timeout));
         }
@@ -95,7 +95,7 @@ record Attempt(Outcome outcome, String error) {
         }
     }
 
-    private static void withStack(SocketHost stack, InetSocketAddress remote, Port port, Duration timeout)
+    private static void withStack(SocketStack stack, InetSocketAddress remote, Port port, Duration timeout)
             throws IOException {
         if (port.isTcp()) {
             try (Socket socket = stack.socketFactory().createSocket()) {

@@ -2,7 +2,7 @@ package io.dunlin.node.diagnosis.explain;
 
 import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.lb.Backend;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.Explanation;
 import io.dunlin.node.Explanation.Stage;
 import io.dunlin.node.Explanation.Status;

@@ -2,7 +2,7 @@ package io.dunlin.node.diagnosis.explain;
 
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +24,7 @@ public record LocalEndpoint(
         EndpointSpec spec,
         boolean isIsolated,
         @Nullable String refusal,
-        @Nullable SocketHost sockets) {
+        @Nullable SocketStack sockets) {
     int vni() {
         return Objects.requireNonNull(network.vni()).value();
     }

@@ -1,9 +1,9 @@
 package io.dunlin.node.diagnosis.explain;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.lb.AvoidedPort;
 import io.dunlin.lb.Backend;
-import io.dunlin.lb.dns.ServiceDirectory;
+import io.dunlin.lb.dns.internal.ServiceDirectory;
+import io.dunlin.lb.internal.AvoidedPort;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OpenPort;

@@ -1,7 +1,7 @@
 package io.dunlin.node.diagnosis.explain;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.state.records.RecordReader;
 import io.dunlin.node.state.records.RecordWriter;
 import java.util.Optional;

@@ -14,7 +14,7 @@ import io.dunlin.node.state.services.KernelSocket;
 import io.dunlin.tcp.Loopback;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.UdpStack;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -116,7 +116,7 @@ public record Responder(NodeView node, BooleanSupplier mayConnect, Duration sour
 
     /** Returns a workload's listening sockets of the port's protocol, or empty if it handles raw packets. */
     private Optional<List<Bound>> socketsOf(LocalEndpoint endpoint, Port port) throws IOException {
-        SocketHost stack = endpoint.sockets();
+        SocketStack stack = endpoint.sockets();
         if (stack != null) {
             List<InetSocketAddress> addresses =
                     port.isTcp() ? stack.withTcp(TcpStack::listeners) : stack.withUdp(UdpStack::listeners);

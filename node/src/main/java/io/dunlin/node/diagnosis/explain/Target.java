@@ -1,8 +1,8 @@
 package io.dunlin.node.diagnosis.explain;
 
 import io.dunlin.common.log.PrintableText;
-import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.lb.dns.Zone;
+import io.dunlin.lb.dns.internal.ServiceDirectory;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;

@@ -1,16 +1,16 @@
 package io.dunlin.node.edge.dns;
 
-import io.dunlin.lb.dns.NameAnswer;
+import io.dunlin.lb.dns.internal.NameAnswer;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.GatewayRules;
-import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.UdpHeader;
 import io.dunlin.vxlan.wire.Vni;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.dunlin.node.edge.dns;
 
 import io.dunlin.lb.dns.DnsResponder;
-import io.dunlin.lb.dns.NameAnswer;
 import io.dunlin.lb.dns.NameStreams;
-import io.dunlin.lb.dns.ServiceDirectory;
-import io.dunlin.lb.dns.UpstreamQuery;
 import io.dunlin.lb.dns.Zone;
+import io.dunlin.lb.dns.internal.NameAnswer;
+import io.dunlin.lb.dns.internal.ServiceDirectory;
+import io.dunlin.lb.dns.internal.UpstreamQuery;
 import io.dunlin.lb.dns.upstream.Forwarder;
 import io.dunlin.node.background.Limit;
 import io.dunlin.vxlan.ForwardingTable;

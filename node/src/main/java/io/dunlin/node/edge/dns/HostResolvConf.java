@@ -1,8 +1,8 @@
 package io.dunlin.node.edge.dns;
 
 import io.dunlin.common.log.PrintableLog;
-import io.dunlin.lb.dns.upstream.ResolvConf;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
+import io.dunlin.lb.dns.upstream.internal.ResolvConf;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.net.SocketException;

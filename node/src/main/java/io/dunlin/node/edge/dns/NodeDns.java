@@ -1,11 +1,11 @@
 package io.dunlin.node.edge.dns;
 
 import io.dunlin.common.log.PrintableLog;
-import io.dunlin.lb.dns.ServiceDirectory;
+import io.dunlin.lb.dns.internal.ServiceDirectory;
 import io.dunlin.lb.dns.upstream.Forwarder;
-import io.dunlin.lb.dns.upstream.SocketExchange;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
-import io.dunlin.lb.dns.upstream.Upstreams;
+import io.dunlin.lb.dns.upstream.internal.SocketExchange;
+import io.dunlin.lb.dns.upstream.internal.Upstreams;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.NamesConfig;

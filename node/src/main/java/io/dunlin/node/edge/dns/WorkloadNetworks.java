@@ -1,9 +1,9 @@
 package io.dunlin.node.edge.dns;
 
-import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.lb.dns.Zone;
+import io.dunlin.lb.dns.internal.ServiceDirectory;
 import io.dunlin.node.EndpointSpec;
-import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;

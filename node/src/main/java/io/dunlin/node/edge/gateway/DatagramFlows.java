@@ -1,6 +1,6 @@
 package io.dunlin.node.edge.gateway;
 
-import io.dunlin.lb.dns.NameAnswer;
+import io.dunlin.lb.dns.internal.NameAnswer;
 import io.dunlin.node.edge.host.EventLoop;
 import java.util.LinkedHashMap;
 import java.util.List;

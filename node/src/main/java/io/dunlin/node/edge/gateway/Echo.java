@@ -1,6 +1,6 @@
 package io.dunlin.node.edge.gateway;
 
-import io.dunlin.vxlan.io.linux.EchoSocket;
+import io.dunlin.vxlan.io.linux.internal.EchoSocket;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 

@@ -3,7 +3,7 @@ package io.dunlin.node.edge.gateway;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.UdpHeader;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 
 /**
  * The four-tuple of an egress flow.

@@ -5,15 +5,15 @@ import io.dunlin.node.edge.mesh.PublishedSenders;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.TcpRequest;
 import io.dunlin.tcp.fragments.Reassembly;
-import io.dunlin.tcp.sockets.Routes;
-import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.tcp.sockets.SocketHosts;
-import io.dunlin.vxlan.AddressMap;
+import io.dunlin.tcp.sockets.internal.Routes;
+import io.dunlin.tcp.sockets.internal.SocketHosts;
+import io.dunlin.tcp.sockets.internal.SocketStack;
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
-import io.dunlin.vxlan.wire.Fragmenter;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpPacket;
+import io.dunlin.vxlan.wire.internal.Fragmenter;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The egress gateway of one network. It acts as a transparent proxy for all hosts outside the overlay. It responds to a
  * workload on behalf of an external host only after reaching that host through {@link HostSockets}.
  * <pre>
- * workload ── device ── OutboundPath ── GatewayDevice ─┬─ SocketHost ── TcpRelay ──┬── the host's sockets ── outside
+ * workload ── device ── OutboundPath ── GatewayDevice ─┬─ SocketStack ── TcpRelay ──┬── the host's sockets ── outside
  *                                                      └─ UdpFlow, PingFlow ───────┘
  * </pre>
  */
@@ -38,7 +38,7 @@ public final class NetworkGateway {
     private final PublishedSenders published;
     private final MemoryDevice queue;
     private final Fragmenter fragmenter;
-    private final SocketHost host;
+    private final SocketStack host;
     private final GatewayDevice device;
 
     /**

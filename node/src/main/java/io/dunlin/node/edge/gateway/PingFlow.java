@@ -2,13 +2,13 @@ package io.dunlin.node.edge.gateway;
 
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.BufferBudget;
-import io.dunlin.vxlan.io.linux.EchoSocket;
 import io.dunlin.vxlan.io.linux.LinuxException;
-import io.dunlin.vxlan.wire.IcmpHeader;
+import io.dunlin.vxlan.io.linux.internal.EchoSocket;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpPacket;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

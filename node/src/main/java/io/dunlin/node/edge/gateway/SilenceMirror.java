@@ -3,9 +3,9 @@ package io.dunlin.node.edge.gateway;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.TcpConnection;
-import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.vxlan.io.linux.ForeignSockets;
-import io.dunlin.vxlan.io.linux.Linux;
+import io.dunlin.tcp.sockets.internal.SocketStack;
+import io.dunlin.vxlan.io.linux.internal.ForeignSockets;
+import io.dunlin.vxlan.io.linux.internal.Linux;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -29,7 +29,7 @@ final class SilenceMirror {
     private static final int SILENT_AFTER = 2;
 
     private final HostSockets sockets;
-    private final SocketHost host;
+    private final SocketStack host;
     private final TcpConnection workload;
     private final IntSupplier unanswered;
 
@@ -44,7 +44,7 @@ final class SilenceMirror {
      *
      * @param unanswered returns how many segments in a row the external host has left unanswered
      */
-    SilenceMirror(HostSockets sockets, SocketHost host, TcpConnection workload, IntSupplier unanswered) {
+    SilenceMirror(HostSockets sockets, SocketStack host, TcpConnection workload, IntSupplier unanswered) {
         this.sockets = sockets;
         this.host = host;
         this.workload = workload;

@@ -7,8 +7,8 @@ import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpRequest;
 import io.dunlin.tcp.TcpState;
-import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.tcp.sockets.SocketRelay;
+import io.dunlin.tcp.sockets.internal.SocketRelay;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.errors.SocketError;
 import io.dunlin.vxlan.wire.IpPacket;
 import io.dunlin.vxlan.wire.IpProtocol;
@@ -46,7 +46,7 @@ final class TcpRelay implements EventLoop.Handler {
     private static final long CONNECT_TIMEOUT = Duration.ofSeconds(10).toNanos();
 
     private final HostSockets sockets;
-    private final SocketHost host;
+    private final SocketStack host;
     private final BufferBudget budget;
     private final GatewayClient client;
     private final Flow flow;
@@ -79,7 +79,7 @@ final class TcpRelay implements EventLoop.Handler {
      */
     TcpRelay(
             HostSockets sockets,
-            SocketHost host,
+            SocketStack host,
             BufferBudget budget,
             GatewayClient client,
             TcpRequest request,

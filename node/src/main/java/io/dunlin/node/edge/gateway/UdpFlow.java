@@ -1,6 +1,6 @@
 package io.dunlin.node.edge.gateway;
 
-import io.dunlin.lb.dns.NameAnswer;
+import io.dunlin.lb.dns.internal.NameAnswer;
 import io.dunlin.node.edge.host.Evictions;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.node.edge.host.ReceiveBuffers;

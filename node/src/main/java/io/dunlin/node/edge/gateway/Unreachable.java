@@ -1,10 +1,10 @@
 package io.dunlin.node.edge.gateway;
 
-import io.dunlin.vxlan.wire.IcmpHeader;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpPacket;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
 import java.nio.ByteBuffer;
 
 /** The codes of the ICMP "destination unreachable" message (RFC 792, RFC 1812, RFC 4443 section 3.1). */

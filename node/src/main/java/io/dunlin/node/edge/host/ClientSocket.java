@@ -1,6 +1,6 @@
 package io.dunlin.node.edge.host;
 
-import io.dunlin.tcp.sockets.RelayedSocket;
+import io.dunlin.tcp.sockets.internal.RelayedSocket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 

@@ -3,7 +3,7 @@ package io.dunlin.node.edge.host;
 import io.dunlin.common.threads.Loop;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.io.Pollable;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package io.dunlin.node.edge.host;
 
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.tcp.sockets.RelayedSocket;
-import io.dunlin.vxlan.io.linux.TcpDescriptors;
+import io.dunlin.tcp.sockets.internal.RelayedSocket;
+import io.dunlin.vxlan.io.linux.internal.TcpDescriptors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;

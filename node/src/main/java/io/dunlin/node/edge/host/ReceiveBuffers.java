@@ -1,8 +1,8 @@
 package io.dunlin.node.edge.host;
 
 import io.dunlin.common.log.PrintableLog;
-import io.dunlin.vxlan.io.linux.ForeignSockets;
-import io.dunlin.vxlan.io.linux.Linux;
+import io.dunlin.vxlan.io.linux.internal.ForeignSockets;
+import io.dunlin.vxlan.io.linux.internal.Linux;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

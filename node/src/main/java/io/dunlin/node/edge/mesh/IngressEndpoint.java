@@ -2,7 +2,7 @@ package io.dunlin.node.edge.mesh;
 
 import io.dunlin.node.background.Limits;
 import io.dunlin.tcp.TcpConnection;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;
@@ -20,13 +20,13 @@ import java.util.function.BiPredicate;
  * @param limits the limits of the port that uses the endpoint
  */
 public record IngressEndpoint(
-        SocketHost overlay, List<Cidr> subnets, BiPredicate<IpAddress, Target> needsSourceNat, PortLimits limits) {
+        SocketStack overlay, List<Cidr> subnets, BiPredicate<IpAddress, Target> needsSourceNat, PortLimits limits) {
     public IngressEndpoint {
         subnets = List.copyOf(subnets);
     }
 
     /** Creates an endpoint without a node, whose targets can answer every client. */
-    IngressEndpoint(SocketHost overlay, List<Cidr> subnets) {
+    IngressEndpoint(SocketStack overlay, List<Cidr> subnets) {
         this(overlay, subnets, (_, _) -> false, new PortLimits(Limits.unreported()));
     }
 

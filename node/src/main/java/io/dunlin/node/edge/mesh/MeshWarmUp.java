@@ -5,7 +5,7 @@ import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpListener;
 import io.dunlin.tcp.TcpStack;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -69,8 +69,8 @@ public final class MeshWarmUp implements AutoCloseable {
     private final List<TcpConnection> served = new ArrayList<>();
     private final @Nullable SocketChannel[] clients = new @Nullable SocketChannel[CLIENTS];
     private final int[] requestCounts = new int[CLIENTS];
-    private final SocketHost near;
-    private final SocketHost far;
+    private final SocketStack near;
+    private final SocketStack far;
     private final EventLoop loop;
     private final HostPort port;
     private final TcpListener backend;
@@ -78,8 +78,8 @@ public final class MeshWarmUp implements AutoCloseable {
     /** Opens the port on a loop in the caller's network namespace. Closing this object closes the loop. */
     public MeshWarmUp(EventLoop loop, LongSupplier nanoClock, RandomGenerator random) throws IOException {
         this.loop = loop;
-        near = new SocketHost("warm-up", nearDevice, List.of(NEAR), _ -> List.of(), nanoClock, random);
-        far = new SocketHost("warm-up", farDevice, List.of(FAR), _ -> List.of(), nanoClock, random);
+        near = new SocketStack("warm-up", nearDevice, List.of(NEAR), _ -> List.of(), nanoClock, random);
+        far = new SocketStack("warm-up", farDevice, List.of(FAR), _ -> List.of(), nanoClock, random);
         backend = far.withTcp(tcp -> Objects.requireNonNull(tcp.listen(null, PORT, CLIENTS, () -> {})));
         port = HostPort.tcp(
                 loop, new IngressEndpoint(near, List.of()), new PublishedPort(IpProtocol.TCP, LOOPBACK, 0, PORT, true));

@@ -3,7 +3,7 @@ package io.dunlin.node.edge.mesh;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.Evictions;
 import io.dunlin.tcp.BufferBudget;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.nio.ByteBuffer;
 
 /**
@@ -16,10 +16,10 @@ import java.nio.ByteBuffer;
  * @param onEvicted reports that a stalled connection was reset to free memory
  */
 record RelayContext(
-        EventLoop loop, SocketHost overlay, BufferBudget budget, ByteBuffer responseBuffer, Runnable onEvicted) {
+        EventLoop loop, SocketStack overlay, BufferBudget budget, ByteBuffer responseBuffer, Runnable onEvicted) {
     private static final int MAX_INLINE_RESPONSE = 1 << 13;
 
-    RelayContext(EventLoop loop, SocketHost overlay) {
+    RelayContext(EventLoop loop, SocketStack overlay) {
         this(
                 loop,
                 overlay,

@@ -2,10 +2,10 @@ package io.dunlin.node.edge.mesh;
 
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
-import io.dunlin.vxlan.io.linux.Linux;
-import io.dunlin.vxlan.io.linux.SctpSocket;
+import io.dunlin.vxlan.io.linux.internal.Linux;
+import io.dunlin.vxlan.io.linux.internal.SctpSocket;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.SctpPacket;
+import io.dunlin.vxlan.wire.internal.SctpPacket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

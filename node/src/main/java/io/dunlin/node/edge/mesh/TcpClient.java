@@ -5,7 +5,7 @@ import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.TcpState;
-import io.dunlin.tcp.sockets.SocketRelay;
+import io.dunlin.tcp.sockets.internal.SocketRelay;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;

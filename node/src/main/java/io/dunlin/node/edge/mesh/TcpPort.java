@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *       node's ingress endpoint. Its source is the client's own address and port, unless the port uses SNAT or that
  *       address is unusable in the overlay; then it is the ingress endpoint's address. If the client's previous
  *       connection from that port is still closing, the new one waits as a {@link WaitingClient}.
- *   <li>{@link TcpClient} copies bytes between the two connections with a {@link io.dunlin.tcp.sockets.SocketRelay},
+ *   <li>{@link TcpClient} copies bytes between the two connections with a {@link io.dunlin.tcp.sockets.internal.SocketRelay},
  *       after an optional PROXY header for the backend. If the backend is silent, and {@code ReplyPaths} finds that
  *       it cannot answer the client's address, it reconnects from the ingress endpoint's address.
  *   <li>A worker takes the stack's packets through {@link io.dunlin.node.packet.path.OutboundPath}, where only the

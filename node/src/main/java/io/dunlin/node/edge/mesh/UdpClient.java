@@ -4,7 +4,7 @@ import io.dunlin.node.edge.host.Evictions;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.Flows;
 import io.dunlin.tcp.UdpFlow;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.net.InetSocketAddress;
@@ -48,7 +48,7 @@ final class UdpClient {
     static @Nullable UdpClient create(UdpPort port, InetSocketAddress client, Target target, UdpListener listener) {
         var created = new UdpClient(port, client, target, listener);
         boolean preservesSource = port.ingress.canPreserveSource(client, target);
-        SocketHost overlay = port.ingress.overlay();
+        SocketStack overlay = port.ingress.overlay();
         UdpFlow flow = port.port.protocol() == IpProtocol.SCTP
                 ? overlay.withSctp(sctp -> created.open(sctp, preservesSource))
                 : overlay.withUdp(udp -> created.open(udp, preservesSource));

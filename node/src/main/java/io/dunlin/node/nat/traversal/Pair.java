@@ -2,7 +2,7 @@ package io.dunlin.node.nat.traversal;
 
 import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.node.packet.routes.PeerRoute;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.dunlin.node.nat.traversal;
 
 import io.dunlin.node.packet.routes.NextHop;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -10,7 +10,7 @@ import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.services.EndpointHealth;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Traffic;
@@ -38,7 +38,7 @@ public final class Attachment {
     private final EndpointRequest request;
     private final PacketDevice device;
     private final EndpointGroups groups;
-    private final Function<MemoryDevice, SocketHost> openSockets;
+    private final Function<MemoryDevice, SocketStack> openSockets;
     private final EndpointHealth health;
     private final Optional<RouteMonitor> routes;
     private final FacadeSlot facade = new FacadeSlot();
@@ -68,7 +68,7 @@ public final class Attachment {
      * {@link EndpointSpec#sockets}. It is closed together with the device.
      */
     @GuardedBy("this")
-    private @Nullable SocketHost sockets;
+    private @Nullable SocketStack sockets;
 
     /** Whether the application has requested the socket stack. */
     @GuardedBy("this")
@@ -86,7 +86,7 @@ public final class Attachment {
             EndpointRecord record,
             EndpointGroups groups,
             boolean hasMulticastRoutes,
-            Function<MemoryDevice, SocketHost> openSockets,
+            Function<MemoryDevice, SocketStack> openSockets,
             Consumer<Attachment> onHealthChanged) {
         this.lock = lock;
         this.platform = env.platform();
@@ -250,7 +250,7 @@ public final class Attachment {
                 + ": in-process I/O requires an inMemory() or sockets() endpoint");
     }
 
-    public synchronized SocketHost socketHost() {
+    public synchronized SocketStack socketHost() {
         if (sockets == null) {
             sockets = openSockets.apply(memoryDevice());
         }
@@ -258,7 +258,7 @@ public final class Attachment {
         return sockets;
     }
 
-    public synchronized Optional<SocketHost> startedSockets() {
+    public synchronized Optional<SocketStack> startedSockets() {
         return Optional.ofNullable(sockets);
     }
 

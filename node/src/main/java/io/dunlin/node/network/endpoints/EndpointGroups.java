@@ -4,7 +4,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.state.multicast.GroupAddress;
 import io.dunlin.node.state.multicast.GroupDirectory;
 import io.dunlin.node.state.multicast.GroupMember;
-import io.dunlin.tcp.sockets.MulticastLink;
+import io.dunlin.tcp.sockets.internal.MulticastLink;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;

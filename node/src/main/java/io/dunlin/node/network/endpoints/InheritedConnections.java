@@ -1,12 +1,12 @@
 package io.dunlin.node.network.endpoints;
 
 import io.dunlin.node.state.services.KernelSocket;
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

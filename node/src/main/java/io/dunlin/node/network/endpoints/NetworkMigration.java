@@ -1,7 +1,7 @@
 package io.dunlin.node.network.endpoints;
 
 import io.dunlin.gossip.Row;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.Problem;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.runtime.NodeLock;

@@ -2,7 +2,7 @@ package io.dunlin.node.network.endpoints;
 
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.state.security.KeyPolicy;
-import io.dunlin.vxlan.InnerMtu;
+import io.dunlin.vxlan.internal.InnerMtu;
 
 /** Computes an overlay network's MTU, which is the maximum size of an inner IP packet. */
 final class NetworkMtu {

@@ -1,15 +1,15 @@
 package io.dunlin.node.network.services;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Readiness;
-import io.dunlin.node.BackendAdmission;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.background.RareEvents;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.packet.path.ExternalClients;
+import io.dunlin.node.reconcile.loops.BackendAdmission;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;

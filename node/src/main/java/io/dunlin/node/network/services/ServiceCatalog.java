@@ -1,13 +1,13 @@
 package io.dunlin.node.network.services;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.dunlin.lb.AvoidedPort;
 import io.dunlin.lb.Backend;
-import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.ServiceTable;
-import io.dunlin.lb.dns.ServiceDirectory;
 import io.dunlin.lb.dns.Zone;
+import io.dunlin.lb.dns.internal.ServiceDirectory;
+import io.dunlin.lb.internal.AvoidedPort;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.ServiceWatcher;
 import io.dunlin.node.network.endpoints.NetworkState;

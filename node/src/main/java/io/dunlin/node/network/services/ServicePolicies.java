@@ -3,7 +3,7 @@ package io.dunlin.node.network.services;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.Row;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.Problem;
 import io.dunlin.node.network.endpoints.Attachment;

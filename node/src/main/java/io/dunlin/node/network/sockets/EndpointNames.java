@@ -1,12 +1,12 @@
 package io.dunlin.node.network.sockets;
 
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.PeerEndpoint;
 import io.dunlin.node.network.endpoints.IsolatedEndpoints;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.endpoints.StaticRemotes;
 import io.dunlin.node.network.services.ServiceCatalog;
-import io.dunlin.tcp.sockets.Names;
+import io.dunlin.tcp.sockets.internal.Names;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

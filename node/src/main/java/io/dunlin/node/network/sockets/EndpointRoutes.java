@@ -3,7 +3,7 @@ package io.dunlin.node.network.sockets;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.tcp.TcpFailure;
-import io.dunlin.tcp.sockets.Routes;
+import io.dunlin.tcp.sockets.internal.Routes;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Optional;
 

@@ -7,8 +7,8 @@ import io.dunlin.node.network.endpoints.IsolatedEndpoints;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.endpoints.StaticRemotes;
 import io.dunlin.node.network.services.ServiceCatalog;
-import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.tcp.sockets.SocketHosts;
+import io.dunlin.tcp.sockets.internal.SocketHosts;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.io.MemoryDevice;
 
 /** Starts the socket stacks of one network's endpoints. Thread-safe, and does not take the node's lock. */
@@ -21,10 +21,10 @@ public record NetworkSockets(
         IsolatedEndpoints isolated,
         FailureCauses causes,
         DialedNames dialed) {
-    public SocketHost open(EndpointSpec spec, EndpointOptions options, MemoryDevice device, EndpointGroups groups) {
+    public SocketStack open(EndpointSpec spec, EndpointOptions options, MemoryDevice device, EndpointGroups groups) {
         var names = new EndpointNames(network, services, remotes, isolated, causes, spec.name());
         var routes = new EndpointRoutes(network, causes, dialed, options);
-        SocketHost host = network.options().hasMulticast()
+        SocketStack host = network.options().hasMulticast()
                 ? hosts.open(spec.name(), device, spec.addresses(), names, routes, groups)
                 : hosts.open(spec.name(), device, spec.addresses(), names, routes);
         openSockets.add(network.vni(), spec.name(), host);

@@ -4,8 +4,8 @@ import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;
-import io.dunlin.tcp.sockets.SocketHost;
-import io.dunlin.tcp.sockets.SocketHosts;
+import io.dunlin.tcp.sockets.internal.SocketHosts;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -95,7 +95,7 @@ public record NodeSockets(String node, SocketHosts hosts, OpenSockets open, Dura
 
     /** Skips connections that have ended. */
     private static void forEachConnection(List<Attachment> endpoints, Consumer<TcpConnection> action) {
-        for (SocketHost host : hostsOf(endpoints)) {
+        for (SocketStack host : hostsOf(endpoints)) {
             var _ = host.withTcp(tcp -> {
                 tcp.connections().stream()
                         .filter(each -> each.isConnected()
@@ -107,7 +107,7 @@ public record NodeSockets(String node, SocketHosts hosts, OpenSockets open, Dura
         }
     }
 
-    private static List<SocketHost> hostsOf(List<Attachment> endpoints) {
+    private static List<SocketStack> hostsOf(List<Attachment> endpoints) {
         return endpoints.stream()
                 .flatMap(endpoint -> endpoint.startedSockets().stream())
                 .toList();

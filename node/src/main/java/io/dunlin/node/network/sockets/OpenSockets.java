@@ -2,7 +2,7 @@ package io.dunlin.node.network.sockets;
 
 import io.dunlin.lb.FlowTable;
 import io.dunlin.node.state.records.EndpointRecord;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Tells the load balancer which idle connections still have a socket in this JVM. Thread-safe. */
 public final class OpenSockets implements FlowTable.ClientSockets {
-    private record Stack(Vni vni, SocketHost host) {}
+    private record Stack(Vni vni, SocketStack host) {}
 
     private final String ingress;
     private final List<Stack> stacks = new CopyOnWriteArrayList<>();
@@ -20,7 +20,7 @@ public final class OpenSockets implements FlowTable.ClientSockets {
     }
 
     /** Leaves out the ingress endpoint, whose sockets stay open when an outside client vanishes. */
-    void add(Vni vni, String endpoint, SocketHost host) {
+    void add(Vni vni, String endpoint, SocketStack host) {
         stacks.removeIf(each -> each.host().isClosed());
         if (!endpoint.equals(ingress)) {
             stacks.add(new Stack(vni, host));

@@ -1,6 +1,6 @@
 package io.dunlin.node.packet.bulk;
 
-import io.dunlin.vxlan.io.linux.TcpDescriptors;
+import io.dunlin.vxlan.io.linux.internal.TcpDescriptors;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;

@@ -2,7 +2,7 @@ package io.dunlin.node.packet.bulk;
 
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.vxlan.io.Pollable;
-import io.dunlin.vxlan.io.linux.TcpDescriptors;
+import io.dunlin.vxlan.io.linux.internal.TcpDescriptors;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;

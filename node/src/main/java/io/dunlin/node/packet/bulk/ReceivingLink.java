@@ -1,9 +1,9 @@
 package io.dunlin.node.packet.bulk;
 
-import io.dunlin.vxlan.io.linux.TcpDescriptors;
+import io.dunlin.vxlan.io.linux.internal.TcpDescriptors;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.VxlanHeader;
+import io.dunlin.vxlan.wire.internal.VxlanHeader;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;

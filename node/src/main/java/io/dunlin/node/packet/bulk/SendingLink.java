@@ -3,9 +3,9 @@ package io.dunlin.node.packet.bulk;
 import static io.dunlin.node.packet.bulk.FrameReader.MAX_PACKET;
 import static io.dunlin.node.packet.bulk.FrameReader.PREFIX;
 
-import io.dunlin.vxlan.EspRoom;
 import io.dunlin.vxlan.VxlanEncap;
-import io.dunlin.vxlan.io.linux.TcpDescriptors;
+import io.dunlin.vxlan.internal.EspRoom;
+import io.dunlin.vxlan.io.linux.internal.TcpDescriptors;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.dunlin.node.packet.flows;
 
 import io.dunlin.gossip.Row;
-import io.dunlin.ipsec.rotation.PeerAuthenticator;
-import io.dunlin.ipsec.rotation.PeerIdentity;
+import io.dunlin.ipsec.rotation.internal.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.internal.PeerIdentity;
 import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.records.NetworkRecord;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.dunlin.node.packet.flows;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.FlowVerdict;
 import io.dunlin.node.state.records.RecordReader;
 import io.dunlin.node.state.records.RecordWriter;

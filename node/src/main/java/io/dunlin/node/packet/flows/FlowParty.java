@@ -1,6 +1,6 @@
 package io.dunlin.node.packet.flows;
 
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.RecentFlow;
 import io.dunlin.node.state.identity.Identity;
 import io.dunlin.vxlan.wire.IpAddress;

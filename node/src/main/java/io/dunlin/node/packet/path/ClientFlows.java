@@ -2,7 +2,7 @@ package io.dunlin.node.packet.path;
 
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 

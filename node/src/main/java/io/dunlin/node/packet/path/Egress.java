@@ -8,7 +8,7 @@ import io.dunlin.node.packet.transit.Transit;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.Segmenter;
-import io.dunlin.vxlan.SinglePackets;
+import io.dunlin.vxlan.internal.SinglePackets;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.Counter;

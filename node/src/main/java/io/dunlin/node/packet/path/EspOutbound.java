@@ -3,7 +3,7 @@ package io.dunlin.node.packet.path;
 import io.dunlin.ipsec.EspSeal;
 import io.dunlin.ipsec.wire.EspHeader;
 import io.dunlin.node.packet.bulk.Invitation;
-import io.dunlin.vxlan.EspRoom;
+import io.dunlin.vxlan.internal.EspRoom;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.DropReason;
@@ -11,8 +11,8 @@ import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.UdpHeader;
-import io.dunlin.vxlan.wire.VxlanHeader;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
+import io.dunlin.vxlan.wire.internal.VxlanHeader;
 import org.jspecify.annotations.Nullable;
 
 /**

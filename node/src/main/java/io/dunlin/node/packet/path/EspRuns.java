@@ -1,8 +1,8 @@
 package io.dunlin.node.packet.path;
 
 import io.dunlin.ipsec.wire.EspHeader;
-import io.dunlin.vxlan.EspRoom;
 import io.dunlin.vxlan.grouping.PacketGroups;
+import io.dunlin.vxlan.internal.EspRoom;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
@@ -10,7 +10,7 @@ import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.UdpHeader;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

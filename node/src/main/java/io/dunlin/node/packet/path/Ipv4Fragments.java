@@ -3,9 +3,9 @@ package io.dunlin.node.packet.path;
 import io.dunlin.vxlan.VxlanEncap;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.InternetChecksum;
-import io.dunlin.vxlan.wire.Ipv4Header;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
 
 /**
  * Fragments the copy of an IPv4 multicast packet whose path has a lower MTU than its network (RFC 791 section 3.2). It

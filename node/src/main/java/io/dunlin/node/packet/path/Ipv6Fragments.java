@@ -3,9 +3,9 @@ package io.dunlin.node.packet.path;
 import io.dunlin.vxlan.VxlanEncap;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.Ipv6Extension;
-import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.internal.Ipv6Extension;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
 
 /**
  * The stage that keeps IPv6 working on a path whose inner MTU is below 1280 bytes, such as a relayed path through a

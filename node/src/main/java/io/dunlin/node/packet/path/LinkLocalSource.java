@@ -2,13 +2,13 @@ package io.dunlin.node.packet.path;
 
 import io.dunlin.vxlan.Segmenter;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.UdpHeader;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 
 /**
  * Replaces the link-local source address of an IPv6 multicast packet with the endpoint's address. The node creates

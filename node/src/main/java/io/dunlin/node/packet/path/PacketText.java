@@ -4,17 +4,17 @@ import io.dunlin.ipsec.Spi;
 import io.dunlin.ipsec.wire.EspHeader;
 import io.dunlin.node.packet.transit.PathFrame;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.ArpMessage;
-import io.dunlin.vxlan.wire.EthernetHeader;
-import io.dunlin.vxlan.wire.IcmpHeader;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.Ipv4Header;
-import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.UdpHeader;
-import io.dunlin.vxlan.wire.VxlanHeader;
+import io.dunlin.vxlan.wire.internal.ArpMessage;
+import io.dunlin.vxlan.wire.internal.EthernetHeader;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
+import io.dunlin.vxlan.wire.internal.VxlanHeader;
 
 /** Formats packets for a trace. It accepts malformed input, and describes as much as it can parse. */
 final class PacketText {

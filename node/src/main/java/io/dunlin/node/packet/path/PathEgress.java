@@ -3,7 +3,7 @@ package io.dunlin.node.packet.path;
 import io.dunlin.node.packet.routes.PeerPath;
 import io.dunlin.node.packet.transit.PathFrame;
 import io.dunlin.node.packet.transit.Transit;
-import io.dunlin.vxlan.EspRoom;
+import io.dunlin.vxlan.internal.EspRoom;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import java.util.Arrays;

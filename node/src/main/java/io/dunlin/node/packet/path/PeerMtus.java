@@ -5,14 +5,14 @@ import io.dunlin.node.packet.routes.PeerPath;
 import io.dunlin.node.packet.transit.PathFrame;
 import io.dunlin.node.packet.transit.Transit;
 import io.dunlin.vxlan.ForwardingTable;
-import io.dunlin.vxlan.InnerMtu;
+import io.dunlin.vxlan.internal.InnerMtu;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
-import io.dunlin.vxlan.wire.Ipv4Header;
-import io.dunlin.vxlan.wire.Ipv6Header;
-import io.dunlin.vxlan.wire.StandInAddress;
-import io.dunlin.vxlan.wire.UdpHeader;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 
 /**
  * Computes the inner MTU toward a VTEP from the network's MTU, the {@link PathMtus} and the overhead of the peer's

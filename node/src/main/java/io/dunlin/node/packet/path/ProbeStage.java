@@ -1,9 +1,9 @@
 package io.dunlin.node.packet.path;
 
-import io.dunlin.vxlan.ProbeFrame;
+import io.dunlin.vxlan.internal.ProbeFrame;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.BfdHeader;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.internal.BfdHeader;
 
 /**
  * The stage that handles data-path probes, which nodes send to test connectivity. It responds to probes from other

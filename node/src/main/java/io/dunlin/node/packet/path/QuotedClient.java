@@ -1,13 +1,13 @@
 package io.dunlin.node.packet.path;
 
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.IcmpHeader;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.Ipv4Header;
-import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.UdpHeader;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 
 /**
  * Matches a backend's ICMP error, such as "port unreachable", to an external client's flow. The error quotes the packet

@@ -1,8 +1,8 @@
 package io.dunlin.node.packet.path;
 
-import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.net.InetSocketAddress;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -10,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the {@linkplain io.dunlin.vxlan.wire.StandInAddress stand-in address} of each peer that can be reached directly
+ * Maps the {@linkplain io.dunlin.vxlan.wire.internal.StandInAddress stand-in address} of each peer that can be reached directly
  * to its underlay address and port, and back. One thread at a time replaces the mapping; workers read an immutable
  * snapshot once per batch.
  */

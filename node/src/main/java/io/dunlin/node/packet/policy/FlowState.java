@@ -1,7 +1,7 @@
 package io.dunlin.node.packet.policy;
 
 import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 
 /**
  * The state of a tracked flow, packed into a long: a deadline in seconds (32 bits) and flags (32 bits).

@@ -6,7 +6,7 @@ import io.dunlin.node.background.Limit;
 import io.dunlin.node.background.Limits;
 import io.dunlin.node.state.identity.Identity;
 import io.dunlin.node.state.identity.IdentityTable;
-import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;

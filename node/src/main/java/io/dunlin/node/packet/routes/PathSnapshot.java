@@ -1,7 +1,7 @@
 package io.dunlin.node.packet.routes;
 
 import io.dunlin.node.packet.routes.PeerRoute.Kind;
-import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.internal.AddressMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

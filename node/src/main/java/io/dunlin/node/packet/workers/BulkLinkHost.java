@@ -6,7 +6,7 @@ import io.dunlin.node.packet.path.OutboundPath;
 import io.dunlin.node.packet.path.StandIns;
 import io.dunlin.node.packet.transit.Transit;
 import io.dunlin.vxlan.io.Pollable;
-import io.dunlin.vxlan.io.Poller;
+import io.dunlin.vxlan.io.internal.Poller;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.dunlin.node.packet.workers;
 
 import io.dunlin.common.threads.StackHeadroom;
-import io.dunlin.tcp.sockets.CallerRuns;
+import io.dunlin.tcp.sockets.internal.CallerRuns;
 import io.dunlin.vxlan.io.Pollable;
-import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.Signal;
+import io.dunlin.vxlan.io.internal.Poller;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,7 +1,7 @@
 package io.dunlin.node.packet.workers;
 
-import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.edge.dns.GatewayDns;
 import io.dunlin.node.edge.dns.NodeDns;
@@ -33,10 +33,10 @@ import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
-import io.dunlin.vxlan.io.Poller;
 import io.dunlin.vxlan.io.UdpBatchSocket;
+import io.dunlin.vxlan.io.internal.Poller;
 import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
-import io.dunlin.vxlan.io.linux.UnusedPages;
+import io.dunlin.vxlan.io.linux.internal.UnusedPages;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;

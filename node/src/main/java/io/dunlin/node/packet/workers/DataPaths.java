@@ -1,8 +1,8 @@
 package io.dunlin.node.packet.workers;
 
 import io.dunlin.common.log.PrintableLog;
-import io.dunlin.ipsec.SecurityAssociations;
 import io.dunlin.ipsec.aead.AeadEngine;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.lb.FlowTable;
 import io.dunlin.node.FlowFilter;
 import io.dunlin.node.NodeConfig;
@@ -28,7 +28,7 @@ import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.foreign.MemorySegment;

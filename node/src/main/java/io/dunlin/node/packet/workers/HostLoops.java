@@ -3,7 +3,7 @@ package io.dunlin.node.packet.workers;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.node.runtime.NodeEnvironment;
-import io.dunlin.vxlan.io.linux.Linux;
+import io.dunlin.vxlan.io.linux.internal.Linux;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.dunlin.node.packet.workers;
 
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.io.Pollable;
-import io.dunlin.vxlan.io.Poller;
+import io.dunlin.vxlan.io.internal.Poller;
 import java.io.IOException;
 import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.spi.AbstractInterruptibleChannel;
@@ -52,7 +52,7 @@ final class Leader implements AutoCloseable {
         return thread == null;
     }
 
-    /** See {@link io.dunlin.tcp.sockets.CallerRuns#receiveUntil}. Returns at once if another thread leads. */
+    /** See {@link io.dunlin.tcp.sockets.internal.CallerRuns#receiveUntil}. Returns at once if another thread leads. */
     long lead(BooleanSupplier isDone, long nanos, boolean isInterruptible) {
         if (!isVacant() || !lock.tryLock()) {
             return nanos;

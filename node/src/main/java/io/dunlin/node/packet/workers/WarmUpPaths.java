@@ -6,7 +6,7 @@ import io.dunlin.node.packet.routes.PeerRoute;
 import io.dunlin.node.packet.routes.PeerRoute.Kind;
 import io.dunlin.node.packet.routes.RelayLimits;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.util.List;
 
 /**

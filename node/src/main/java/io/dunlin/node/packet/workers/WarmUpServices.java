@@ -16,9 +16,9 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
-import io.dunlin.vxlan.wire.UdpHeader;
 import io.dunlin.vxlan.wire.Vni;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 

@@ -1,15 +1,15 @@
 package io.dunlin.node.packet.workers;
 
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.IcmpHeader;
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.Ipv4Header;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
-import io.dunlin.vxlan.wire.UdpHeader;
+import io.dunlin.vxlan.wire.internal.IcmpHeader;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -176,7 +176,7 @@ final class WarmUpTraffic {
 
     /**
      * Returns the packet with a partial checksum but without the partial-checksum flag. A Linux peer on a veth
-     * interface sends such packets ({@link io.dunlin.vxlan.PeerOffloads}). One in 65,536 complete checksums also
+     * interface sends such packets ({@link io.dunlin.vxlan.internal.PeerOffloads}). One in 65,536 complete checksums also
      * happens to look like a partial one, so every node hits this case within a second of bulk traffic.
      */
     private static Template unfinished(Template partial) {

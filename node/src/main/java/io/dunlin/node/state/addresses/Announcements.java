@@ -1,7 +1,7 @@
 package io.dunlin.node.state.addresses;
 
 import io.dunlin.gossip.Row;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.node.state.records.RowKey;

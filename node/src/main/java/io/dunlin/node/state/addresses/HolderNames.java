@@ -1,6 +1,6 @@
 package io.dunlin.node.state.addresses;
 
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 
 /**
  * Builds the names that identify address allocations. An endpoint's allocation uses the endpoint name. A service's

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.state.addresses.AddressLedger.Allocation;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.vxlan.wire.IpAddress;

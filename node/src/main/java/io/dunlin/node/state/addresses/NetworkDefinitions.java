@@ -6,7 +6,7 @@ import io.dunlin.gossip.Row;
 import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Result.Granted;
 import io.dunlin.ipam.Result.Refused;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.RefusedException.Reason;

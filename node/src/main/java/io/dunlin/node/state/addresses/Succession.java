@@ -3,7 +3,7 @@ package io.dunlin.node.state.addresses;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.state.addresses.SuccessionRecord.Flag;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.vxlan.wire.IpAddress;

@@ -4,7 +4,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.GossipedPeers;
-import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.dunlin.node.state.identity;
 
 import io.dunlin.node.Caller;
-import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.lang.invoke.MethodHandles;

@@ -1,6 +1,6 @@
 package io.dunlin.node.state.identity;
 
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.Caller;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.managers.Admission;
@@ -8,7 +8,7 @@ import io.dunlin.node.managers.Admission.Authority;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.records.RowKey;
-import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.Collections;

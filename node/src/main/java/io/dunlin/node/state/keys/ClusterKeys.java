@@ -3,20 +3,20 @@ package io.dunlin.node.state.keys;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.ipsec.SecurityAssociations;
-import io.dunlin.ipsec.rotation.AssociationTable;
-import io.dunlin.ipsec.rotation.BootId;
-import io.dunlin.ipsec.rotation.GenerationWatch;
-import io.dunlin.ipsec.rotation.KeyId;
-import io.dunlin.ipsec.rotation.KeyProtection;
-import io.dunlin.ipsec.rotation.KeyRing;
-import io.dunlin.ipsec.rotation.KeyRingException;
-import io.dunlin.ipsec.rotation.KeyRingFile;
-import io.dunlin.ipsec.rotation.LeaderRule;
-import io.dunlin.ipsec.rotation.Member;
-import io.dunlin.ipsec.rotation.Outlet;
-import io.dunlin.ipsec.rotation.PeerAuthenticator;
-import io.dunlin.ipsec.rotation.Rotation;
+import io.dunlin.ipsec.internal.SecurityAssociations;
+import io.dunlin.ipsec.rotation.internal.AssociationTable;
+import io.dunlin.ipsec.rotation.internal.BootId;
+import io.dunlin.ipsec.rotation.internal.GenerationWatch;
+import io.dunlin.ipsec.rotation.internal.KeyId;
+import io.dunlin.ipsec.rotation.internal.KeyProtection;
+import io.dunlin.ipsec.rotation.internal.KeyRing;
+import io.dunlin.ipsec.rotation.internal.KeyRingException;
+import io.dunlin.ipsec.rotation.internal.KeyRingFile;
+import io.dunlin.ipsec.rotation.internal.LeaderRule;
+import io.dunlin.ipsec.rotation.internal.Member;
+import io.dunlin.ipsec.rotation.internal.Outlet;
+import io.dunlin.ipsec.rotation.internal.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.internal.Rotation;
 import io.dunlin.node.KeysConfig;
 import io.dunlin.node.KeysStatus;
 import io.dunlin.node.background.Agent;
@@ -48,7 +48,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Every node of an encrypted cluster participates, even without an encrypted network, because a rotation waits for
  * all live nodes. Gossip members that are not nodes are not involved.
  */
-@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 public final class ClusterKeys {
     private static final PrintableLog LOG = PrintableLog.of(ClusterKeys.class);
 

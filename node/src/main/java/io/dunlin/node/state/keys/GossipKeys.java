@@ -1,8 +1,8 @@
 package io.dunlin.node.state.keys;
 
 import io.dunlin.common.crypto.Hkdf;
-import io.dunlin.gossip.wire.TurningKeys;
-import io.dunlin.ipsec.rotation.KeyRing;
+import io.dunlin.gossip.wire.internal.TurningKeys;
+import io.dunlin.ipsec.rotation.internal.KeyRing;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,7 +14,6 @@ import javax.crypto.SecretKey;
  * swarm, and earlier ones never, so they use the join key itself with later versions. Not thread-safe: confined to the key
  * rotation thread.
  */
-@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class GossipKeys {
     private final ClusterKeys.Node node;
     private List<? extends SecretKey> mixed = List.of();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param from the sender's name, which is not authenticated. Any cluster member could forge it, so a swarm's
  *     nodes sign their key exchanges
  * @param to the recipient
- * @param content a message of {@link io.dunlin.ipsec.rotation.Rotation}. If it is empty, the sender asks the recipient
+ * @param content a message of {@link io.dunlin.ipsec.rotation.internal.Rotation}. If it is empty, the sender asks the recipient
  *     to put their key agreement first. Only a node that announces support is sent that
  */
 public record KeyMessage(String from, String to, Bytes content) {

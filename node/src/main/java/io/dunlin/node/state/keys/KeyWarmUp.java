@@ -2,7 +2,7 @@ package io.dunlin.node.state.keys;
 
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.ipsec.rotation.RotationWarmUp;
+import io.dunlin.ipsec.rotation.internal.RotationWarmUp;
 import io.dunlin.node.NodeConfig;
 import java.security.SecureRandom;
 

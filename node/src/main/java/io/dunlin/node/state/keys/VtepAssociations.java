@@ -1,10 +1,10 @@
 package io.dunlin.node.state.keys;
 
-import io.dunlin.ipsec.SecurityAssociations;
-import io.dunlin.ipsec.SecurityAssociations.Inbound;
-import io.dunlin.ipsec.SecurityAssociations.Outbound;
-import io.dunlin.ipsec.rotation.AssociationTable;
-import io.dunlin.ipsec.rotation.Member;
+import io.dunlin.ipsec.internal.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations.Inbound;
+import io.dunlin.ipsec.internal.SecurityAssociations.Outbound;
+import io.dunlin.ipsec.rotation.internal.AssociationTable;
+import io.dunlin.ipsec.rotation.internal.Member;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.Comparator;

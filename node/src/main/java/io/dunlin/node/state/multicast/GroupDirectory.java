@@ -5,7 +5,7 @@ import io.dunlin.node.ClusterStats;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.state.peers.RowConsumer;
 import io.dunlin.node.state.records.GroupRecord;
-import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.HashMap;

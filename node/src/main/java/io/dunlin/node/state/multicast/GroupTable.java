@@ -1,6 +1,6 @@
 package io.dunlin.node.state.multicast;
 
-import io.dunlin.vxlan.AddressMap;
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Map;

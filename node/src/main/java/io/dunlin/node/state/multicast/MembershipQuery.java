@@ -1,12 +1,12 @@
 package io.dunlin.node.state.multicast;
 
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.Ipv4Header;
-import io.dunlin.vxlan.wire.Ipv6Extension;
-import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.Ipv6Extension;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
 
 /**
  * Builds the general queries of IGMPv3 (RFC 3376 section 4.1) and MLDv2 (RFC 3810 section 5.1), which make a host report

@@ -1,12 +1,12 @@
 package io.dunlin.node.state.multicast;
 
-import io.dunlin.vxlan.FragmentId;
+import io.dunlin.vxlan.internal.FragmentId;
 import io.dunlin.vxlan.packet.PacketBatch;
-import io.dunlin.vxlan.wire.InternetChecksum;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.internal.InternetChecksum;
 import java.util.ArrayList;
 import java.util.List;
 

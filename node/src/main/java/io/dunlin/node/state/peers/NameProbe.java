@@ -1,9 +1,9 @@
 package io.dunlin.node.state.peers;
 
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.gossip.wire.Message;
-import io.dunlin.gossip.wire.ProtocolException;
-import io.dunlin.gossip.wire.StreamCodec;
+import io.dunlin.gossip.wire.internal.Message;
+import io.dunlin.gossip.wire.internal.ProtocolException;
+import io.dunlin.gossip.wire.internal.StreamCodec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -7,7 +7,7 @@ import io.dunlin.node.platform.PortSearch;
 import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.vxlan.VxlanDecap;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Comparator;

@@ -1,10 +1,10 @@
 package io.dunlin.node.state.peers;
 
 import io.dunlin.node.state.records.NodeRecord;
-import io.dunlin.vxlan.AddressMap;
 import io.dunlin.vxlan.VxlanDecap;
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 
 /**
  * The peers in a swarm that {@linkplain NodeRecord#supportsMigration support the migration to encryption}, by their

@@ -2,8 +2,8 @@ package io.dunlin.node.state.queries;
 
 import io.dunlin.common.log.PrintableText;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.ipsec.rotation.PeerAuthenticator;
-import io.dunlin.ipsec.rotation.PeerIdentity;
+import io.dunlin.ipsec.rotation.internal.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.internal.PeerIdentity;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.state.queries.QueryMessage.Kind;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.dunlin.node.state.records;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.wire.Cidr;

@@ -1,7 +1,7 @@
 package io.dunlin.node.state.records;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.syntax.StoredRule;

@@ -2,10 +2,10 @@ package io.dunlin.node.state.records;
 
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.FlowTimeouts;
-import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.Strategy;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.vxlan.wire.IpAddress;

@@ -1,8 +1,8 @@
 package io.dunlin.node.state.records;
 
 import io.dunlin.lb.Backend;
-import io.dunlin.lb.LegalName;
 import io.dunlin.lb.Readiness;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.EndpointSpec;
 import java.time.Duration;
 import java.util.Objects;

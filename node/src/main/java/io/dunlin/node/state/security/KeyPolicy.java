@@ -6,7 +6,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NetworkSpec.Encryption;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
-import io.dunlin.vxlan.InnerMtu;
+import io.dunlin.vxlan.internal.InnerMtu;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.util.Optional;

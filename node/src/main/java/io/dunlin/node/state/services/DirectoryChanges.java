@@ -5,7 +5,7 @@ import io.dunlin.lb.NamedEndpoint;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServiceTable;
-import io.dunlin.lb.dns.ServiceDirectory;
+import io.dunlin.lb.dns.internal.ServiceDirectory;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

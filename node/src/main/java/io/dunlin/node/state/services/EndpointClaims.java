@@ -1,10 +1,10 @@
 package io.dunlin.node.state.services;
 
 import io.dunlin.lb.Backend;
-import io.dunlin.lb.LegalName;
 import io.dunlin.lb.NamedEndpoint;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.records.EndpointRecord;

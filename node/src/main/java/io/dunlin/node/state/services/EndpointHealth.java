@@ -2,10 +2,10 @@ package io.dunlin.node.state.services;
 
 import io.dunlin.lb.Backend.State;
 import io.dunlin.lb.Readiness;
-import io.dunlin.node.BackendAdmission;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.platform.Platform;
+import io.dunlin.node.reconcile.loops.BackendAdmission;
 import io.dunlin.node.state.records.ServiceRole;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.dunlin.node.state.services;
 
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.node.state.records.PolicyRecord.Revision;

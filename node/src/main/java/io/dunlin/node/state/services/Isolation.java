@@ -1,8 +1,8 @@
 package io.dunlin.node.state.services;
 
-import io.dunlin.vxlan.AddressMap;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;

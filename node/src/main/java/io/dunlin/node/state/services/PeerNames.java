@@ -2,7 +2,7 @@ package io.dunlin.node.state.services;
 
 import io.dunlin.common.log.LogOnce;
 import io.dunlin.common.log.PrintableLog;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.HashMap;

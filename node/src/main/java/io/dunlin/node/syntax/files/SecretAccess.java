@@ -1,6 +1,6 @@
 package io.dunlin.node.syntax.files;
 
-import io.dunlin.vxlan.io.FileOwner;
+import io.dunlin.vxlan.io.internal.FileOwner;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;

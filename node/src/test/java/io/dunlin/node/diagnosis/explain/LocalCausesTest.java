@@ -11,7 +11,7 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.ExplainNodes;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -65,7 +65,7 @@ class LocalCausesTest {
             db   | 90   | Connection refused
             """)
     void aRefusalNamesItsCauseWithoutTheNodesLock(String host, int port, String message) throws IOException {
-        SocketHost sockets = nodes.client.socketHost();
+        SocketStack sockets = SocketStack.of(nodes.client.socketHost());
         InetAddress address = sockets.resolve(host);
         Runnable release = ExplainNodes.holdLock(nodes.a);
         try {
@@ -79,7 +79,7 @@ class LocalCausesTest {
 
     @Test
     void aNameWithoutAddressesNamesItsCause() {
-        SocketHost sockets = nodes.client.socketHost();
+        SocketStack sockets = SocketStack.of(nodes.client.socketHost());
 
         assertThatThrownBy(() -> sockets.socketFactory().createSocket("tasks.sick", 80))
                 .isExactlyInstanceOf(UnknownHostException.class)

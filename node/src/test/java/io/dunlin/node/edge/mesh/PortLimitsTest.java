@@ -10,7 +10,7 @@ import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.Limits;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -41,8 +41,8 @@ class PortLimitsTest {
     private final Limits limits = new Limits(clock::get);
     private final MemoryDevice ingressDevice = new MemoryDevice("ingress", 1450);
     private final MemoryDevice backendDevice = new MemoryDevice("backend", 1450);
-    private final SocketHost ingress = host(ingressDevice, INGRESS);
-    private final SocketHost backendHost = host(backendDevice, BACKEND.address());
+    private final SocketStack ingress = host(ingressDevice, INGRESS);
+    private final SocketStack backendHost = host(backendDevice, BACKEND.address());
     private final PacketBatch batch = new PacketBatch(4, 2048);
     private final IngressEndpoint endpoint =
             new IngressEndpoint(ingress, List.of(), (_, _) -> false, new PortLimits(limits, 1, 1));
@@ -59,8 +59,8 @@ class PortLimitsTest {
         batch.close();
     }
 
-    private static SocketHost host(MemoryDevice device, IpAddress address) {
-        return new SocketHost("test", device, List.of(address), _ -> List.of(), () -> 0, new Random(1));
+    private static SocketStack host(MemoryDevice device, IpAddress address) {
+        return new SocketStack("test", device, List.of(address), _ -> List.of(), () -> 0, new Random(1));
     }
 
     private void carry(MemoryDevice from, MemoryDevice to) {

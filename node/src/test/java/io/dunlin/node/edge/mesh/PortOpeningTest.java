@@ -7,7 +7,7 @@ import io.dunlin.node.PortOptions;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.edge.host.HostSockets;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
@@ -23,7 +23,7 @@ class PortOpeningTest {
 
     @Test
     void aPortRefusesClientsUntilItHasATarget() throws IOException {
-        var ingress = new SocketHost(
+        var ingress = new SocketStack(
                 "test",
                 new MemoryDevice("ingress", 1450),
                 List.of(IpAddress.parse("192.0.2.1")),

@@ -10,7 +10,7 @@ import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.TcpConnection;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -38,7 +38,7 @@ class PortReuseTest {
     private static final IpAddress CLIENT = IpAddress.parse("203.0.113.10");
     private static final Target TARGET = new Target(IpAddress.parse("192.0.2.2"), 80);
 
-    private final SocketHost ingress = new SocketHost(
+    private final SocketStack ingress = new SocketStack(
             "test", new MemoryDevice("ingress", 1450), List.of(INGRESS), _ -> List.of(), () -> 0, new Random(1));
     private final IngressEndpoint endpoint = new IngressEndpoint(ingress, List.of());
     private final Queue<Runnable> pauses = new ConcurrentLinkedQueue<>();

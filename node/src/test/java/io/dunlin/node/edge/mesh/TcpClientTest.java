@@ -13,7 +13,7 @@ import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.node.edge.host.ListeningSocket;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpListener;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -49,8 +49,8 @@ class TcpClientTest {
 
     private final MemoryDevice ingressDevice = new MemoryDevice("ingress", 1450);
     private final MemoryDevice backendDevice = new MemoryDevice("backend", 1450);
-    private final SocketHost ingress = host(ingressDevice, INGRESS);
-    private final SocketHost backend = host(backendDevice, BACKEND);
+    private final SocketStack ingress = host(ingressDevice, INGRESS);
+    private final SocketStack backend = host(backendDevice, BACKEND);
     private final PacketBatch batch = new PacketBatch(64, 65_535);
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final AtomicLong now = new AtomicLong();
@@ -59,8 +59,8 @@ class TcpClientTest {
     private HostSockets sockets;
     private SocketChannel client;
 
-    private static SocketHost host(MemoryDevice device, IpAddress address) {
-        return new SocketHost("test", device, List.of(address), _ -> List.of(), () -> 0, new Random(1));
+    private static SocketStack host(MemoryDevice device, IpAddress address) {
+        return new SocketStack("test", device, List.of(address), _ -> List.of(), () -> 0, new Random(1));
     }
 
     @BeforeEach

@@ -3,7 +3,7 @@ package io.dunlin.node.nat.traversal;
 import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.node.packet.routes.PeerRoute;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

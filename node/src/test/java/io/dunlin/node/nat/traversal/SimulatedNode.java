@@ -6,7 +6,7 @@ import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.node.packet.routes.NextHop.Udp;
 import io.dunlin.node.packet.routes.PeerRoute;
 import io.dunlin.node.packet.routes.PeerRoute.Kind;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.ipsec.rotation.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.internal.PeerAuthenticator;
 import io.dunlin.node.FlowReport;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.state.queries.PeerQueries;

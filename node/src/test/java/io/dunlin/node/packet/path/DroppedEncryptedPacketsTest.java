@@ -8,7 +8,7 @@ import static io.dunlin.node.packet.path.TwoNodes.VNI;
 import static io.dunlin.node.packet.path.TwoNodes.datagram;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.testkit.Frames;
 import io.dunlin.testkit.SimulatedUnderlay;
 import io.dunlin.vxlan.packet.DropReason;

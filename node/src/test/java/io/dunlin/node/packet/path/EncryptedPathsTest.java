@@ -12,9 +12,9 @@ import static io.dunlin.testkit.Frames.macOf;
 import static io.dunlin.testkit.Frames.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.ipsec.SecurityAssociations;
-import io.dunlin.ipsec.SecurityAssociations.Inbound;
-import io.dunlin.ipsec.SecurityAssociations.Outbound;
+import io.dunlin.ipsec.internal.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations.Inbound;
+import io.dunlin.ipsec.internal.SecurityAssociations.Outbound;
 import io.dunlin.node.FlowFilter;
 import io.dunlin.testkit.Frames;
 import io.dunlin.testkit.Ipv4Packet;

@@ -3,9 +3,9 @@ package io.dunlin.node.packet.path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.ipsec.SecurityAssociations;
-import io.dunlin.ipsec.SecurityAssociations.Inbound;
-import io.dunlin.ipsec.SecurityAssociations.Outbound;
+import io.dunlin.ipsec.internal.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations.Inbound;
+import io.dunlin.ipsec.internal.SecurityAssociations.Outbound;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import static io.dunlin.testkit.Frames.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.ipsec.EspOpen;
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.ipsec.wire.EspHeader;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.SimulatedUnderlay;

@@ -1,6 +1,6 @@
 package io.dunlin.node.packet.path;
 
-import io.dunlin.vxlan.io.MemoryUnderlay;
+import io.dunlin.vxlan.io.internal.MemoryUnderlay;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;

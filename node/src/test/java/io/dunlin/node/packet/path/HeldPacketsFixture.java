@@ -2,7 +2,7 @@ package io.dunlin.node.packet.path;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.ArrayList;

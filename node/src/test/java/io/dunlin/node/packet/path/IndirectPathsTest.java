@@ -7,7 +7,7 @@ import static io.dunlin.node.packet.path.Member.ticket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.FlowFilter;
 import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.node.packet.routes.PeerRoute;
@@ -19,8 +19,8 @@ import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.io.UdpBatchSocket;
-import io.dunlin.vxlan.io.linux.Linux;
 import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
+import io.dunlin.vxlan.io.linux.internal.Linux;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;

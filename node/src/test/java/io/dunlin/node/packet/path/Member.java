@@ -1,6 +1,6 @@
 package io.dunlin.node.packet.path;
 
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.packet.routes.ControlListener;
 import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.node.packet.routes.PacketLink;
@@ -18,7 +18,7 @@ import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.dunlin.node.packet.path;
 
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.testkit.SimulatedUnderlay;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import java.lang.reflect.InvocationTargetException;

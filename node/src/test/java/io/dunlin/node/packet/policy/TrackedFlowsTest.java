@@ -3,7 +3,7 @@ package io.dunlin.node.packet.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.vxlan.wire.IpProtocol;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.util.HashMap;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;

@@ -4,11 +4,11 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.node.background.ErrorLog;
-import io.dunlin.tcp.sockets.CallerRuns;
+import io.dunlin.tcp.sockets.internal.CallerRuns;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.Signal;
-import io.dunlin.vxlan.io.linux.EpollPoller;
 import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
+import io.dunlin.vxlan.io.linux.internal.EpollPoller;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.dunlin.lb.FlowTable;
 import io.dunlin.lb.ServiceTable;
-import io.dunlin.lb.dns.ServiceDirectory;
+import io.dunlin.lb.dns.internal.ServiceDirectory;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeConfig.SocketKind;
@@ -24,7 +24,7 @@ import io.dunlin.node.platform.PortSearch;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.state.services.ServedNetworks;
 import io.dunlin.vxlan.ForwardingTable;
-import io.dunlin.vxlan.io.linux.Linux;
+import io.dunlin.vxlan.io.linux.internal.Linux;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;

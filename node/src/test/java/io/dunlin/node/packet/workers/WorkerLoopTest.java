@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.ListeningSocket;
-import io.dunlin.vxlan.io.linux.EpollPoller;
+import io.dunlin.vxlan.io.linux.internal.EpollPoller;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.io.MemoryDevice;
-import io.dunlin.vxlan.io.NioPoller;
-import io.dunlin.vxlan.io.Poller;
-import io.dunlin.vxlan.io.linux.EpollPoller;
+import io.dunlin.vxlan.io.internal.NioPoller;
+import io.dunlin.vxlan.io.internal.Poller;
+import io.dunlin.vxlan.io.linux.internal.EpollPoller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

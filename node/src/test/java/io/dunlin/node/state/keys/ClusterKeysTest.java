@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.ipsec.SecurityAssociations;
-import io.dunlin.ipsec.SecurityAssociations.Inbound;
 import io.dunlin.ipsec.Spi;
-import io.dunlin.ipsec.rotation.KeyProtection;
-import io.dunlin.ipsec.rotation.PeerAuthenticator;
-import io.dunlin.ipsec.rotation.PeerIdentity;
+import io.dunlin.ipsec.internal.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations.Inbound;
+import io.dunlin.ipsec.rotation.internal.KeyProtection;
+import io.dunlin.ipsec.rotation.internal.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.internal.PeerIdentity;
 import io.dunlin.node.KeysConfig;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.wire.IpAddress;

@@ -6,7 +6,7 @@ import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
-import io.dunlin.ipsec.rotation.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.internal.PeerAuthenticator;
 import io.dunlin.node.background.Limits;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.NodeRecord;

@@ -8,7 +8,7 @@ import io.dunlin.gossip.Row;
 import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message.Versions;
+import io.dunlin.gossip.wire.internal.Message.Versions;
 import io.dunlin.node.platform.PortProbes.Answer;
 import io.dunlin.node.state.peers.ClusterMember.Update;
 import io.dunlin.node.state.records.EndpointRecord;

@@ -8,7 +8,7 @@ import io.dunlin.node.ClusterStats.Refusal;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;

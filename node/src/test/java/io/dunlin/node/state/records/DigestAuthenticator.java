@@ -2,8 +2,8 @@ package io.dunlin.node.state.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dunlin.ipsec.rotation.PeerAuthenticator;
-import io.dunlin.ipsec.rotation.PeerIdentity;
+import io.dunlin.ipsec.rotation.internal.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.internal.PeerIdentity;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Predicate;

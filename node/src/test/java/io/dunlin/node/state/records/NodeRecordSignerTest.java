@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.ipsec.rotation.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.internal.PeerAuthenticator;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;

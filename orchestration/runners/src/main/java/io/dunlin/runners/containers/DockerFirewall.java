@@ -2,8 +2,8 @@ package io.dunlin.runners.containers;
 
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.Problem;
-import io.dunlin.vxlan.io.linux.FilterChain;
-import io.dunlin.vxlan.io.linux.Linux;
+import io.dunlin.vxlan.io.linux.internal.FilterChain;
+import io.dunlin.vxlan.io.linux.internal.Linux;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -8,7 +8,7 @@ import io.dunlin.runners.containers.engine.TaskEngine;
 import io.dunlin.swarm.TaskMount;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
-import io.dunlin.vxlan.io.linux.MountNamespace;
+import io.dunlin.vxlan.io.linux.internal.MountNamespace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

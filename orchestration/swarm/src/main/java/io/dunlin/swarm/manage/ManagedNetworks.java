@@ -24,7 +24,7 @@ import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.SwarmNetwork;
 import io.dunlin.swarm.SwarmNetworkSpec;
-import io.dunlin.vxlan.InnerMtu;
+import io.dunlin.vxlan.internal.InnerMtu;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;

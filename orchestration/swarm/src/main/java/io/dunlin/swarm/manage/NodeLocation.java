@@ -5,7 +5,7 @@ import io.dunlin.node.PathStatus;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.Reachability;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.StandInAddress;
+import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;

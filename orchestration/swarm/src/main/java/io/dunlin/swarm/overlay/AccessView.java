@@ -3,7 +3,7 @@ package io.dunlin.swarm.overlay;
 import io.dunlin.cluster.manager.Assignments;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.ServiceEntry;
-import io.dunlin.lb.LegalName;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.swarm.service.stored.PolicyCodec;
 import io.dunlin.swarm.service.stored.ServiceCodec;

@@ -21,7 +21,7 @@ import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.addresses.HolderNames;
 import io.dunlin.node.state.addresses.IpamAddresses;
-import io.dunlin.vxlan.InnerMtu;
+import io.dunlin.vxlan.internal.InnerMtu;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;

@@ -7,7 +7,7 @@ import io.dunlin.cluster.manager.LeaderRounds;
 import io.dunlin.cluster.state.Heartbeat;
 import io.dunlin.common.threads.Loop;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.ipsec.rotation.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.internal.PeerAuthenticator;
 import io.dunlin.links.LinkServer;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;

@@ -3,9 +3,9 @@ package io.dunlin.swarm.overlay;
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.ipsec.rotation.KeyRing;
-import io.dunlin.ipsec.rotation.KeyRingException;
-import io.dunlin.ipsec.rotation.KeyRingFile;
+import io.dunlin.ipsec.rotation.internal.KeyRing;
+import io.dunlin.ipsec.rotation.internal.KeyRingException;
+import io.dunlin.ipsec.rotation.internal.KeyRingFile;
 import io.dunlin.node.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /** Derives an overlay node's settings from its swarm. */
-@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 public final class SwarmSettings {
     private static final PrintableLog LOG = PrintableLog.of(SwarmSettings.class);
 

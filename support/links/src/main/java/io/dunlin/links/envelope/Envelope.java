@@ -2,7 +2,7 @@ package io.dunlin.links.envelope;
 
 import io.dunlin.gossip.hooks.Fields;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.ProtocolException;
+import io.dunlin.gossip.wire.internal.ProtocolException;
 import java.nio.ByteBuffer;
 import java.util.List;
 

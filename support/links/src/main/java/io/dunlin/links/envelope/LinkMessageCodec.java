@@ -2,8 +2,8 @@ package io.dunlin.links.envelope;
 
 import io.dunlin.gossip.hooks.Fields;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.ProtocolException;
-import io.dunlin.gossip.wire.Refused;
+import io.dunlin.gossip.wire.internal.ProtocolException;
+import io.dunlin.gossip.wire.internal.Refused;
 import io.dunlin.links.envelope.LinkMessage.CheckReport;
 import io.dunlin.links.envelope.LinkMessage.CheckRequest;
 import io.dunlin.links.envelope.LinkMessage.Open;

@@ -2,13 +2,13 @@ package io.dunlin.links.envelope;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dunlin.gossip.transport.Transport.Framer;
+import io.dunlin.gossip.transport.internal.Transport.Framer;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.Keys;
-import io.dunlin.gossip.wire.ProtocolException;
-import io.dunlin.gossip.wire.Refused;
-import io.dunlin.gossip.wire.StreamCodec;
+import io.dunlin.gossip.wire.internal.ProtocolException;
+import io.dunlin.gossip.wire.internal.Refused;
+import io.dunlin.gossip.wire.internal.StreamCodec;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;

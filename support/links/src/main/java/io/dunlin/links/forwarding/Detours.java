@@ -1,9 +1,9 @@
 package io.dunlin.links.forwarding;
 
 import io.dunlin.common.log.PrintableLog;
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message.State;
+import io.dunlin.gossip.wire.internal.Message.State;
 import io.dunlin.links.envelope.Envelope;
 import io.dunlin.links.forwarding.Directory.Peer;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.dunlin.links.forwarding;
 
 import io.dunlin.gossip.hooks.NodeIds;
 import io.dunlin.gossip.hooks.RoutingDrop;
-import io.dunlin.gossip.transport.Transport.CallResult;
-import io.dunlin.gossip.transport.Transport.Receiver;
+import io.dunlin.gossip.transport.internal.Transport.CallResult;
+import io.dunlin.gossip.transport.internal.Transport.Receiver;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.links.envelope.Envelope;
 import io.dunlin.links.envelope.Envelope.Target;

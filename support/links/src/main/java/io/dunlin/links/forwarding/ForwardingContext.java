@@ -1,8 +1,8 @@
 package io.dunlin.links.forwarding;
 
 import io.dunlin.gossip.hooks.RoutingDrop;
-import io.dunlin.gossip.transport.Clock;
-import io.dunlin.gossip.transport.Transport;
+import io.dunlin.gossip.transport.internal.Clock;
+import io.dunlin.gossip.transport.internal.Transport;
 import io.dunlin.links.envelope.PortFrameCodec;
 import java.util.random.RandomGenerator;
 

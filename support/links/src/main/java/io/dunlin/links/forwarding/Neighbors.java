@@ -1,7 +1,7 @@
 package io.dunlin.links.forwarding;
 
 import io.dunlin.gossip.hooks.RoutingDrop;
-import io.dunlin.gossip.transport.Transport;
+import io.dunlin.gossip.transport.internal.Transport;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.links.envelope.Envelope;
 import io.dunlin.links.envelope.PortFrame;

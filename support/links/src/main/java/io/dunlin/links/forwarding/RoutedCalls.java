@@ -1,7 +1,7 @@
 package io.dunlin.links.forwarding;
 
-import io.dunlin.gossip.transport.Clock;
-import io.dunlin.gossip.transport.Transport.CallResult;
+import io.dunlin.gossip.transport.internal.Clock;
+import io.dunlin.gossip.transport.internal.Transport.CallResult;
 import io.dunlin.links.envelope.Envelope;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.dunlin.links.forwarding;
 
 import io.dunlin.gossip.hooks.RoutingDrop;
-import io.dunlin.gossip.transport.Transport;
+import io.dunlin.gossip.transport.internal.Transport;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.ProtocolException;
+import io.dunlin.gossip.wire.internal.ProtocolException;
 import io.dunlin.links.envelope.Envelope;
 import io.dunlin.links.envelope.LinkMessage;
 import io.dunlin.links.envelope.PortFrame;

@@ -3,7 +3,7 @@ package io.dunlin.links.protocol;
 import io.dunlin.common.crypto.Sha256;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.Keys;
-import io.dunlin.gossip.wire.TurningKeys;
+import io.dunlin.gossip.wire.internal.TurningKeys;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;

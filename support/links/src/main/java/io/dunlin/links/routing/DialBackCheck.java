@@ -4,7 +4,7 @@ import static io.dunlin.links.envelope.LinkMessage.DATA_PATH;
 import static io.dunlin.links.envelope.LinkMessage.GOSSIP_TCP;
 import static io.dunlin.links.envelope.LinkMessage.GOSSIP_UDP;
 
-import io.dunlin.gossip.transport.Clock;
+import io.dunlin.gossip.transport.internal.Clock;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.links.envelope.LinkMessage.CheckReport;
 import io.dunlin.links.envelope.LinkMessage.CheckRequest;

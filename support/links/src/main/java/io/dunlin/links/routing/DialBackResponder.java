@@ -5,7 +5,7 @@ import static io.dunlin.links.envelope.LinkMessage.GOSSIP_TCP;
 import static io.dunlin.links.envelope.LinkMessage.GOSSIP_UDP;
 
 import io.dunlin.gossip.hooks.NodeIds;
-import io.dunlin.gossip.transport.Transport.CallResult;
+import io.dunlin.gossip.transport.internal.Transport.CallResult;
 import io.dunlin.links.envelope.LinkMessage.CheckReport;
 import io.dunlin.links.envelope.LinkMessage.CheckRequest;
 import io.dunlin.links.envelope.LinkMessage.Referral;

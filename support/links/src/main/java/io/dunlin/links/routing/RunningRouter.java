@@ -4,7 +4,7 @@ import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.hooks.ProtocolHooks;
 import io.dunlin.gossip.hooks.RoutingAnnouncement;
 import io.dunlin.gossip.hooks.RoutingDrop;
-import io.dunlin.gossip.wire.ProtocolException;
+import io.dunlin.gossip.wire.internal.ProtocolException;
 import io.dunlin.links.envelope.Envelope;
 import io.dunlin.links.envelope.LinkMessage;
 import io.dunlin.links.envelope.LinkMessage.CheckReport;

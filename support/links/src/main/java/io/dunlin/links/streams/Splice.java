@@ -2,7 +2,7 @@ package io.dunlin.links.streams;
 
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.loop.EventLoop;
-import io.dunlin.gossip.transport.Clock.Timer;
+import io.dunlin.gossip.transport.internal.Clock.Timer;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;

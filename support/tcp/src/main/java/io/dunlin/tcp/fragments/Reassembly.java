@@ -2,10 +2,10 @@ package io.dunlin.tcp.fragments;
 
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
-import io.dunlin.vxlan.wire.Ipv4Header;
-import io.dunlin.vxlan.wire.Ipv6Extension;
-import io.dunlin.vxlan.wire.Ipv6Header;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.internal.Ipv4Header;
+import io.dunlin.vxlan.wire.internal.Ipv6Extension;
+import io.dunlin.vxlan.wire.internal.Ipv6Header;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -2,6 +2,11 @@ package io.dunlin.tcp.sockets;
 
 import io.dunlin.tcp.UdpPort;
 import io.dunlin.tcp.UdpStack;
+import io.dunlin.tcp.sockets.internal.Deadline;
+import io.dunlin.tcp.sockets.internal.MulticastState;
+import io.dunlin.tcp.sockets.internal.SocketStack;
+import io.dunlin.tcp.sockets.internal.StackCondition;
+import io.dunlin.tcp.sockets.internal.TcpSockets;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -36,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class OverlayDatagramSocket implements AutoCloseable {
     private static final int MAX_PORT = 65_535;
 
-    private final SocketHost host;
+    private final SocketStack host;
     private final StackCondition changed;
     private final UdpPort port;
     private final MulticastState multicast;
@@ -63,7 +68,9 @@ public final class OverlayDatagramSocket implements AutoCloseable {
         }
     }
 
-    OverlayDatagramSocket(SocketHost host, int port) throws BindException {
+    /** @hidden */
+    @SuppressWarnings("exports")
+    public OverlayDatagramSocket(SocketStack host, int port) throws BindException {
         if (port < 0 || port > MAX_PORT) {
             throw new IllegalArgumentException("UDP port " + port + " is out of range: expected 0 to " + MAX_PORT);
         }
@@ -85,7 +92,7 @@ public final class OverlayDatagramSocket implements AutoCloseable {
     }
 
     /** Returns the action that frees the port and leaves the groups. It is static so that it cannot retain the socket. */
-    private static Runnable closer(SocketHost host, UdpPort port, MulticastState multicast) {
+    private static Runnable closer(SocketStack host, UdpPort port, MulticastState multicast) {
         return () -> {
             host.lock();
             try {

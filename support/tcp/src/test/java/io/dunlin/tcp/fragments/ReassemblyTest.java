@@ -2,10 +2,10 @@ package io.dunlin.tcp.fragments;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.vxlan.wire.Fragmenter;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpPacket;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.internal.Fragmenter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;

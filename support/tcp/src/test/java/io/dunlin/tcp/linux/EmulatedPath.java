@@ -3,12 +3,12 @@ package io.dunlin.tcp.linux;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.dunlin.vxlan.io.PacketDevice;
-import io.dunlin.vxlan.io.Poller;
-import io.dunlin.vxlan.io.linux.EpollPoller;
+import io.dunlin.vxlan.io.internal.Poller;
+import io.dunlin.vxlan.io.linux.internal.EpollPoller;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.Memory;
-import io.dunlin.vxlan.wire.TcpHeader;
+import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.dunlin.tcp.linux;
 
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
-import io.dunlin.vxlan.io.linux.NetworkNamespace;
 import io.dunlin.vxlan.io.linux.TunDevice;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -41,7 +41,7 @@ record Host(
 
     static Host dunlin(String name, IpAddress address) {
         var device = new MemoryDevice(name, MTU);
-        var host = new SocketHost(name, device, List.of(address), _ -> List.of(), System::nanoTime, new Random());
+        var host = new SocketStack(name, device, List.of(address), _ -> List.of(), System::nanoTime, new Random());
         return new Host(address, device, NetworkNamespace.current(), host.socketFactory(), host.serverSocketFactory());
     }
 

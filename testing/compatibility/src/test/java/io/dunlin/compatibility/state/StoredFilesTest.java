@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.compatibility.Release;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.Subnet;
-import io.dunlin.ipsec.rotation.KeyId;
-import io.dunlin.ipsec.rotation.KeyRing;
-import io.dunlin.ipsec.rotation.KeyRingFile;
+import io.dunlin.ipsec.rotation.internal.KeyId;
+import io.dunlin.ipsec.rotation.internal.KeyRing;
+import io.dunlin.ipsec.rotation.internal.KeyRingFile;
 import io.dunlin.node.state.addresses.StoredAddresses;
 import io.dunlin.node.syntax.files.KeyFileReader;
 import java.io.IOException;
@@ -31,7 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks that the state files of each release can be read completely. The release's {@code state.txt} lists the
  * expected contents; its first line is the time when the nodes stopped.
  */
-@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
 class StoredFilesTest {
     private static final String TIME = "stopped at ";

@@ -15,7 +15,7 @@ import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.ipsec.SecurityAssociations;
+import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;

@@ -14,16 +14,16 @@ import io.dunlin.cluster.identity.Subject;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.gossip.hooks.NodeIds;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.gossip.wire.PacketCodec;
+import io.dunlin.gossip.wire.internal.PacketCodec;
 import io.dunlin.ipsec.EspSeal;
-import io.dunlin.ipsec.KeyDerivation;
 import io.dunlin.ipsec.OutboundSa;
 import io.dunlin.ipsec.SaKey;
 import io.dunlin.ipsec.Spi;
 import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.ipsec.exchange.Fragments;
 import io.dunlin.ipsec.exchange.HybridKem;
-import io.dunlin.ipsec.rotation.KeyId;
+import io.dunlin.ipsec.internal.KeyDerivation;
+import io.dunlin.ipsec.rotation.internal.KeyId;
 import io.dunlin.ipsec.wire.EspHeader;
 import io.dunlin.kubernetes.pairs.Workload;
 import io.dunlin.links.envelope.PortFrameCodec;
@@ -77,7 +77,6 @@ class CryptographyVectorsTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
     void aNodeFetchesAnAnnouncedKeyAndAcceptsItsGrant() throws IOException {
         for (TestVector v : TestVector.of("rotation")) {
             try (var responder = new Responder(v)) {

@@ -1,22 +1,21 @@
 package io.dunlin.compatibility.vectors;
 
 import io.dunlin.ipsec.SaKey;
-import io.dunlin.ipsec.rotation.AssociationTable;
-import io.dunlin.ipsec.rotation.BootId;
-import io.dunlin.ipsec.rotation.KeyRing;
-import io.dunlin.ipsec.rotation.LeaderRule;
-import io.dunlin.ipsec.rotation.Member;
-import io.dunlin.ipsec.rotation.Outlet;
-import io.dunlin.ipsec.rotation.PeerAuthenticator;
-import io.dunlin.ipsec.rotation.PeerIdentity;
-import io.dunlin.ipsec.rotation.Rotation;
 import io.dunlin.ipsec.rotation.RotationConfig;
+import io.dunlin.ipsec.rotation.internal.AssociationTable;
+import io.dunlin.ipsec.rotation.internal.BootId;
+import io.dunlin.ipsec.rotation.internal.KeyRing;
+import io.dunlin.ipsec.rotation.internal.LeaderRule;
+import io.dunlin.ipsec.rotation.internal.Member;
+import io.dunlin.ipsec.rotation.internal.Outlet;
+import io.dunlin.ipsec.rotation.internal.PeerAuthenticator;
+import io.dunlin.ipsec.rotation.internal.PeerIdentity;
+import io.dunlin.ipsec.rotation.internal.Rotation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A vector's responder, which is a real {@link Rotation}. It records what it sends, signs and verifies. */
-@SuppressWarnings("deprecation") // KeyRing is deprecated only for applications.
 final class Responder implements Outlet, PeerAuthenticator, AutoCloseable {
     final List<byte[]> sent = new ArrayList<>();
     final List<byte[]> signed = new ArrayList<>();

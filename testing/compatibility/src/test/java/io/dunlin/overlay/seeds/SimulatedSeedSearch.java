@@ -1,11 +1,11 @@
 package io.dunlin.overlay.seeds;
 
-import io.dunlin.gossip.transport.Clock;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.gossip.transport.Transport;
+import io.dunlin.gossip.transport.internal.Clock;
+import io.dunlin.gossip.transport.internal.Transport;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.Message;
-import io.dunlin.gossip.wire.StreamCodec;
+import io.dunlin.gossip.wire.internal.Message;
+import io.dunlin.gossip.wire.internal.StreamCodec;
 import io.dunlin.overlay.seeds.MemberQuery.Answer;
 import io.dunlin.overlay.seeds.SeedRules.Action;
 import io.dunlin.overlay.seeds.SeedRules.Reply;

@@ -15,7 +15,7 @@ import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.tcp.sockets.SocketHost;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -106,10 +106,10 @@ class JdkContractsTest {
                 .underlayMtu(1500)
                 .socket(NodeConfig.SocketKind.PORTABLE);
         try (var node = OverlayNode.start(config)) {
-            SocketHost sockets = node.network(
+            SocketStack sockets = SocketStack.of(node.network(
                             NetworkSpec.named("backend").subnet("10.0.0.0/24"), NetworkOptions.DEFAULT.multicast())
                     .attach(EndpointSpec.named("app").address("10.0.0.2").sockets())
-                    .socketHost();
+                    .socketHost());
             var overlayOnly = new Network(
                     sockets.socketFactory(),
                     sockets.serverSocketFactory(),
@@ -137,7 +137,7 @@ class JdkContractsTest {
         }
     }
 
-    private static Network withHostAccess(SocketHost sockets, InetAddress address) {
+    private static Network withHostAccess(SocketStack sockets, InetAddress address) {
         HostAccess access = HostAccess.except(ENDPOINT::equals);
         return new Network(
                 sockets.socketFactory(),

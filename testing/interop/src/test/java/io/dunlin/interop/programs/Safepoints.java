@@ -69,9 +69,9 @@ public final class Safepoints {
     private static void fail(String agent) throws IOException, ReflectiveOperationException {
         try (var jar = new ZipFile(agent)) {
             var loader = new Java17Classes(jar);
-            Class<?> stateType = loader.loadClass("io.dunlin.vxlan.io.linux.CallState");
+            Class<?> stateType = loader.loadClass("io.dunlin.vxlan.io.linux.internal.CallState");
             Constructor<?> newState = stateType.getDeclaredConstructor();
-            Method read = loader.loadClass("io.dunlin.vxlan.io.linux.FileCalls")
+            Method read = loader.loadClass("io.dunlin.vxlan.io.linux.internal.FileCalls")
                     .getDeclaredMethod("read", stateType, int.class, long.class, int.class);
             newState.setAccessible(true);
             read.setAccessible(true);

@@ -1,7 +1,8 @@
 package io.dunlin.vxlan.io.linux;
 
-import static io.dunlin.vxlan.io.linux.Errno.*;
+import static io.dunlin.vxlan.io.linux.internal.Errno.*;
 
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +22,9 @@ public final class LinuxException extends IOException {
      *
      * @param call the name of the system call, {@code ioctl} or netlink request
      * @param object the target of the call: a path, a device or an address
+     * @hidden
      */
-    LinuxException(String call, String object, int errno) {
+    public LinuxException(String call, String object, int errno) {
         this(call, object, errno, null);
     }
 
@@ -30,8 +32,9 @@ public final class LinuxException extends IOException {
      * Creates an exception that includes the kernel's explanation.
      *
      * @param detail the kernel's error message, or null
+     * @hidden
      */
-    LinuxException(String call, String object, int errno, @Nullable String detail) {
+    public LinuxException(String call, String object, int errno, @Nullable String detail) {
         super(message(call, object, errno, detail));
         this.call = call;
         this.object = object;
@@ -43,8 +46,9 @@ public final class LinuxException extends IOException {
      *
      * @param result a non-negative value on success, or the negated errno
      * @throws LinuxException if the result is negative
+     * @hidden
      */
-    static int check(int result, String call, String object) throws LinuxException {
+    public static int check(int result, String call, String object) throws LinuxException {
         if (result < 0) {
             throw new LinuxException(call, object, -result);
         }

@@ -1,5 +1,11 @@
 package io.dunlin.vxlan.io.linux;
 
+import io.dunlin.vxlan.io.linux.internal.AbandonedTuns;
+import io.dunlin.vxlan.io.linux.internal.Errno;
+import io.dunlin.vxlan.io.linux.internal.LeftoverTuns;
+import io.dunlin.vxlan.io.linux.internal.Link;
+import io.dunlin.vxlan.io.linux.internal.NetlinkSocket;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -75,7 +81,12 @@ public final class TunBuilder {
         this.name = name;
     }
 
-    /** Sets the device's network namespace. The default is the calling thread's namespace. */
+    /**
+     * Sets the device's network namespace. The default is the calling thread's namespace.
+     *
+     * @hidden
+     */
+    @SuppressWarnings("exports")
     public TunBuilder namespace(NetworkNamespace namespace) {
         this.namespace = Objects.requireNonNull(namespace, "namespace");
         return this;

@@ -4,11 +4,25 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import io.dunlin.common.threads.OverlapCheck;
-import io.dunlin.vxlan.io.KernelRelease;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.Signal;
 import io.dunlin.vxlan.io.Traffic;
-import io.dunlin.vxlan.io.TrafficCount;
+import io.dunlin.vxlan.io.internal.KernelRelease;
+import io.dunlin.vxlan.io.internal.TrafficCount;
+import io.dunlin.vxlan.io.linux.internal.AbandonedTuns;
+import io.dunlin.vxlan.io.linux.internal.CValues;
+import io.dunlin.vxlan.io.linux.internal.CallState;
+import io.dunlin.vxlan.io.linux.internal.Errno;
+import io.dunlin.vxlan.io.linux.internal.FileCalls;
+import io.dunlin.vxlan.io.linux.internal.Link;
+import io.dunlin.vxlan.io.linux.internal.NetlinkSocket;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.PinnedNamespace;
+import io.dunlin.vxlan.io.linux.internal.SocketCalls;
+import io.dunlin.vxlan.io.linux.internal.TunAlias;
+import io.dunlin.vxlan.io.linux.internal.TunWriter;
+import io.dunlin.vxlan.io.linux.internal.UdpDescriptors;
+import io.dunlin.vxlan.io.linux.internal.VirtioNetHeader;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpProtocol;
@@ -368,7 +382,12 @@ public final class TunDevice implements PacketDevice {
         return offloads != Offloads.NONE;
     }
 
-    /** Returns the device's network namespace. */
+    /**
+     * Returns the device's network namespace.
+     *
+     * @hidden
+     */
+    @SuppressWarnings("exports")
     public NetworkNamespace namespace() {
         return namespace;
     }

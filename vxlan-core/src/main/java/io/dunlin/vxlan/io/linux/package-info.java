@@ -10,4 +10,5 @@
 @NullMarked
 package io.dunlin.vxlan.io.linux;
 
+import io.dunlin.vxlan.io.linux.internal.Linux;
 import org.jspecify.annotations.NullMarked;

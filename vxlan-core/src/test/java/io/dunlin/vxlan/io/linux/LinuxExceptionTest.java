@@ -2,6 +2,7 @@ package io.dunlin.vxlan.io.linux;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.vxlan.io.linux.internal.Errno;
 import org.junit.jupiter.api.Test;
 
 class LinuxExceptionTest {

@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dunlin.vxlan.io.UdpBatchSocket;
+import io.dunlin.vxlan.io.linux.internal.Allocation;
+import io.dunlin.vxlan.io.linux.internal.Packets;
+import io.dunlin.vxlan.io.linux.internal.SendingSockets;
+import io.dunlin.vxlan.io.linux.internal.TestNamespace;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;

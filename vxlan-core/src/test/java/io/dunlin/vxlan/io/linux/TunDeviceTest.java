@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.dunlin.vxlan.io.linux.internal.Echo;
+import io.dunlin.vxlan.io.linux.internal.EpollPoller;
+import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.Packets;
+import io.dunlin.vxlan.io.linux.internal.TestNamespace;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;

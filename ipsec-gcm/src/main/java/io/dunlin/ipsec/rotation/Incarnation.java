@@ -1,4 +1,0 @@
-package io.dunlin.ipsec.rotation;
-
-/** Identifies a running instance of a node by its name and boot ID. Every restart creates a new incarnation. */
-record Incarnation(String name, BootId boot) {}

@@ -1,0 +1,65 @@
+package io.dunlin.tcp.sockets.internal;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import jdk.net.ExtendedSocketOptions;
+
+/** The non-blocking kernel socket of a {@link SocketRelay}. Closing it is idempotent, and delivers its buffered data. */
+public interface RelayedSocket extends Closeable {
+    /** Reads at most {@code bytes} bytes into the start of an array. Returns their number, or -1 at the end of the stream. */
+    int read(byte[] into, int bytes) throws IOException;
+
+    /** Writes at most {@code bytes} bytes from the start of an array, and returns how many the socket has accepted. */
+    int write(byte[] from, int bytes) throws IOException;
+
+    /** Sends a FIN after the buffered data. */
+    void shutdownOutput() throws IOException;
+
+    /** Sets SO_SNDBUF, in bytes. */
+    void setSendBufferSize(int bytes) throws IOException;
+
+    /** Enables keep-alive with the given TCP_KEEPIDLE and TCP_KEEPINTVL. Does nothing if the socket lacks these options. */
+    default void keepAlive(int idleSeconds, int intervalSeconds) throws IOException {}
+
+    /** Returns a view of a non-blocking channel. */
+    static RelayedSocket of(SocketChannel channel) {
+        return new RelayedSocket() {
+            @Override
+            public int read(byte[] into, int bytes) throws IOException {
+                return channel.read(ByteBuffer.wrap(into, 0, bytes));
+            }
+
+            @Override
+            public int write(byte[] from, int bytes) throws IOException {
+                return channel.write(ByteBuffer.wrap(from, 0, bytes));
+            }
+
+            @Override
+            public void shutdownOutput() throws IOException {
+                channel.shutdownOutput();
+            }
+
+            @Override
+            public void setSendBufferSize(int bytes) throws IOException {
+                channel.setOption(StandardSocketOptions.SO_SNDBUF, bytes);
+            }
+
+            @Override
+            public void keepAlive(int idleSeconds, int intervalSeconds) throws IOException {
+                if (channel.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
+                    channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+                    channel.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, intervalSeconds);
+                    channel.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, idleSeconds);
+                }
+            }
+
+            @Override
+            public void close() throws IOException {
+                channel.close();
+            }
+        };
+    }
+}

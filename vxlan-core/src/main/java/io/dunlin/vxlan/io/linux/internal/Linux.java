@@ -1,0 +1,29 @@
+package io.dunlin.vxlan.io.linux.internal;
+
+import io.dunlin.common.host.NativeCalls;
+import java.util.Optional;
+
+/**
+ * Reports whether this package can be used on the current platform. The check loads no native code and prints no
+ * warning. Thread-safe.
+ */
+public final class Linux {
+    private Linux() {}
+
+    /** Returns whether the platform supports this package's TUN devices and sockets. Privileges are not checked. */
+    public static boolean isAvailable() {
+        return unavailableReason().isEmpty();
+    }
+
+    /**
+     * Returns a one-line explanation of why this package is unavailable, with a remedy if there is one, or empty if it
+     * is available.
+     */
+    public static Optional<String> unavailableReason() {
+        // The agent also runs on Java 17, where only the calls of the UDP socket and the poller are safe
+        // (docs/adr/0066).
+        return Runtime.version().feature() < 21
+                ? Optional.of("these system calls need Java 21 or newer")
+                : NativeCalls.unavailableReason();
+    }
+}
