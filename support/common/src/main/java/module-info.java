@@ -33,6 +33,12 @@ module io.dunlin.common {
             io.dunlin.overlay,
             io.dunlin.runners,
             io.dunlin.swarm;
+    exports io.dunlin.common.pacing to
+            io.dunlin.cluster,
+            io.dunlin.kubernetes,
+            io.dunlin.links,
+            io.dunlin.node,
+            io.dunlin.swarm;
     exports io.dunlin.common.text to
             io.dunlin.daemon,
             io.dunlin.engine,

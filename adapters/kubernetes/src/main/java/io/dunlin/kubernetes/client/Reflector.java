@@ -1,5 +1,6 @@
 package io.dunlin.kubernetes.client;
 
+import io.dunlin.common.pacing.Backoff;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.kubernetes.client.ApiFailure.Reason;
@@ -32,6 +33,9 @@ public final class Reflector {
     /** The server ends each watch after a random time between this and twice this. */
     static final int MIN_WATCH_SECONDS = 300;
 
+    static final Duration FIRST_BACKOFF = Duration.ofMillis(500);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
+
     /** A watch that lasts this long resets the backoff. */
     static final Duration HEALTHY_WATCH = Duration.ofSeconds(10);
 
@@ -42,8 +46,8 @@ public final class Reflector {
     private final Resource resource;
     private final Store store;
     private final LongSupplier nanoTime;
+    private final Backoff backoff = new Backoff(FIRST_BACKOFF, MAX_BACKOFF);
     private final RandomGenerator random;
-    private final Backoff backoff;
 
     /** Where the next watch starts, or empty if a list must come first. */
     private String version = "";
@@ -59,7 +63,6 @@ public final class Reflector {
         this.store = store;
         this.nanoTime = nanoTime;
         this.random = random;
-        this.backoff = new Backoff(random);
     }
 
     /** Runs one list or one watch to its end, and returns how long to pause before the next call. */
@@ -91,7 +94,7 @@ public final class Reflector {
         } finally {
             client.disconnect();
         }
-        return backoff.next().plus(extraPause);
+        return backoff.nextWithJitter(random).plus(extraPause);
     }
 
     private void list() throws IOException {

@@ -1,5 +1,6 @@
 package io.dunlin.kubernetes.pairs;
 
+import io.dunlin.common.pacing.Backoff;
 import io.dunlin.kubernetes.pairs.Answer.Obstacle;
 import io.dunlin.kubernetes.pairs.Message.Verdict.Finding;
 import java.io.IOException;
@@ -89,14 +90,13 @@ final class PortProver {
     }
 
     private static Finding awaitFinding(Session session, Message.Claim claim) {
-        long pause = FIRST_PAUSE.toNanos();
+        var backoff = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
         for (int asked = 0; asked < MAX_QUESTIONS; asked++) {
             Optional<Finding> finding = session.claim(claim);
             if (finding.isEmpty() || finding.get() != Finding.PENDING) {
                 return finding.orElse(Finding.PENDING);
             }
-            LockSupport.parkNanos(pause);
-            pause = Math.min(2 * pause, LONGEST_PAUSE.toNanos());
+            LockSupport.parkNanos(backoff.next().toNanos());
         }
         return Finding.PENDING;
     }

@@ -1,5 +1,6 @@
 package io.dunlin.kubernetes.client;
 
+import io.dunlin.common.pacing.Backoff;
 import static io.dunlin.kubernetes.mock.Json.bookmark;
 import static io.dunlin.kubernetes.mock.Json.error;
 import static io.dunlin.kubernetes.mock.Json.event;
@@ -140,7 +141,7 @@ class ReflectorTest {
             for (int i = 0; i < 4; i++) {
                 step(status(503));
             }
-            assertThat(step(gone)).isLessThan(Backoff.FIRST_MILLIS);
+            assertThat(step(gone)).isLessThan(Reflector.FIRST_BACKOFF.toMillis());
             assertThat(calls).isSubsetOf("watching");
         }
         assertNextLists(LATER_LIST);
@@ -153,7 +154,7 @@ class ReflectorTest {
             step(ok(list("5")));
             pause = step(status(410));
         }
-        assertThat(pause).isGreaterThanOrEqualTo(2 * Backoff.FIRST_MILLIS);
+        assertThat(pause).isGreaterThanOrEqualTo(2 * Reflector.FIRST_BACKOFF.toMillis());
         assertThat(calls).singleElement().asString().contains("keeps answering 410");
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.mesh;
 
+import io.dunlin.common.pacing.Backoff;
 import io.dunlin.node.edge.host.ClientSocket;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.tcp.TcpConnection;
@@ -101,7 +102,7 @@ final class TcpClient implements EventLoop.Handler {
         private final IpAddress source;
         private final Target target;
         private @Nullable TcpClient owner;
-        private Duration pause = MIN_PAUSE;
+        private final Backoff backoff = new Backoff(MIN_PAUSE, MAX_PAUSE);
         private boolean mayChangePort = true;
 
         Handshake(TcpClient owner, IngressEndpoint ingress, IpAddress source, Target target) {
@@ -128,8 +129,7 @@ final class TcpClient implements EventLoop.Handler {
                 && replaceBackend(attempt.ingress.connect(attempt.target))) {
             handshake = null;
         } else {
-            context.loop().schedule(attempt.pause, attempt);
-            attempt.pause = Collections.min(List.of(attempt.pause.multipliedBy(2), MAX_PAUSE));
+            context.loop().schedule(attempt.backoff.next(), attempt);
         }
     }
 

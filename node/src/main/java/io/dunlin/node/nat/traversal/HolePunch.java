@@ -1,5 +1,6 @@
 package io.dunlin.node.nat.traversal;
 
+import io.dunlin.common.pacing.Backoff;
 import io.dunlin.node.packet.routes.NextHop;
 import java.util.List;
 
@@ -130,7 +131,7 @@ final class HolePunch {
         probe(pair, pair.peer.addresses(), pinger, now);
         probe(pair, offer.local(), pinger, now);
         if (pair.address() == null) {
-            nextRound = now + Math.min(LONGEST_RETRY, FIRST_RETRY << Math.min(attempts, Byte.SIZE));
+            nextRound = now + Backoff.delay(FIRST_RETRY, LONGEST_RETRY, attempts);
             attempts++;
             pair.alarm.set(nextRound);
         }

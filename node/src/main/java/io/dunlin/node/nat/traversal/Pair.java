@@ -1,5 +1,7 @@
 package io.dunlin.node.nat.traversal;
 
+import java.util.concurrent.TimeUnit;
+import io.dunlin.common.pacing.TokenBucket;
 import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.node.packet.routes.PeerRoute;
 import io.dunlin.vxlan.wire.internal.StandInAddress;
@@ -28,10 +30,10 @@ final class Pair {
     final HolePunch punch;
 
     /** Limits the pings to addresses that have not answered, which a lying peer can choose freely. */
-    final TokenBucket unverifiedPings = new TokenBucket(3, 150);
+    final TokenBucket unverifiedPings = new TokenBucket(3, 150, TimeUnit.MILLISECONDS);
 
     /** Limits the pongs to addresses that have not answered, which may be forged source addresses. */
-    final TokenBucket unverifiedPongs = new TokenBucket(20, 60);
+    final TokenBucket unverifiedPongs = new TokenBucket(20, 60, TimeUnit.MILLISECONDS);
 
     /** The paths that have been tried, oldest first. */
     final Map<Path, PathState> paths = new LinkedHashMap<>();

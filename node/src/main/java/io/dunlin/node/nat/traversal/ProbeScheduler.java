@@ -1,5 +1,8 @@
 package io.dunlin.node.nat.traversal;
 
+import io.dunlin.common.pacing.Backoff;
+import java.util.concurrent.TimeUnit;
+import io.dunlin.common.pacing.TokenBucket;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -57,7 +60,7 @@ final class ProbeScheduler {
     private final PathSelector selector;
     private final Pinger pinger;
     private final PathFinder.Output output;
-    private final TokenBucket linkRequests = new TokenBucket(2, 8);
+    private final TokenBucket linkRequests = new TokenBucket(2, 8, TimeUnit.MILLISECONDS);
 
     private long heartbeat = HEARTBEAT;
 
@@ -151,7 +154,7 @@ final class ProbeScheduler {
     private void survey(Pair pair, long now) {
         if (selector.canImprove(pair) && pair.alarm.reached(pair.nextSurvey, now)) {
             pair.surveys++;
-            pair.nextSurvey = now + Math.min(LONGEST_SURVEY, FIRST_SURVEY << Math.min(pair.surveys, Byte.SIZE));
+            pair.nextSurvey = now + Backoff.delay(FIRST_SURVEY, LONGEST_SURVEY, pair.surveys);
             pair.alarm.set(pair.nextSurvey);
             alternatives(pair, members.relaysFor(pair, 0)).forEach(state -> state.probe(SURVEY_TRIES, now));
         }

@@ -1,5 +1,7 @@
 package io.dunlin.node.packet.policy;
 
+import java.util.concurrent.TimeUnit;
+import io.dunlin.common.pacing.TokenBucket;
 import io.dunlin.lb.Redispatcher;
 import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.Route;
@@ -45,8 +47,8 @@ public final class Refusals {
     private final @Nullable Route[] receivers = new Route[CAPACITY];
 
     // ICMP errors have their own limit, so that denied traffic cannot suppress the errors of path MTU discovery.
-    private final RateLimit resets = new RateLimit(RESETS_PER_SECOND, RESET_BURST);
-    private final RateLimit errors = new RateLimit(ERRORS_PER_SECOND, ERROR_BURST);
+    private final TokenBucket resets = new TokenBucket(RESETS_PER_SECOND, RESET_BURST, TimeUnit.NANOSECONDS);
+    private final TokenBucket errors = new TokenBucket(ERRORS_PER_SECOND, ERROR_BURST, TimeUnit.NANOSECONDS);
 
     private int count;
     private int taken;
@@ -63,11 +65,11 @@ public final class Refusals {
         }
         if (packet.kind == PacketFlow.Kind.TCP) {
             boolean isRepeated = count > 0 && lastReset == batch.flow(index);
-            if (!packet.isReset() && !isRepeated && resets.allows(nowNanos)) {
+            if (!packet.isReset() && !isRepeated && resets.take(nowNanos)) {
                 lastReset = batch.flow(index);
                 reset(packet, batch, index, vni, from, to);
             }
-        } else if (mayCauseError(packet) && packet.hasSourceOf(batch, index) && errors.allows(nowNanos)) {
+        } else if (mayCauseError(packet) && packet.hasSourceOf(batch, index) && errors.take(nowNanos)) {
             // A sender would not recognize a packet whose source the load balancer has replaced, so that gets no error.
             queue(writeError(packet, batch, index), vni, to, from);
         }
@@ -180,30 +182,5 @@ public final class Refusals {
         }
         IpCheck.check(batch, index);
         return index;
-    }
-
-    /** A token bucket, which stores the time at which it was or will be empty. */
-    private static final class RateLimit {
-        private static final long NANOS_PER_SECOND = 1_000_000_000L;
-
-        private final long nanosPerToken;
-        private final long nanosToFill;
-        private long emptyAt;
-        private boolean isStarted;
-
-        RateLimit(int perSecond, int burst) {
-            this.nanosPerToken = NANOS_PER_SECOND / perSecond;
-            this.nanosToFill = burst * nanosPerToken;
-        }
-
-        boolean allows(long nowNanos) {
-            if (!isStarted || nowNanos - emptyAt > nanosToFill) {
-                isStarted = true;
-                emptyAt = nowNanos - nanosToFill;
-            }
-            boolean hasToken = nowNanos - emptyAt >= nanosPerToken;
-            emptyAt += hasToken ? nanosPerToken : 0;
-            return hasToken;
-        }
     }
 }

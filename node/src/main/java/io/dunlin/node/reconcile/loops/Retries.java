@@ -1,5 +1,6 @@
 package io.dunlin.node.reconcile.loops;
 
+import io.dunlin.common.pacing.Backoff;
 import io.dunlin.common.log.PrintableLog;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,7 +18,7 @@ final class Retries {
     private final String resourceName;
     private final ResourceFactory factory;
     private final Consumer<String> log;
-    private Duration backoff = INITIAL_BACKOFF;
+    private final Backoff backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF);
     private volatile @Nullable String reason;
     private @Nullable String loggedReason;
     private boolean hasFirstResult;
@@ -43,7 +44,7 @@ final class Retries {
     ResourceFactory.@Nullable Handle attempt() {
         try {
             ResourceFactory.Handle handle = factory.create();
-            backoff = INITIAL_BACKOFF;
+            backoff.reset();
             reason = null;
             loggedReason = null;
             hasFirstResult = true;
@@ -92,9 +93,6 @@ final class Retries {
 
     /** Returns the current retry delay, and doubles the delay for the next retry, up to the maximum. */
     Duration backoff() {
-        Duration now = backoff;
-        Duration doubled = backoff.multipliedBy(2);
-        backoff = doubled.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : doubled;
-        return now;
-    }
+return backoff.next();
+}
 }

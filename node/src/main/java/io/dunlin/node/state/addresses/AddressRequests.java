@@ -1,5 +1,6 @@
 package io.dunlin.node.state.addresses;
 
+import io.dunlin.common.pacing.Backoff;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.state.addresses.AddressAllocator.Sender;
@@ -95,7 +96,7 @@ final class AddressRequests {
         long askedAt;
         long deadline;
         long nextSendNanos;
-        long backoffNanos = INITIAL_BACKOFF.toNanos();
+        final Backoff backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF);
 
         Attachment(String network, String endpoint, List<IpAddress> addresses, Consumer<Outcome> done) {
             this.network = network;
@@ -112,7 +113,7 @@ final class AddressRequests {
 
         void moveTo(State next, long now) {
             state = next;
-            backoffNanos = INITIAL_BACKOFF.toNanos();
+            backoff.reset();
             nextSendNanos = now;
         }
     }
@@ -287,11 +288,9 @@ final class AddressRequests {
             return;
         }
         if (owner != null && now - attachment.nextSendNanos >= 0) {
-            attachment.nextSendNanos = now + attachment.backoffNanos;
             // back off only for remote requests: local requests are cheap and may succeed at any moment
-            if (!owner.equals(self)) {
-                attachment.backoffNanos = Math.min(2 * attachment.backoffNanos, MAX_BACKOFF.toNanos());
-            }
+            Duration delay = owner.equals(self) ? attachment.backoff.current() : attachment.backoff.next();
+            attachment.nextSendNanos = now + delay.toNanos();
             sender.send(
                     owner,
                     attachment.attempt(),
@@ -327,7 +326,7 @@ final class AddressRequests {
             // The new owner can only answer a retransmission, which a short timeout must not preempt.
             attachment.deadline = now + 2 * INITIAL_BACKOFF.toNanos() + times.timeoutNanos() + times.settleNanos();
             attachment.askedAt = now;
-            attachment.backoffNanos = INITIAL_BACKOFF.toNanos();
+            attachment.backoff.reset();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.raft;
 
+import io.dunlin.common.pacing.Backoff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +37,7 @@ final class Supervisor {
     private volatile RaftMember member;
     private volatile Optional<String> stoppedBy = Optional.empty();
     private volatile long startedMillis;
-    private Duration delay = FIRST_DELAY;
+    private final Backoff backoff = new Backoff(FIRST_DELAY, MAX_DELAY);
     private boolean isClosed;
 
     /** @throws CorruptLogException if the files have lost data */
@@ -76,15 +77,14 @@ final class Supervisor {
 
     private void onTerminated(Optional<Throwable> cause) {
         if (environment.clock().millis() - startedMillis > STABLE.toMillis()) {
-            delay = FIRST_DELAY;
+            backoff.reset();
         }
         retry(cause);
     }
 
     private void retry(Optional<Throwable> cause) {
         stoppedBy = cause.map(this::describe);
-        environment.executor().schedule(this::restart, delay.toMillis(), TimeUnit.MILLISECONDS);
-        delay = Duration.ofMillis(Math.min(2 * delay.toMillis(), MAX_DELAY.toMillis()));
+        environment.executor().schedule(this::restart, backoff.next().toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private String describe(Throwable cause) {

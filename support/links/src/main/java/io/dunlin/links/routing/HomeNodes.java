@@ -1,5 +1,6 @@
 package io.dunlin.links.routing;
 
+import io.dunlin.common.pacing.Backoff;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.hooks.NodeIds;
 import io.dunlin.gossip.hooks.ProtocolHooks;
@@ -237,7 +238,7 @@ final class HomeNodes {
             return true;
         }
         long max = links.homes().isEmpty() ? MAX_URGENT_BACKOFF_NANOS : MAX_BACKOFF_NANOS;
-        long backoff = Math.min(max, MIN_BACKOFF_NANOS << Math.min(past.count - 1, 16));
+        long backoff = Backoff.delay(MIN_BACKOFF_NANOS, max, past.count - 1);
         return !past.isPending && clock.nanoTime() - past.lastNanos >= backoff;
     }
 

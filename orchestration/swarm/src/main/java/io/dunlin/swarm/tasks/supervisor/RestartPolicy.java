@@ -1,5 +1,6 @@
 package io.dunlin.swarm.tasks.supervisor;
 
+import io.dunlin.common.pacing.Backoff;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.tasks.Assignment;
@@ -33,7 +34,7 @@ final class RestartPolicy {
     private final Deque<Long> recent = new ArrayDeque<>();
 
     private long restarts;
-    private Duration backoff = INITIAL_BACKOFF;
+    private final Backoff backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF);
 
     /** @param now the current time on the monotonic clock, in nanoseconds */
     RestartPolicy(Assignment task, long now) {
@@ -82,8 +83,10 @@ final class RestartPolicy {
         if (window.isPositive()) {
             recent.addLast(now);
         }
-        Duration next = uptime.compareTo(BACKOFF_RESET) > 0 ? INITIAL_BACKOFF : backoff;
-        backoff = Collections.min(List.of(next.multipliedBy(2), MAX_BACKOFF));
+        if (uptime.compareTo(BACKOFF_RESET) > 0) {
+backoff.reset();
+}
+Duration next = backoff.next();
         return Optional.of(Collections.max(List.of(delay.orElse(next), MIN_DELAY)));
     }
 }

@@ -1,0 +1,5 @@
+/** Backoff and rate limits. Time and randomness are arguments, so simulations are reproducible. */
+@NullMarked
+package io.dunlin.common.pacing;
+
+import org.jspecify.annotations.NullMarked;
