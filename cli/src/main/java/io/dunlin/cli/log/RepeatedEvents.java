@@ -1,11 +1,10 @@
 package io.dunlin.cli.log;
 
+import io.dunlin.common.log.Repeats;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 
@@ -22,47 +21,23 @@ final class RepeatedEvents {
      */
     private static final int MAX_TRACKED = 512;
 
-    /**
-     * The deduplication key for a log event.
-     *
-     * @param failure the exception as a string; the same message with a different exception is a different event
-     */
-    private record EventKey(Level level, String message, String failure) {
-        static EventKey of(LogRecord event) {
-            return new EventKey(
-                    event.getLevel(), String.valueOf(event.getMessage()), String.valueOf(event.getThrown()));
-        }
-    }
+    private final Repeats<Line> recent = new Repeats<>(MAX_TRACKED);
 
-    private static final class Occurrences {
-        private final Instant first;
-        private int repeats;
-
-        Occurrences(Instant first) {
-            this.first = first;
-        }
-    }
-
-    /** The recent events, in order of first occurrence. */
-    private final Map<EventKey, Occurrences> recent = new LinkedHashMap<>();
+    private record Line(Level level, String message, Instant time) {}
 
     /** Returns whether the event is a repeat and should be suppressed. Call {@link #due} first. */
     boolean isRepeated(LogRecord event) {
         if (event.getLevel().intValue() < Level.INFO.intValue()) {
             return false; // debug and trace output is never suppressed
         }
-        EventKey text = EventKey.of(event);
-        Occurrences occurrences = recent.get(text);
-        if (occurrences != null) {
-            occurrences.repeats++;
-        } else if (recent.size() < MAX_TRACKED) {
-            recent.put(text, new Occurrences(event.getInstant()));
-        }
-        return occurrences != null;
+        var line = new Line(event.getLevel(), String.valueOf(event.getMessage()), event.getInstant());
+        // The same message with a different exception is a different event.
+        String key = line.level() + " " + line.message() + "\n" + event.getThrown();
+        return recent.hasRoomFor(key) && !recent.add(key, line);
     }
 
     boolean hasCounts() {
-        return recent.values().stream().anyMatch(occurrences -> occurrences.repeats > 0);
+        return recent.events().stream().anyMatch(event -> event.count() > 1);
     }
 
     /**
@@ -80,21 +55,21 @@ final class RepeatedEvents {
 
     private List<LogRecord> expire(Instant until, Instant now) {
         var counts = new ArrayList<LogRecord>();
-        recent.entrySet().removeIf(entry -> {
-            Occurrences occurrences = entry.getValue();
-            boolean wasClockSetBack = occurrences.first.isAfter(now.plus(WINDOW));
-            boolean isOver = !occurrences.first.isAfter(until) || wasClockSetBack;
-            if (isOver && occurrences.repeats > 0) {
-                counts.add(count(entry.getKey(), occurrences.repeats, now));
+        for (Repeats.Event<Line> event :
+                recent.remove(MAX_TRACKED, each -> isOver(each.first().time(), until, now))) {
+            if (event.count() > 1) {
+                Line line = event.first();
+                var count = new LogRecord(
+                        line.level(), line.message() + " (" + (event.count() - 1) + " more within a minute)");
+                count.setInstant(now);
+                counts.add(count);
             }
-            return isOver;
-        });
+        }
         return counts;
     }
 
-    private static LogRecord count(EventKey text, int repeats, Instant now) {
-        var event = new LogRecord(text.level(), text.message() + " (" + repeats + " more within a minute)");
-        event.setInstant(now);
-        return event;
+    private static boolean isOver(Instant first, Instant until, Instant now) {
+        boolean wasClockSetBack = first.isAfter(now.plus(WINDOW));
+        return !first.isAfter(until) || wasClockSetBack;
     }
 }

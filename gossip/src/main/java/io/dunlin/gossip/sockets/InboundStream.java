@@ -144,7 +144,7 @@ final class InboundStream implements PeerStreams.Stream, StreamMemory {
         } catch (RuntimeException | Error e) {
             // A message may be half read, so the stream must end and return its memory.
             close();
-            shared.faults().report("a stream", e);
+            shared.faults().report(e);
         }
     }
 

@@ -115,7 +115,7 @@ final class OutboundCall {
         } catch (IOException e) {
             fail(failure + reason(e));
         } catch (RuntimeException | Error e) { // A response may be half read, so the call must end.
-            faults.report("a response", e);
+            faults.report(e);
             fail(failure + reason(e));
         }
     }

@@ -54,7 +54,7 @@ final class PacketSocket {
         try {
             receive();
         } catch (IOException | RuntimeException | Error e) { // Packets that trigger a bug must not flood the log.
-            faults.report("a packet", e);
+            faults.report(e);
         }
     }
 

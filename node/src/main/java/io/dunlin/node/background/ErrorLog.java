@@ -1,6 +1,7 @@
 package io.dunlin.node.background;
 
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.log.Repeats;
 import io.dunlin.common.threads.Supervisor;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import java.util.function.LongSupplier;
 /**
  * Records a node's run-time failures. Each distinct failure is logged once and counted, and recurring or persistent
  * ones are {@linkplain #current() included in the health report}. Thread-safe. Recording never throws: if the JVM runs
- * out of memory while formatting a failure, the failure is counted under {@value #OVERFLOW_KEY}.
+ * out of memory while formatting a failure, the failure is counted under {@value Repeats#OVERFLOW_KEY}.
  */
 public final class ErrorLog {
     private static final PrintableLog LOG = PrintableLog.of(ErrorLog.class);
@@ -27,21 +28,24 @@ public final class ErrorLog {
     /** How long a recurring failure remains in the health report after its last occurrence. */
     private static final Duration ACTIVE_WINDOW = Duration.ofMinutes(1);
 
-    private static final String OVERFLOW_KEY = "further errors";
     private final String node;
     private final LongSupplier nanoClock;
-    private final Map<String, Failure> failures = new LinkedHashMap<>();
+    private final Repeats<Failure> failures = new Repeats<>(MAX_DISTINCT);
     private final Map<String, String> conditions = new LinkedHashMap<>(); // guarded by failures
     private final AtomicLong unrecordedCount = new AtomicLong();
 
     private final Supervisor supervisor;
 
     /**
-     * A distinct failure, with the description and time of its last occurrence.
+     * One occurrence of a failure.
      *
      * @param isSupervised whether the supervisor decides if the failure is a problem, because it sees the recovery
      */
-    private record Failure(String subject, String cause, long count, long nanos, boolean isSupervised) {}
+    private record Failure(String subject, String cause, long nanos, boolean isSupervised) {
+        boolean isRecent(long now) {
+            return now - nanos < ACTIVE_WINDOW.toNanos();
+        }
+    }
 
     public ErrorLog(String node) {
         this(node, System::nanoTime);
@@ -74,13 +78,11 @@ public final class ErrorLog {
         long now = nanoClock.getAsLong();
         boolean first;
         synchronized (failures) {
-            boolean hasRoom = failures.containsKey(line) || failures.size() < MAX_DISTINCT || forgetOne(now);
-            String key = hasRoom ? line : OVERFLOW_KEY;
-            Failure before = failures.get(key);
-            first = before == null;
-            failures.put(
-                    key,
-                    new Failure(subject, describe(error), before == null ? 1 : before.count() + 1, now, isSupervised));
+            if (!failures.hasRoomFor(line)) {
+                failures.remove(1, each -> !each.latest().isRecent(now))
+                        .forEach(forgotten -> unrecordedCount.addAndGet(forgotten.count()));
+            }
+            first = failures.add(line, new Failure(subject, describe(error), now, isSupervised));
         }
         if (first && error instanceof IOException) {
             LOG.warn(
@@ -100,22 +102,10 @@ public final class ErrorLog {
     public void recordSuccess(String subject) {
         long past = nanoClock.getAsLong() - ACTIVE_WINDOW.toNanos();
         synchronized (failures) {
-            failures.replaceAll((_, each) -> each.subject().equals(subject) && each.nanos() - past > 0
-                    ? new Failure(subject, each.cause(), each.count(), past, each.isSupervised())
+            failures.replaceLatest(each -> each.subject().equals(subject) && each.nanos() - past > 0
+                    ? new Failure(subject, each.cause(), past, each.isSupervised())
                     : each);
         }
-    }
-
-    /** Moves the count of one past failure to {@value #OVERFLOW_KEY}, and returns false if all are recent. */
-    private boolean forgetOne(long now) {
-        for (Map.Entry<String, Failure> each : failures.entrySet()) {
-            if (now - each.getValue().nanos() >= ACTIVE_WINDOW.toNanos()) {
-                unrecordedCount.addAndGet(each.getValue().count());
-                failures.remove(each.getKey());
-                return true;
-            }
-        }
-        return false;
     }
 
     static String describe(Throwable error) {
@@ -156,11 +146,12 @@ public final class ErrorLog {
         long now = nanoClock.getAsLong();
         synchronized (failures) {
             var current = new LinkedHashMap<>(conditions);
-            failures.values().stream()
-                    .filter(each -> !each.isSupervised())
-                    .filter(each -> each.count() > 1 && now - each.nanos() < ACTIVE_WINDOW.toNanos())
-                    .forEach(each ->
-                            current.putIfAbsent(each.subject(), each.cause() + " (" + each.count() + " times)"));
+            for (Repeats.Event<Failure> each : failures.events()) {
+                Failure latest = each.latest();
+                if (!latest.isSupervised() && each.count() > 1 && latest.isRecent(now)) {
+                    current.putIfAbsent(latest.subject(), latest.cause() + " (" + each.count() + " times)");
+                }
+            }
             return current;
         }
     }
@@ -169,9 +160,9 @@ public final class ErrorLog {
     public Map<String, Long> snapshot() {
         synchronized (failures) {
             var all = new LinkedHashMap<String, Long>();
-            failures.forEach((line, failure) -> all.put(line, failure.count()));
+            failures.events().forEach(each -> all.put(each.key(), each.count()));
             if (unrecordedCount.get() > 0) {
-                all.merge(OVERFLOW_KEY, unrecordedCount.get(), Long::sum);
+                all.merge(Repeats.OVERFLOW_KEY, unrecordedCount.get(), Long::sum);
             }
             return Map.copyOf(all);
         }

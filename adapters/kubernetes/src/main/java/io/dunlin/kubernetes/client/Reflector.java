@@ -1,8 +1,8 @@
 package io.dunlin.kubernetes.client;
 
-import io.dunlin.common.pacing.Backoff;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.common.pacing.Backoff;
 import io.dunlin.kubernetes.client.ApiFailure.Reason;
 import io.dunlin.kubernetes.objects.LimitException;
 import io.dunlin.kubernetes.objects.ListPage;

@@ -1,6 +1,5 @@
 package io.dunlin.kubernetes.client;
 
-import io.dunlin.common.pacing.Backoff;
 import static io.dunlin.kubernetes.mock.Json.bookmark;
 import static io.dunlin.kubernetes.mock.Json.error;
 import static io.dunlin.kubernetes.mock.Json.event;

@@ -1,12 +1,12 @@
 package io.dunlin.node.nat.traversal;
 
-import java.util.concurrent.TimeUnit;
 import io.dunlin.common.pacing.TokenBucket;
 import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.node.packet.routes.PeerRoute;
 import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The state that this node keeps for one peer. Its size is bounded, whatever the peer sends. */

@@ -1,11 +1,11 @@
 package io.dunlin.node.nat.traversal;
 
-import java.util.concurrent.TimeUnit;
 import io.dunlin.common.pacing.TokenBucket;
 import io.dunlin.node.packet.routes.NextHop;
 import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /** Sends pings and pongs, within the rate limits of the node and of each pair. */
@@ -26,7 +26,8 @@ final class Pinger {
     private final FrameCipher cipher;
     private final RandomGenerator random;
     private final PathFinder.Output output;
-    private final TokenBucket heartbeats = new TokenBucket(HEARTBEATS_PER_SECOND, HEARTBEATS_PER_SECOND, TimeUnit.MILLISECONDS);
+    private final TokenBucket heartbeats =
+            new TokenBucket(HEARTBEATS_PER_SECOND, HEARTBEATS_PER_SECOND, TimeUnit.MILLISECONDS);
     private final TokenBucket probes = new TokenBucket(PROBES_PER_SECOND, PROBES_PER_SECOND, TimeUnit.MILLISECONDS);
 
     /** The caller's time at full resolution, for measuring round trips. */

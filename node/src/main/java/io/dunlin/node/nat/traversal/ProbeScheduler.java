@@ -1,10 +1,10 @@
 package io.dunlin.node.nat.traversal;
 
 import io.dunlin.common.pacing.Backoff;
-import java.util.concurrent.TimeUnit;
 import io.dunlin.common.pacing.TokenBucket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides when a pair pings which path.

@@ -1,7 +1,8 @@
 package io.dunlin.node.packet.path;
 
-import java.util.concurrent.TimeUnit;
 import io.dunlin.common.pacing.TokenBucket;
+import java.util.concurrent.TimeUnit;
+
 /**
  * A token bucket that rate-limits the ICMP errors sent by a node (RFC 1812 section 4.3.2.8, RFC 4443 section 2.4 (f)).
  * If an error is suppressed, the sender's next packet triggers another. Confined to the worker's thread.

@@ -1,6 +1,5 @@
 package io.dunlin.node.packet.policy;
 
-import java.util.concurrent.TimeUnit;
 import io.dunlin.common.pacing.TokenBucket;
 import io.dunlin.lb.Redispatcher;
 import io.dunlin.vxlan.IpCheck;
@@ -14,6 +13,7 @@ import io.dunlin.vxlan.wire.internal.Ipv4Header;
 import io.dunlin.vxlan.wire.internal.Ipv6Header;
 import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**

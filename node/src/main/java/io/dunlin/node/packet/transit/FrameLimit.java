@@ -1,8 +1,9 @@
 package io.dunlin.node.packet.transit;
 
-import java.util.concurrent.TimeUnit;
 import io.dunlin.common.pacing.TokenBucket;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+
 /**
  * Limits the rate of control frames from each source, in constant memory. Sources are hashed into a fixed number of
  * token buckets. Confined to the worker's thread.

@@ -1,7 +1,7 @@
 package io.dunlin.node.reconcile.loops;
 
-import io.dunlin.common.pacing.Backoff;
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.pacing.Backoff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -93,6 +93,6 @@ final class Retries {
 
     /** Returns the current retry delay, and doubles the delay for the next retry, up to the maximum. */
     Duration backoff() {
-return backoff.next();
-}
+        return backoff.next();
+    }
 }

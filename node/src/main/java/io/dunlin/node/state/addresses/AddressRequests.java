@@ -1,7 +1,7 @@
 package io.dunlin.node.state.addresses;
 
-import io.dunlin.common.pacing.Backoff;
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.pacing.Backoff;
 import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.state.addresses.AddressAllocator.Sender;
 import io.dunlin.node.state.addresses.AddressMessage.Attempt;

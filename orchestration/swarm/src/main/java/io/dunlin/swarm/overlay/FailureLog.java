@@ -1,13 +1,12 @@
 package io.dunlin.swarm.overlay;
 
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.log.Repeats;
 import io.dunlin.node.Problem;
 import java.io.IOException;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -23,7 +22,7 @@ public final class FailureLog {
 
     private final Consumer<String> log;
     private final Map<String, String> byActivity = new LinkedHashMap<>(); // guarded by this
-    private final SequencedSet<String> logged = new LinkedHashSet<>(); // guarded by this
+    private final Repeats<String> logged = new Repeats<>(MAX_ENTRIES); // guarded by this
 
     public FailureLog(Consumer<String> log) {
         this.log = log;
@@ -75,11 +74,13 @@ public final class FailureLog {
             // The list is full. This failure will be recorded on a later retry, after another failure has been cleared.
             return false;
         }
-        boolean isNew = !line.equals(byActivity.put(activity, line)) && logged.add(line);
-        if (logged.size() > MAX_ENTRIES) {
-            logged.removeFirst();
+        if (line.equals(byActivity.put(activity, line))) {
+            return false;
         }
-        return isNew;
+        if (!logged.hasRoomFor(line)) {
+            logged.remove(1, _ -> true);
+        }
+        return logged.add(line, activity);
     }
 
     /** Records that an activity has succeeded, or is no longer attempted. */

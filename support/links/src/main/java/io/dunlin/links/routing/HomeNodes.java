@@ -1,7 +1,7 @@
 package io.dunlin.links.routing;
 
-import io.dunlin.common.pacing.Backoff;
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.pacing.Backoff;
 import io.dunlin.gossip.hooks.NodeIds;
 import io.dunlin.gossip.hooks.ProtocolHooks;
 import io.dunlin.gossip.transport.HostPort;

@@ -84,9 +84,9 @@ final class RestartPolicy {
             recent.addLast(now);
         }
         if (uptime.compareTo(BACKOFF_RESET) > 0) {
-backoff.reset();
-}
-Duration next = backoff.next();
+            backoff.reset();
+        }
+        Duration next = backoff.next();
         return Optional.of(Collections.max(List.of(delay.orElse(next), MIN_DELAY)));
     }
 }
