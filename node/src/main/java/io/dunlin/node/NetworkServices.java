@@ -6,7 +6,7 @@ import io.dunlin.lb.internal.AvoidedPort;
 import io.dunlin.node.network.services.LocalBackends;
 import io.dunlin.node.network.services.LocalServices;
 import io.dunlin.node.network.services.ServiceCatalog;
-import io.dunlin.node.reconcile.loops.BackendAdmission;
+import io.dunlin.node.state.records.BackendAdmission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

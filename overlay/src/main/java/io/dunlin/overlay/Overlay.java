@@ -17,7 +17,7 @@ import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.background.NodeClosing;
-import io.dunlin.node.reconcile.loops.BackendAdmission;
+import io.dunlin.node.state.records.BackendAdmission;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.MemberValues;

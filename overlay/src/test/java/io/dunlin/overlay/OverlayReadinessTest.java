@@ -9,7 +9,7 @@ import io.dunlin.lb.Backend;
 import io.dunlin.lb.Readiness;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeOptions;
-import io.dunlin.node.reconcile.loops.BackendAdmission;
+import io.dunlin.node.state.records.BackendAdmission;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.ServerSocket;

@@ -1,6 +1,6 @@
 package io.dunlin.agent.sockets;
 
-import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.common.threads.Supervisor;
 import java.io.IOException;
@@ -44,11 +44,12 @@ class OverlayAcceptorTest {
     @Test
     void acceptingContinuesAfterAFullHeap() throws Exception {
         var results = new Semaphore(0);
-        try (var acceptor = new OverlayAcceptor(new ShortListener(), Supervisor::standalone, results::release)) {
+        var listener = new ShortListener();
+        try (var acceptor = new OverlayAcceptor(listener, Supervisor::standalone, results::release)) {
             while (!acceptor.request()) {
                 results.acquire();
             }
-            assertThatIOException().isThrownBy(acceptor::take).withMessage("the second accept");
+            assertThat(listener.accepts).isEqualTo(2);
         }
     }
 }

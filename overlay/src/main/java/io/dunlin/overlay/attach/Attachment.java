@@ -8,7 +8,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerEndpoint;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
-import io.dunlin.node.reconcile.loops.BackendAdmission;
+import io.dunlin.node.state.records.BackendAdmission;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.settings.JoinRefusedException;

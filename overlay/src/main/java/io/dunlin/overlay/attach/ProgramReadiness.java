@@ -3,7 +3,7 @@ package io.dunlin.overlay.attach;
 import io.dunlin.common.threads.Loop;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
-import io.dunlin.node.reconcile.loops.BackendAdmission;
+import io.dunlin.node.state.records.BackendAdmission;
 import io.dunlin.overlay.ready.CheckLoop;
 import io.dunlin.overlay.ready.CheckResults;
 import io.dunlin.overlay.ready.ReadinessCheck;

@@ -7,7 +7,7 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.ServiceStatus;
-import io.dunlin.node.reconcile.loops.BackendAdmission;
+import io.dunlin.node.state.records.BackendAdmission;
 import io.dunlin.overlay.join.PeerConfirmation;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.sockets.internal.SocketStack;

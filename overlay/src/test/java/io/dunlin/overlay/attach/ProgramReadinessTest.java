@@ -2,7 +2,7 @@ package io.dunlin.overlay.attach;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.node.reconcile.loops.BackendAdmission;
+import io.dunlin.node.state.records.BackendAdmission;
 import io.dunlin.overlay.ready.CheckResults;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,4 +1,4 @@
-package io.dunlin.node.reconcile.loops;
+package io.dunlin.node.state.records;
 
 import io.dunlin.node.NetworkServices;
 
