@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * which binds the sockets, and {@link #close} block. Messages and metadata are copied. Each returned
  * {@link CompletableFuture} is completed on a different thread. Several members can run in one JVM.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class Gossip implements AutoCloseable {
     private static final PrintableLog LOG = PrintableLog.of(Gossip.class);
 

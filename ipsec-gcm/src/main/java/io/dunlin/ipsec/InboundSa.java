@@ -8,6 +8,7 @@ import java.util.Objects;
  * An inbound security association: its key and its replay window. Thread-safe, because the packets from one node may be
  * spread over several workers.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class InboundSa {
     private static final VarHandle HIGHEST;
 
@@ -86,7 +87,11 @@ public final class InboundSa {
         return (long) HIGHEST.getOpaque(this);
     }
 
-    /** @hidden */
+    /**
+     * Returns the key of this association.
+     *
+     * @hidden
+     */
     public SaKey key() {
         return key;
     }

@@ -8,6 +8,7 @@ import java.util.Objects;
  * An outbound security association, which holds a key and a sequence number counter. Thread-safe: all worker threads
  * that send to the same peer reserve sequence numbers from this object, and no number is issued twice.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class OutboundSa {
     private static final VarHandle USED;
 
@@ -79,7 +80,11 @@ public final class OutboundSa {
         return isExtended;
     }
 
-    /** @hidden */
+    /**
+     * Returns the key of this association.
+     *
+     * @hidden
+     */
     public SaKey key() {
         return key;
     }

@@ -26,6 +26,7 @@ import org.pcollections.HashTreePMap;
  * name and network. Tables must therefore form a linear history: derive each from the latest one, on one thread at a
  * time.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class ServiceTable {
     private final String node;
     private final HashPMap<Name, VirtualService> services;

@@ -23,6 +23,7 @@ import java.util.function.Function;
  * same virtual IP. If nodes create services with the same name during a network partition, they converge on the oldest
  * one once the partition heals.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class NetworkServices {
     private final ServiceCatalog catalog;
     private final LocalServices local;

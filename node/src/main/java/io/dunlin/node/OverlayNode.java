@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * caller's thread. This class is thread-safe. Several nodes can run in one JVM or on one host. Nodes that use gossip
  * can even share an address; see {@link PortPolicy}. {@link #close} stops everything that the node started, in reverse order.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class OverlayNode implements AutoCloseable {
     private final NodeOptions options;
     private final NodeAssembly node;

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Valid options, extension headers and fragments are accepted.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class IpCheck {
     private static final int LOOSE_SOURCE_ROUTE = 131;
     private static final int STRICT_SOURCE_ROUTE = 137;
@@ -254,7 +255,11 @@ public final class IpCheck {
         return null;
     }
 
-    /** @hidden */
+    /**
+     * Returns whether the packet is a message of neighbor discovery.
+     *
+     * @hidden
+     */
     public static boolean isNeighbourDiscovery(int icmpv6Type) {
         return icmpv6Type >= IcmpHeader.V6_ROUTER_SOLICITATION && icmpv6Type <= IcmpHeader.V6_REDIRECT;
     }

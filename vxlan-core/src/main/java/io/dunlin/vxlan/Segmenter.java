@@ -24,6 +24,7 @@ import io.dunlin.vxlan.wire.internal.UdpHeader;
  *   <li>checksums are valid, and are computed in place without copying the payload
  * </ul>
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class Segmenter {
     /** The maximum number of bytes that encapsulation prepends to a segment. */
     private static final int MAX_ENCAPSULATION_LENGTH = EspRoom.BEFORE + VxlanEncap.OVERHEAD;
@@ -105,7 +106,11 @@ public final class Segmenter {
                         <= PacketBatch.MAX_SEGMENTS;
     }
 
-    /** @hidden */
+    /**
+     * Returns whether the packet is an IP fragment.
+     *
+     * @hidden
+     */
     public static boolean isFragment(Memory memory, int ip, int transport) {
         if (IpHeader.version(memory, ip) == 4) {
             return Ipv4Header.isFragment(memory, ip);

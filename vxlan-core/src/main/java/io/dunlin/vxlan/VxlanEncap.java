@@ -11,6 +11,7 @@ import io.dunlin.vxlan.wire.internal.VxlanHeader;
  * The pipeline stage that prepends Ethernet and VXLAN headers (RFC 7348 section 5) in place to an IP packet, or to each
  * segment of a GSO packet. All checksums are complete after this stage.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class VxlanEncap {
     /** The number of bytes that encapsulation prepends. */
     public static final int OVERHEAD = VxlanHeader.LENGTH + EthernetHeader.LENGTH;

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. A removed key is wiped immediately, but a cipher that used it may retain derived key material until
  * its next use.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class KeyRing implements Keys, AutoCloseable {
     /**
      * The maximum number of keys in a key ring. The limit bounds the cost of an undecryptable packet, because the
@@ -283,12 +284,20 @@ public final class KeyRing implements Keys, AutoCloseable {
             return sealed.get();
         }
 
-        /** @hidden */
+        /**
+         * Counts one use of this key.
+         *
+         * @hidden
+         */
         public void countEncryption() {
             sealed.incrementAndGet();
         }
 
-        /** @hidden */
+        /**
+         * Returns whether this key has the given bytes.
+         *
+         * @hidden
+         */
         public synchronized boolean matches(byte[] other) {
             return bytes != null && MessageDigest.isEqual(bytes, other);
         }
@@ -312,7 +321,11 @@ public final class KeyRing implements Keys, AutoCloseable {
             return bytes == null ? null : bytes.clone();
         }
 
-        /** @hidden */
+        /**
+         * Overwrites the key in memory.
+         *
+         * @hidden
+         */
         public synchronized void wipe() {
             if (bytes != null) {
                 Arrays.fill(bytes, (byte) 0);

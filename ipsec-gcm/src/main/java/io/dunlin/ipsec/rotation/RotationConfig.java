@@ -20,6 +20,7 @@ import java.time.Duration;
  * @param pause the threshold for detecting that the process was suspended. If two ticks are further apart than this,
  *     the node reconfirms its state with its peers before sending again. It must be less than {@code grace}
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public record RotationConfig(
         int keyLength,
         Duration interval,

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If a service and an endpoint have the same name, the service takes precedence. Names that are invalid in DNS, for
  * example because of consecutive dots, are not served.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class Zone {
     private static final String TASKS = "tasks.";
     /**
@@ -96,7 +97,11 @@ public final class Zone {
         return edit.commit();
     }
 
-    /** @hidden */
+    /**
+     * Begins a change to a copy of this zone.
+     *
+     * @hidden
+     */
     public Edit edit() {
         return new Edit(this);
     }
@@ -208,7 +213,11 @@ public final class Zone {
             owners = before.owners.edit();
         }
 
-        /** @hidden */
+        /**
+         * Returns the changed zone.
+         *
+         * @hidden
+         */
         public Zone commit() {
             return new Zone(spec, names.commit(), owners.commit());
         }

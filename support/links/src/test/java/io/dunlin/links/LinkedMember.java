@@ -49,6 +49,9 @@ final class LinkedMember implements LinkListener, AutoCloseable {
     /** Runs on the event loop after a link has opened. */
     volatile Runnable onOpened = () -> {};
 
+    /** Runs on each thread that reads the clock, which the event loop does before its tasks. */
+    volatile Runnable onClockRead = () -> {};
+
     private final AtomicLong skewNanos = new AtomicLong();
     private final ServerSocketChannel port = ServerSocketChannel.open().bind(new InetSocketAddress(loopback(), 0), 256);
 
@@ -61,7 +64,10 @@ final class LinkedMember implements LinkListener, AutoCloseable {
                 identity,
                 new LinkSettings(new HostPort(LOOPBACK, 0), proxy),
                 this,
-                () -> System.nanoTime() + skewNanos.get(),
+                () -> {
+                    onClockRead.run();
+                    return System.nanoTime() + skewNanos.get();
+                },
                 new SecureRandom(),
                 limits);
         plainPort = new HostPort(LOOPBACK, port.socket().getLocalPort());

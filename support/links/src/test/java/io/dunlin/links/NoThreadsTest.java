@@ -43,6 +43,7 @@ class NoThreadsTest {
     void start() throws IOException {
         hook.set(true);
         loop = EventLoop.start("loop", System::nanoTime, Supervisor.standalone());
+        loop.execute(() -> hook.set(true)); // A supervised thread inherits nothing.
     }
 
     @AfterEach
@@ -83,6 +84,8 @@ class NoThreadsTest {
     void linksAreRefusedInBothDirectionsAndWorkAgain() throws Exception {
         try (var a = new LinkedMember("a");
                 var b = new LinkedMember("b")) {
+            a.onClockRead = () -> hook.set(true);
+            b.onClockRead = a.onClockRead;
             isAtLimit = true;
             assertThat(LinkedMember.failureOf(a.dial(b.plainPort))).isNotNull();
             try (var client = new Socket(LinkedMember.loopback(), b.plainPort.port())) {

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Forwards queries to {@link Upstreams} asynchronously, for callers that must not block. Each query runs on its own
  * virtual thread, and the number in flight is bounded. Responses are cached according to their TTL. Thread-safe.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class Forwarder implements AutoCloseable {
     /**
      * The client key for background cache refreshes. All refreshes count as one client, so the per-client concurrency

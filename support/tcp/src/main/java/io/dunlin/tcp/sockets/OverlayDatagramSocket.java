@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>On a network with multicast, the socket can {@linkplain #joinGroup join groups}, and can send to groups and to
  * broadcast addresses. It receives the broadcasts to its port.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class OverlayDatagramSocket implements AutoCloseable {
     private static final int MAX_PORT = 65_535;
 
@@ -68,7 +69,11 @@ public final class OverlayDatagramSocket implements AutoCloseable {
         }
     }
 
-    /** @hidden */
+    /**
+     * For the modules of Dunlin only.
+     *
+     * @hidden
+     */
     @SuppressWarnings("exports")
     public OverlayDatagramSocket(SocketStack host, int port) throws BindException {
         if (port < 0 || port > MAX_PORT) {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Thrown when a system call fails. The one-line message names the call, its target and the error, and suggests a remedy
  * if one is known.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class LinuxException extends IOException {
     private static final long serialVersionUID = 1L;
 

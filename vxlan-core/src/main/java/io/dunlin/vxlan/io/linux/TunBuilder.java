@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Configures and opens a {@link TunDevice}. Opening either succeeds completely or leaves nothing behind. Each setter
  * validates its arguments. Not thread-safe.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class TunBuilder {
     /** The kernel's IFNAMSIZ, minus the terminating NUL. */
     private static final int MAX_NAME = 15;

@@ -55,6 +55,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread may build the device ({@link #named}); afterwards it is confined to the worker. Nothing is allocated
  * after opening.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class TunDevice implements PacketDevice {
     static final String CLONE_DEVICE = "/dev/net/tun";
 
