@@ -2,7 +2,7 @@ package io.dunlin.gossip;
 
 /**
  * The reason why a received message or a pending operation was dropped. Each reason has a counter. Decoding failures
- * are counted separately, by {@link io.dunlin.gossip.wire.internal.Refused}.
+ * are counted separately, by {@code Refused}.
  *
  * <p>{@link #meaning()} explains each constant.
  */

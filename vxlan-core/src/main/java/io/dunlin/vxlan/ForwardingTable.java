@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A node's forwarding table, which maps (VNI, inner address) to a {@link Route}. The table is an immutable snapshot: an
  * update creates a new one, which the data path picks up with its next batch. Lookups do not allocate, and take about
  * the same time with ten entries as with a million. An update takes tens of microseconds at a million entries (see
- * {@link AddressMap}).
+ * {@code AddressMap}).
  *
  * <p>The table also tracks the VTEPs of each network: a VTEP is a member if at least one address of the network is
  * routed to it. Packets from other VTEPs are dropped.

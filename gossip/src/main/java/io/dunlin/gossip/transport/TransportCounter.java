@@ -1,7 +1,5 @@
 package io.dunlin.gossip.transport;
 
-import io.dunlin.gossip.transport.internal.Transport;
-
 /**
  * The counters of a gossip transport. New constants must be added at the end.
  *
@@ -24,7 +22,7 @@ public enum TransportCounter {
     STREAMS_REFUSED_LATE("streams closed because the request or response timed out"),
     STREAMS_BROKEN("streams that ended in the middle of a message"),
     STREAMS_NOT_ACCEPTED("failed attempts to accept a stream"),
-    /** The {@linkplain Transport#call calls} that were started. */
+    /** The calls over TCP that were started. */
     CALLS("calls started"),
     CALLS_FAILED("calls that failed"),
     /** The internal errors while handling received data. */

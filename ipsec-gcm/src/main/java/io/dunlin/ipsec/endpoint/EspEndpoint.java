@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * it can claim any name. As with UDP, a message may be lost or reordered, but it never arrives twice.
  *
  * <p>Thread-safe. One daemon thread runs the timers until {@link #close}. An endpoint copies each payload, and handles
- * one at a time; {@link io.dunlin.ipsec.EspSeal} and {@link io.dunlin.ipsec.rotation.internal.Rotation} have neither limit.
+ * one at a time; {@link io.dunlin.ipsec.EspSeal} has neither limit.
  */
 public final class EspEndpoint implements AutoCloseable {
     /** The maximum length of a payload in bytes, whose datagram still fits into UDP. Encryption adds at most 37 bytes. */

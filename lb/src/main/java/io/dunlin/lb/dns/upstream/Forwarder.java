@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards queries to {@link Upstreams} asynchronously, for callers that must not block. Each query runs on its own
+ * Forwards queries to {@code Upstreams} asynchronously, for callers that must not block. Each query runs on its own
  * virtual thread, and the number in flight is bounded. Responses are cached according to their TTL. Thread-safe.
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.

@@ -1,5 +1,5 @@
 /**
- * Standard Java sockets on an overlay network. {@link io.dunlin.tcp.sockets.internal.SocketStack} provides the socket factories.
+ * Standard Java sockets on an overlay network. {@link io.dunlin.tcp.sockets.SocketHost} provides the socket factories.
  */
 @NullMarked
 package io.dunlin.tcp.sockets;

@@ -2,7 +2,6 @@ package io.dunlin.vxlan.io.linux;
 
 import io.dunlin.vxlan.io.linux.internal.AbandonedTuns;
 import io.dunlin.vxlan.io.linux.internal.Errno;
-import io.dunlin.vxlan.io.linux.internal.LeftoverTuns;
 import io.dunlin.vxlan.io.linux.internal.Link;
 import io.dunlin.vxlan.io.linux.internal.NetlinkSocket;
 import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
@@ -166,9 +165,9 @@ public final class TunBuilder {
      * Like {@link #resume}, but the device is also {@linkplain TunDevice#persist persistent} from the start, and can be
      * resumed with any number of queues. A new device is created inside its namespace, which is much faster than moving
      * it there, but keeps the namespace alive: see {@link TunDevice#deleteIfOrphaned}. The namespace must not be
-     * {@link NetworkNamespace#current}.
+     * {@code NetworkNamespace.current}.
      *
-     * @param owner any text by which {@link LeftoverTuns} can find the device if nobody resumes it
+     * @param owner any text by which {@code LeftoverTuns} can find the device if nobody resumes it
      * @since 0.7.0
      */
     public TunBuilder persistent(String identity, String owner) {
