@@ -48,6 +48,10 @@ module io.dunlin.node {
             io.dunlin.overlay,
             io.dunlin.runners,
             io.dunlin.swarm;
+    exports io.dunlin.node.settings to
+            io.dunlin.daemon,
+            io.dunlin.overlay,
+            io.dunlin.swarm;
     exports io.dunlin.node.syntax to
             io.dunlin.daemon,
             io.dunlin.overlay,

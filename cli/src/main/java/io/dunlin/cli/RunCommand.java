@@ -23,7 +23,6 @@ import io.dunlin.ipam.IpamConfig;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.NamesConfig;
-import io.dunlin.node.NodeOptions;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.HostName;
@@ -150,7 +149,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
     private boolean liveRestore;
 
     @Mixin
-    private PathOptions paths = new PathOptions();
+    private SettingFlags settings = new SettingFlags();
 
     @Mixin
     private LogOptions log = new LogOptions();
@@ -206,7 +205,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
         checkOptions(plan);
         awaitListeners(plan, progress);
         if (plan.isEmpty()) {
-            paths.checkTlsPort();
+            settings.checkTlsPort();
         }
         NodeHost host = host(plan, progress);
         var ports = new MonitoringPorts(metrics(plan), ui(plan));
@@ -244,9 +243,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
     /** Waits for the addresses of the listeners, which may be assigned after the node has been started. */
     private void awaitListeners(Optional<NodePlan> plan, Consumer<String> progress)
             throws IOException, InterruptedException {
-        NodeOptions options = paths.applyTo(plan.map(NodePlan::options).orElse(NodeOptions.DEFAULT));
-        for (Optional<HostPort> listen :
-                List.of(metrics(plan), ui(plan), options.links().tlsListen())) {
+        for (Optional<HostPort> listen : List.of(metrics(plan), ui(plan), settings.tlsListen(plan))) {
             if (listen.isPresent()) {
                 HostAddress.awaitListener(listen.get(), Thread::sleep, progress);
             }
@@ -302,8 +299,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
         if (state != null && Files.exists(state) && !Files.isDirectory(state)) {
             throw new BadInput("--state " + state + " is not a directory");
         }
-        NodeOptions options = paths.applyTo(plan.map(NodePlan::options).orElse(NodeOptions.DEFAULT));
-        ListenerCheck.check(metrics(plan), ui(plan), options.links().tlsListen(), plan);
+        ListenerCheck.check(metrics(plan), ui(plan), settings.tlsListen(plan), plan);
         EngineApiSetting setting = engineApi(plan);
         if (setting.isRequired()) {
             var _ = EngineApiSocket.path(setting);
@@ -383,7 +379,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
      * Applies the overrides that also apply to a node without a configuration file.
      */
     private NodePlan withOverrides(NodePlan plan) {
-        NodePlan served = withDnsServers(plan).options(paths.applyTo(plan.options()));
+        NodePlan served = withDnsServers(plan).with(settings.given());
         return docker == null ? served : served.docker(docker.toAbsolutePath());
     }
 

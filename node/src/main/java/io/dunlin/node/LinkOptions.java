@@ -1,7 +1,8 @@
 package io.dunlin.node;
 
 import io.dunlin.gossip.transport.HostPort;
-import java.util.Objects;
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Settings;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -11,18 +12,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LinkOptions {
     /** The defaults: no TLS port, and the proxy in {@code HTTPS_PROXY}, or else in the property {@code https.proxyHost}. */
-    public static final LinkOptions DEFAULT = new LinkOptions(null, null, true);
+    public static final LinkOptions DEFAULT = new LinkOptions(Settings.NONE);
 
-    private static final int HTTPS_PORT = 443;
+    final Settings settings;
 
-    private final @Nullable HostPort tlsListen;
-    private final @Nullable String proxy;
-    private final boolean usesEnvironment;
-
-    private LinkOptions(@Nullable HostPort tlsListen, @Nullable String proxy, boolean usesEnvironment) {
-        this.tlsListen = tlsListen;
-        this.proxy = proxy;
-        this.usesEnvironment = usesEnvironment;
+    LinkOptions(Settings settings) {
+        this.settings = settings;
     }
 
     /**
@@ -32,12 +27,13 @@ public final class LinkOptions {
      * @throws IllegalArgumentException if the address has neither form
      */
     public LinkOptions tlsListen(String address) {
-        return new LinkOptions(HostPort.parse(address, HTTPS_PORT), proxy, usesEnvironment);
+        return new LinkOptions(
+                settings.with(NodeSettings.TLS_LISTEN, HostPort.parse(address, NodeSettings.HTTPS_PORT)));
     }
 
     /** Returns the address on which the node accepts links over TLS, if there is one. */
     public Optional<HostPort> tlsListen() {
-        return Optional.ofNullable(tlsListen);
+        return Optional.ofNullable(settings.getOrNull(NodeSettings.TLS_LISTEN));
     }
 
     /**
@@ -46,41 +42,38 @@ public final class LinkOptions {
      * @param url {@code http://[USER:PASSWORD@]HOST[:PORT]}
      */
     public LinkOptions proxy(String url) {
-        return new LinkOptions(tlsListen, Objects.requireNonNull(url), false);
+        return new LinkOptions(settings.with(NodeSettings.PROXY, url));
     }
 
     /** Returns the URL that was set with {@link #proxy(String)}, <em>including its password</em>. */
     public Optional<String> proxy() {
-        return Optional.ofNullable(proxy);
+        return Optional.ofNullable(settings.getOrNull(NodeSettings.PROXY))
+                .filter(url -> !url.equals(NodeSettings.NO_PROXY));
     }
 
     /** Dials links without a proxy, whatever the environment says. */
     public LinkOptions noProxy() {
-        return new LinkOptions(tlsListen, null, false);
+        return proxy(NodeSettings.NO_PROXY);
     }
 
     /** Returns whether the environment variables or the system properties select the proxy. */
     public boolean usesEnvironmentProxy() {
-        return usesEnvironment;
+        return !settings.has(NodeSettings.PROXY);
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof LinkOptions that
-                && Objects.equals(tlsListen, that.tlsListen)
-                && Objects.equals(proxy, that.proxy)
-                && usesEnvironment == that.usesEnvironment;
+        return other instanceof LinkOptions that && settings.equals(that.settings);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(tlsListen, proxy, usesEnvironment);
+        return settings.hashCode();
     }
 
     /** Describes the options without the proxy's URL, which may contain a password. */
     @Override
     public String toString() {
-        return "TLS port " + (tlsListen == null ? "none" : tlsListen) + ", proxy "
-                + (usesEnvironment ? "from the environment" : proxy == null ? "none" : "configured");
+        return settings.toString();
     }
 }

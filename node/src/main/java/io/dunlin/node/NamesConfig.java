@@ -2,7 +2,6 @@ package io.dunlin.node;
 
 import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
-import io.dunlin.node.edge.dns.NamespaceResolvConf;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +21,7 @@ public record NamesConfig(
         @Nullable Path namespaceFiles) {
     /** The defaults: the host's DNS servers, a TTL of 5 seconds, and {@code /etc/netns}. */
     public static final NamesConfig DEFAULT =
-            new NamesConfig(null, ZoneSpec.DEFAULT_TTL_SECONDS, NamespaceResolvConf.ROOT);
+            new NamesConfig(null, ZoneSpec.DEFAULT_TTL_SECONDS, Path.of("/etc/netns"));
 
     /**
      * Validates the components.

@@ -8,65 +8,25 @@ import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.aead.AeadEngine;
 import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.lb.FlowTable;
-import io.dunlin.lb.internal.LegalName;
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Setting;
+import io.dunlin.node.settings.Settings;
 import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.internal.VxlanHeader;
 import java.nio.file.Path;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of a node. Immutable; each setter returns a modified copy:
  * <pre>{@code NodeConfig.named("node-01").dataPath("192.168.39.1").keyFile(Path.of("cluster.key")).join("host2")}</pre>
- *
- * @param name the node's name: 1 to 63 letters, digits, dots, underscores and hyphens
- * @param dataPath the node's IPv4 or IPv6 address on the underlay, which other VTEPs send to and see as the source
- *     address. It must be set before the node is started
- * @param port the UDP port of the data path on all VTEPs, 1 to 65,535; RFC 7348 assigns {@value #VXLAN_PORT}. If it is
- *     in use, a node with gossip may listen on a {@linkplain PortPolicy free port} instead
- * @param underlayMtu the MTU of the underlay in bytes, 1,280 to 65,535, or 0 to use the MTU of the interface that has
- *     the data-path address
- * @param socket the socket implementation of the data path
- * @param workers the number of data-path threads, 1 to 64, or 0 to choose it based on the machine. Each flow is handled
- *     by one worker
- * @param offloads whether to use segmentation and receive offloads (GSO and GRO) where the kernel supports them.
- *     Without offloads, each packet crosses the kernel boundary separately, which costs several times as much. Disable
- *     them only for comparisons or to inspect individual packets
- * @param aead the AES-GCM implementation for encrypted networks, which is loaded on first use
- * @param gossip the gossip settings for discovering other nodes and their endpoints, or null to use only static
- *     configuration. The member name must equal the node's name, and all nodes must configure the same data-path port. Static
- *     entries take precedence over gossiped ones. The table limits default to
- *     {@link io.dunlin.gossip.TableLimits#DEFAULT}. With a wildcard listen address and no advertised address, gossip
- *     listens on the data-path address
- * @param keys the key rotation settings for encrypted networks, which apply if gossip is also encrypted
- * @param pools the pools from which subnets and endpoint addresses are allocated
- * @param names the settings of the DNS server for workloads
- * @param maxFlows the maximum number of tracked flows between workloads and services across all networks,
- *     {@value FlowTable#LEAST_FLOWS} to {@value FlowTable#MOST_FLOWS}. Memory is allocated on demand, 110 bytes per
- *     flow. Most of it is in direct buffers, which count against {@code -XX:MaxDirectMemorySize} (by default the
- *     maximum heap size). When the table is full, the least useful flow is evicted
- * @param isPlaintext whether the node has {@linkplain #plaintext() opted out} of keys and encryption
+ * A setter throws {@link IllegalArgumentException} for an invalid value.
  */
-public record NodeConfig(
-        String name,
-        @Nullable IpAddress dataPath,
-        int port,
-        int underlayMtu,
-        SocketKind socket,
-        int workers,
-        boolean offloads,
-        Engine aead,
-        @Nullable GossipConfig gossip,
-        KeysConfig keys,
-        PoolsConfig pools,
-        NamesConfig names,
-        int maxFlows,
-        boolean isPlaintext) {
+public final class NodeConfig {
     /** The IANA-assigned VXLAN port (RFC 7348 section 8.2). */
     public static final int VXLAN_PORT = VxlanHeader.PORT;
 
-    private static final int MAX_WORKERS = 64;
+    private final Settings settings;
 
     /** The socket implementation of the data path. */
     public enum SocketKind {
@@ -123,95 +83,109 @@ public record NodeConfig(
         }
     }
 
-    /**
-     * Validates the components.
-     *
-     * @throws IllegalArgumentException if a value is invalid
-     */
-    public NodeConfig {
-        LegalName.check("node", name);
-        requireNonNull(socket, "socket");
-        requireNonNull(aead, "aead");
-        requireNonNull(keys, "keys");
-        requireNonNull(pools, "pools");
-        requireNonNull(names, "names");
-        if (port < 1 || port > 65_535) {
-            throw new IllegalArgumentException(
-                    "node \"" + name + "\": invalid data-path port " + port + ": expected 1 to 65535");
-        }
-        if (underlayMtu != 0 && (underlayMtu < 1280 || underlayMtu > 65_535)) {
-            throw new IllegalArgumentException("node \"" + name + "\": invalid underlay MTU " + underlayMtu
-                    + ": expected 1280 to 65535, or 0 to use the interface's MTU");
-        }
-        if (workers < 0 || workers > MAX_WORKERS) {
-            throw new IllegalArgumentException("node \"" + name + "\": invalid number of workers " + workers
-                    + ": expected 1 to " + MAX_WORKERS + ", or 0 to choose automatically");
-        }
-        if (maxFlows < FlowTable.LEAST_FLOWS || maxFlows > FlowTable.MOST_FLOWS) {
-            throw new IllegalArgumentException("node \"" + name + "\": invalid maximum number of flows " + maxFlows
-                    + ": expected " + FlowTable.LEAST_FLOWS + " to " + FlowTable.MOST_FLOWS);
-        }
+    private NodeConfig(Settings settings) {
+        String name = settings.get(NodeSettings.NAME);
+        GossipConfig gossip = settings.getOrNull(NodeSettings.GOSSIP);
         if (gossip != null && !gossip.name().equals(name)) {
             throw new IllegalArgumentException(
                     "node \"" + name + "\" has the gossip name \"" + gossip.name() + "\": the two names must be equal");
         }
-        if (gossip != null && isPlaintext) {
-            gossip = gossip.plaintext();
-        }
+        this.settings = gossip != null && settings.get(NodeSettings.PLAINTEXT)
+                ? settings.with(NodeSettings.GOSSIP, gossip.plaintext())
+                : settings;
     }
 
-    /** Returns the default configuration, which has no data-path address and no gossip. */
+    /**
+     * Returns the default configuration, which has no data-path address and no gossip.
+     *
+     * @param name the node's name: 1 to 63 letters, digits, dots, underscores and hyphens
+     */
     public static NodeConfig named(String name) {
-        return new NodeConfig(
-                name,
-                null,
-                VXLAN_PORT,
-                0,
-                SocketKind.AUTO,
-                0,
-                true,
-                Engine.AUTO,
-                null,
-                KeysConfig.DEFAULT,
-                PoolsConfig.DEFAULT,
-                NamesConfig.DEFAULT,
-                FlowTable.DEFAULT_MAX_FLOWS,
-                false);
+        return new NodeConfig(Settings.NONE.with(NodeSettings.NAME, name));
     }
 
-    /** Sets the node's IPv4 or IPv6 address on the underlay. */
+    /** Returns the node's name. */
+    public String name() {
+        return settings.get(NodeSettings.NAME);
+    }
+
+    /**
+     * Sets the node's IPv4 or IPv6 address on the underlay, which other VTEPs send to and see as the source address. A
+     * node cannot start without it.
+     */
     public NodeConfig dataPath(String address) {
-        return with(builder -> builder.dataPath = IpAddress.parse(address));
+        return with(NodeSettings.DATA_PATH, IpAddress.parse(address));
     }
 
-    /** Sets the UDP port of the data path, which must be the same on all nodes. */
+    /** Returns the node's address on the underlay, or null if it has not been set. */
+    public @Nullable IpAddress dataPath() {
+        return settings.getOrNull(NodeSettings.DATA_PATH);
+    }
+
+    /**
+     * Sets the UDP port of the data path, which must be the same on all nodes. The default is {@value #VXLAN_PORT}. If
+     * it is in use, a node with gossip may listen on a {@linkplain PortPolicy free port} instead.
+     */
     public NodeConfig port(int port) {
-        return with(builder -> builder.port = port);
+        return with(NodeSettings.PORT, port);
     }
 
-    /** Sets the MTU of the underlay; 0 uses the MTU of the interface that has the data-path address. */
+    /** Returns the configured UDP port of the data path. */
+    public int port() {
+        return settings.get(NodeSettings.PORT);
+    }
+
+    /** Sets the MTU of the underlay, 1,280 to 65,535, or 0 for that of the interface that has the data-path address. */
     public NodeConfig underlayMtu(int bytes) {
-        return with(builder -> builder.underlayMtu = bytes);
+        return with(NodeSettings.UNDERLAY_MTU, bytes);
+    }
+
+    /** Returns the MTU of the underlay in bytes, or 0 for the interface's. */
+    public int underlayMtu() {
+        return settings.get(NodeSettings.UNDERLAY_MTU);
     }
 
     /** Sets the socket implementation of the data path. */
     public NodeConfig socket(SocketKind socket) {
-        return with(builder -> builder.socket = socket);
+        return with(NodeSettings.SOCKET, socket);
     }
 
-    /** Sets the number of data-path threads; 0 selects the number automatically. */
+    /** Returns the socket implementation of the data path. */
+    public SocketKind socket() {
+        return settings.get(NodeSettings.SOCKET);
+    }
+
+    /** Sets the number of data-path threads, 1 to 64, or 0 to choose it for the machine. One worker handles each flow. */
     public NodeConfig workers(int count) {
-        return with(builder -> builder.workers = count);
+        return with(NodeSettings.WORKERS, count);
     }
 
-    /** Enables or disables segmentation and receive offloads (GSO and GRO). */
+    /** Returns the number of data-path threads, or 0 if it is chosen automatically. */
+    public int workers() {
+        return settings.get(NodeSettings.WORKERS);
+    }
+
+    /**
+     * Sets whether to use segmentation and receive offloads (GSO and GRO) where the kernel supports them. Without them,
+     * each packet costs several times as much, so disable them only for comparisons or to inspect individual packets.
+     */
     public NodeConfig offloads(boolean wanted) {
-        return with(builder -> builder.offloads = wanted);
+        return with(NodeSettings.OFFLOADS, wanted);
     }
 
-    /** Sets the AES-GCM implementation for encrypted networks. */
+    /** Returns whether to use GSO and GRO. */
+    public boolean offloads() {
+        return settings.get(NodeSettings.OFFLOADS);
+    }
+
+    /** Sets the AES-GCM implementation for encrypted networks, which is loaded on first use. */
     public NodeConfig aead(Engine engine) {
-        return with(builder -> builder.aead = engine);
+        return with(NodeSettings.AEAD, engine);
+    }
+
+    /** Returns the AES-GCM implementation for encrypted networks. */
+    public Engine aead() {
+        return settings.get(NodeSettings.AEAD);
     }
 
     /**
@@ -220,7 +194,7 @@ public record NodeConfig(
      * others to join it. Except on loopback, the node also needs a {@linkplain #keyFile key}. Use {@link #gossip(GossipConfig)} for more settings.
      */
     public NodeConfig join(String... members) {
-        return with(builder -> builder.gossip = gossipOrDefault().join(members));
+        return with(NodeSettings.GOSSIP, gossipOrDefault().join(members));
     }
 
     /**
@@ -237,8 +211,8 @@ public record NodeConfig(
      * @since 0.7.0
      */
     public NodeConfig keyFile(Path file) {
-        KeyRing ring = KeyFileReader.read(requireNonNull(file, "file"), DefaultListener.of(name));
-        return with(builder -> builder.gossip = gossipOrDefault().encrypted(ring));
+        KeyRing ring = KeyFileReader.read(requireNonNull(file, "file"), DefaultListener.of(name()));
+        return with(NodeSettings.GOSSIP, gossipOrDefault().encrypted(ring));
     }
 
     /**
@@ -249,101 +223,124 @@ public record NodeConfig(
      * @since 0.8.0
      */
     public NodeConfig plaintext() {
-        return with(builder -> builder.isPlaintext = true);
+        return with(NodeSettings.PLAINTEXT, true);
+    }
+
+    /**
+     * Returns whether the node has {@linkplain #plaintext() opted out} of keys and encryption.
+     *
+     * @since 0.8.0
+     */
+    public boolean isPlaintext() {
+        return settings.get(NodeSettings.PLAINTEXT);
     }
 
     /**
      * Enables discovery of other nodes and their endpoints through gossip, with the given settings. The seeds and
      * the key that were set before are kept, unless these settings have their own.
+     *
+     * <p>The member name must equal the node's name. Static entries take precedence over gossiped ones. With a wildcard
+     * listen address and no advertised address, gossip listens on the data-path address.
      */
     public NodeConfig gossip(GossipConfig gossip) {
         requireNonNull(gossip, "gossip is null: pass its settings, or omit gossip() for a node without gossip");
         GossipConfig before = gossipOrDefault();
         KeyRing ring = before.keyRing();
         GossipConfig keyed = ring == null || gossip.keyRing() != null ? gossip : gossip.encrypted(ring);
-        return with(builder -> builder.gossip = gossip.seeds().isEmpty() ? keyed.seeds(before.seeds()) : keyed);
+        return with(NodeSettings.GOSSIP, gossip.seeds().isEmpty() ? keyed.seeds(before.seeds()) : keyed);
+    }
+
+    /** Returns the gossip settings, or null if the node uses only static configuration. */
+    public @Nullable GossipConfig gossip() {
+        return settings.getOrNull(NodeSettings.GOSSIP);
     }
 
     private GossipConfig gossipOrDefault() {
-        return gossip == null ? GossipConfig.named(name) : gossip;
+        GossipConfig gossip = gossip();
+        return gossip == null ? GossipConfig.named(name()) : gossip;
     }
 
-    /** Sets the key rotation settings for encrypted networks. */
+    /** Sets the key rotation settings for encrypted networks, which apply if gossip is also encrypted. */
     public NodeConfig keys(KeysConfig keys) {
-        return with(builder -> builder.keys = keys);
+        return with(NodeSettings.KEYS, keys);
+    }
+
+    /** Returns the key rotation settings. */
+    public KeysConfig keys() {
+        return settings.get(NodeSettings.KEYS);
     }
 
     /** Sets the pools from which subnets, VNIs and addresses are allocated. */
     public NodeConfig pools(PoolsConfig pools) {
-        return with(builder -> builder.pools = pools);
+        return with(NodeSettings.POOLS, pools);
     }
 
-    /** Sets the DNS settings. */
+    /** Returns the settings of the address pools. */
+    public PoolsConfig pools() {
+        return settings.get(NodeSettings.POOLS);
+    }
+
+    /** Sets the settings of the DNS server for workloads. */
     public NodeConfig names(NamesConfig names) {
-        return with(builder -> builder.names = names);
+        return with(NodeSettings.NAMES, names);
     }
 
-    /** Sets the maximum number of tracked service flows. */
+    /** Returns the settings of the DNS server for workloads. */
+    public NamesConfig names() {
+        return settings.get(NodeSettings.NAMES);
+    }
+
+    /**
+     * Sets the maximum number of tracked flows between workloads and services across all networks,
+     * {@value FlowTable#LEAST_FLOWS} to {@value FlowTable#MOST_FLOWS}. Memory is allocated on demand, 110 bytes per flow.
+     * Most of it is in direct buffers, which count against {@code -XX:MaxDirectMemorySize} (by default the maximum heap
+     * size). When the table is full, the least useful flow is evicted.
+     */
     public NodeConfig maxFlows(int count) {
-        return with(builder -> builder.maxFlows = count);
+        return with(NodeSettings.MAX_FLOWS, count);
     }
 
-    private NodeConfig with(Consumer<Builder> change) {
-        var builder = new Builder(this);
-        change.accept(builder);
-        return builder.config();
+    /** Returns the maximum number of tracked service flows. */
+    public int maxFlows() {
+        return settings.get(NodeSettings.MAX_FLOWS);
     }
 
-    /** A mutable builder for the record. It lets each setter change one component without listing all the others. */
-    private static final class Builder {
-        private final String name;
-        private @Nullable IpAddress dataPath;
-        private int port;
-        private int underlayMtu;
-        private SocketKind socket;
-        private int workers;
-        private boolean offloads;
-        private Engine aead;
-        private @Nullable GossipConfig gossip;
-        private KeysConfig keys;
-        private PoolsConfig pools;
-        private NamesConfig names;
-        private int maxFlows;
-        private boolean isPlaintext;
+    /**
+     * Selects this class's values from a node's settings, whose type is not exported.
+     *
+     * @hidden
+     */
+    @SuppressWarnings({"exports", "InvalidBlockTag"})
+    public static NodeConfig of(Settings settings) {
+        return new NodeConfig(settings.only(Setting.Owner.NODE_CONFIG));
+    }
 
-        Builder(NodeConfig from) {
-            this.name = from.name;
-            this.dataPath = from.dataPath;
-            this.port = from.port;
-            this.underlayMtu = from.underlayMtu;
-            this.socket = from.socket;
-            this.workers = from.workers;
-            this.offloads = from.offloads;
-            this.aead = from.aead;
-            this.gossip = from.gossip;
-            this.keys = from.keys;
-            this.pools = from.pools;
-            this.names = from.names;
-            this.maxFlows = from.maxFlows;
-            this.isPlaintext = from.isPlaintext;
-        }
+    /**
+     * Returns the values for Dunlin's other modules.
+     *
+     * @hidden
+     */
+    @SuppressWarnings({"exports", "InvalidBlockTag"})
+    public Settings settings() {
+        return settings;
+    }
 
-        NodeConfig config() {
-            return new NodeConfig(
-                    name,
-                    dataPath,
-                    port,
-                    underlayMtu,
-                    socket,
-                    workers,
-                    offloads,
-                    aead,
-                    gossip,
-                    keys,
-                    pools,
-                    names,
-                    maxFlows,
-                    isPlaintext);
-        }
+    private <T> NodeConfig with(Setting<T> setting, T value) {
+        return new NodeConfig(settings.with(setting, value));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof NodeConfig that && settings.equals(that.settings);
+    }
+
+    @Override
+    public int hashCode() {
+        return settings.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return settings.toString();
     }
 }

@@ -1,73 +1,28 @@
 package io.dunlin.node;
 
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.lb.internal.LegalName;
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Setting;
+import io.dunlin.node.settings.Settings;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Additional node settings that are not part of {@link NodeConfig}. Immutable; each setter returns a modified copy.
- * This class is not a record, because adding a record component would break programs that use record patterns.
  */
 public final class NodeOptions {
-    private static final long OWN_HEAP = 0;
-    private static final long SHARED_HEAP = -1;
-
     /** The defaults: no advertised address, the default gateway rules, and a drain timeout of 5 seconds. */
-    public static final NodeOptions DEFAULT = new NodeOptions(new Values());
+    public static final NodeOptions DEFAULT = new NodeOptions(Settings.NONE);
 
-    /** Never changed once it is stored here, so this final field publishes it safely. */
-    private final Values values;
+    private final Settings settings;
 
-    private static final class Values {
-        @Nullable
-        IpAddress advertise;
-
-        GatewayRules gateway = GatewayRules.DEFAULT;
-        Duration drainTimeout = Duration.ofSeconds(5);
-
-        /** The TCP buffer memory limit in bytes, or {@link #OWN_HEAP} or {@link #SHARED_HEAP} for a default. */
-        long bufferLimit = OWN_HEAP;
-
-        PortPolicy ports = PortPolicy.AUTO;
-        RelayOptions relay = RelayOptions.DEFAULT;
-        LinkOptions links = LinkOptions.DEFAULT;
-
-        @Nullable
-        Path policyFile;
-
-        boolean isSelfAssigning;
-        Duration gracePeriod = Duration.ofSeconds(15);
-        String clusterName = "";
-        int paddingPercent = 50;
-
-        Values() {}
-
-        Values(Values other) {
-            advertise = other.advertise;
-            gateway = other.gateway;
-            drainTimeout = other.drainTimeout;
-            bufferLimit = other.bufferLimit;
-            ports = other.ports;
-            relay = other.relay;
-            links = other.links;
-            policyFile = other.policyFile;
-            isSelfAssigning = other.isSelfAssigning;
-            gracePeriod = other.gracePeriod;
-            clusterName = other.clusterName;
-            paddingPercent = other.paddingPercent;
-        }
-    }
-
-    private NodeOptions(Values values) {
-        this.values = values;
+    private NodeOptions(Settings settings) {
+        this.settings = settings;
     }
 
     /**
@@ -75,14 +30,12 @@ public final class NodeOptions {
      * {@linkplain EndpointOptions#gateway() egress gateway}.
      */
     public NodeOptions gateway(GatewayRules rules) {
-        var next = new Values(values);
-        next.gateway = Objects.requireNonNull(rules, "rules");
-        return new NodeOptions(next);
+        return with(NodeSettings.GATEWAY, rules);
     }
 
     /** Returns the egress rules of the node's gateways. */
     public GatewayRules gateway() {
-        return values.gateway;
+        return settings.get(NodeSettings.GATEWAY);
     }
 
     /**
@@ -95,12 +48,7 @@ public final class NodeOptions {
      * @throws IllegalArgumentException if the timeout is negative
      */
     public NodeOptions drainTimeout(Duration timeout) {
-        if (timeout.isNegative()) {
-            throw new IllegalArgumentException("drain timeout must not be negative: " + timeout);
-        }
-        var next = new Values(values);
-        next.drainTimeout = timeout;
-        return new NodeOptions(next);
+        return with(NodeSettings.DRAIN_TIMEOUT, timeout);
     }
 
     /**
@@ -108,7 +56,7 @@ public final class NodeOptions {
      * data.
      */
     public Duration drainTimeout() {
-        return values.drainTimeout;
+        return settings.get(NodeSettings.DRAIN_TIMEOUT);
     }
 
     /**
@@ -120,7 +68,7 @@ public final class NodeOptions {
      * @throws IllegalArgumentException if the value is outside that range
      */
     public NodeOptions bufferLimit(long bytes) {
-        return withBufferLimit(new BufferBudget(bytes).limit());
+        return with(NodeSettings.BUFFER_LIMIT, bytes).with(NodeSettings.SHARED_HEAP, false);
     }
 
     /**
@@ -128,13 +76,7 @@ public final class NodeOptions {
      * 1/16 of it, or 8 MiB if that is more. This option has no effect if {@link #bufferLimit(long)} is set.
      */
     public NodeOptions sharedHeap() {
-        return values.bufferLimit == OWN_HEAP ? withBufferLimit(SHARED_HEAP) : this;
-    }
-
-    private NodeOptions withBufferLimit(long limit) {
-        var next = new Values(values);
-        next.bufferLimit = limit;
-        return new NodeOptions(next);
+        return with(NodeSettings.SHARED_HEAP, !settings.has(NodeSettings.BUFFER_LIMIT));
     }
 
     /**
@@ -143,14 +85,12 @@ public final class NodeOptions {
      * networks that it creates have no owner. This option has no effect in a swarm.
      */
     public NodeOptions selfAssigning() {
-        var next = new Values(values);
-        next.isSelfAssigning = true;
-        return new NodeOptions(next);
+        return with(NodeSettings.SELF_ASSIGNING, true);
     }
 
     /** Returns whether the node is {@linkplain #selfAssigning independent} of its networks' owners. */
     public boolean isSelfAssigning() {
-        return values.isSelfAssigning;
+        return settings.get(NodeSettings.SELF_ASSIGNING);
     }
 
     /**
@@ -161,17 +101,12 @@ public final class NodeOptions {
      * @throws IllegalArgumentException if the period is negative or longer than an hour
      */
     public NodeOptions gracePeriod(Duration period) {
-        if (period.isNegative() || period.compareTo(Duration.ofHours(1)) > 0) {
-            throw new IllegalArgumentException("invalid grace period " + period + ": expected 0 to 1 hour");
-        }
-        var next = new Values(values);
-        next.gracePeriod = period;
-        return new NodeOptions(next);
+        return with(NodeSettings.GRACE_PERIOD, period);
     }
 
     /** Returns how long load-balanced connections to a failed node stay open. */
     public Duration gracePeriod() {
-        return values.gracePeriod;
+        return settings.get(NodeSettings.GRACE_PERIOD);
     }
 
     /**
@@ -182,15 +117,12 @@ public final class NodeOptions {
      * @throws IllegalArgumentException if the name would not be valid for a network
      */
     public NodeOptions clusterName(String name) {
-        LegalName.check("cluster", name);
-        var next = new Values(values);
-        next.clusterName = name.toLowerCase(Locale.ROOT);
-        return new NodeOptions(next);
+        return with(NodeSettings.CLUSTER, name);
     }
 
     /** Returns the name of the node's cluster, if it has been given one. */
     public Optional<String> clusterName() {
-        return values.clusterName.isEmpty() ? Optional.empty() : Optional.of(values.clusterName);
+        return Optional.ofNullable(settings.getOrNull(NodeSettings.CLUSTER));
     }
 
     /**
@@ -204,12 +136,7 @@ public final class NodeOptions {
      * @since 0.7.0
      */
     public NodeOptions padding(int percent) {
-        if (percent < 0 || percent > 100) {
-            throw new IllegalArgumentException("invalid padding of " + percent + " percent: expected 0 to 100");
-        }
-        var next = new Values(values);
-        next.paddingPercent = percent;
-        return new NodeOptions(next);
+        return with(NodeSettings.PADDING, percent);
     }
 
     /**
@@ -218,43 +145,37 @@ public final class NodeOptions {
      * @since 0.7.0
      */
     public int padding() {
-        return values.paddingPercent;
+        return settings.get(NodeSettings.PADDING);
     }
 
     /** Sets whether the node may listen on free ports. The default is {@link PortPolicy#AUTO}. */
     public NodeOptions ports(PortPolicy policy) {
-        var next = new Values(values);
-        next.ports = Objects.requireNonNull(policy);
-        return new NodeOptions(next);
+        return with(NodeSettings.PORTS, policy);
     }
 
     /** Returns whether the node may listen on free ports. */
     public PortPolicy ports() {
-        return values.ports;
+        return settings.get(NodeSettings.PORTS);
     }
 
     /** Sets the limits on the traffic that the node relays between other members. */
     public NodeOptions relay(RelayOptions limits) {
-        var next = new Values(values);
-        next.relay = Objects.requireNonNull(limits);
-        return new NodeOptions(next);
+        return new NodeOptions(settings.replace(Setting.Owner.RELAY_OPTIONS, limits.settings));
     }
 
     /** Returns the limits on the traffic that the node relays between other members. */
     public RelayOptions relay() {
-        return values.relay;
+        return new RelayOptions(settings.only(Setting.Owner.RELAY_OPTIONS));
     }
 
     /** Sets the TLS port and the proxy for the TCP links of nodes that cannot be dialed. */
-    public NodeOptions links(LinkOptions settings) {
-        var next = new Values(values);
-        next.links = Objects.requireNonNull(settings);
-        return new NodeOptions(next);
+    public NodeOptions links(LinkOptions links) {
+        return new NodeOptions(settings.replace(Setting.Owner.LINK_OPTIONS, links.settings));
     }
 
     /** Returns the settings for TCP links. */
     public LinkOptions links() {
-        return values.links;
+        return new LinkOptions(settings.only(Setting.Owner.LINK_OPTIONS));
     }
 
     /**
@@ -267,21 +188,20 @@ public final class NodeOptions {
      * @param file a file that no other node uses
      */
     public NodeOptions policyFile(Path file) {
-        var next = new Values(values);
-        next.policyFile = Objects.requireNonNull(file);
-        return new NodeOptions(next);
+        return with(NodeSettings.POLICY_FILE, file);
     }
 
     /** Returns the file in which the node stores access policies, or empty if it stores none. */
     public Optional<Path> policyFile() {
-        return Optional.ofNullable(values.policyFile);
+        return Optional.ofNullable(settings.getOrNull(NodeSettings.POLICY_FILE));
     }
 
     BufferBudget newBufferBudget() {
-        if (values.bufferLimit == SHARED_HEAP) {
+        if (settings.get(NodeSettings.SHARED_HEAP)) {
             return BufferBudget.ofSharedHeap(Runtime.getRuntime().maxMemory());
         }
-        return values.bufferLimit == OWN_HEAP ? BufferBudget.ofHeap() : new BufferBudget(values.bufferLimit);
+        Long limit = settings.getOrNull(NodeSettings.BUFFER_LIMIT);
+        return limit == null ? BufferBudget.ofHeap() : new BufferBudget(limit);
     }
 
     /**
@@ -289,15 +209,7 @@ public final class NodeOptions {
      * this address and see it as the source address.
      */
     public NodeOptions advertise(String address) {
-        IpAddress parsed = IpAddress.parse(address);
-        InetAddress host = parsed.toInetAddress();
-        if (host.isAnyLocalAddress() || host.isMulticastAddress()) {
-            throw new IllegalArgumentException("cannot advertise " + parsed
-                    + " as the data-path address: expected the unicast address of one host");
-        }
-        var next = new Values(values);
-        next.advertise = parsed;
-        return new NodeOptions(next);
+        return with(NodeSettings.ADVERTISE, IpAddress.parse(address));
     }
 
     /**
@@ -318,14 +230,15 @@ public final class NodeOptions {
         if (dataPath == null) {
             return null;
         }
-        if (values.advertise == null) {
+        IpAddress advertise = settings.getOrNull(NodeSettings.ADVERTISE);
+        if (advertise == null) {
             return withGossip(dataPath, config.gossip());
         }
-        if (dataPath.isIpv4() != values.advertise.isIpv4()) {
+        if (dataPath.isIpv4() != advertise.isIpv4()) {
             throw new IllegalArgumentException("node \"" + config.name() + "\": the data path is on " + dataPath
-                    + " but is advertised as " + values.advertise + ": both addresses must have the same IP version");
+                    + " but is advertised as " + advertise + ": both addresses must have the same IP version");
         }
-        return values.advertise;
+        return advertise;
     }
 
     private static IpAddress withGossip(IpAddress dataPath, @Nullable GossipConfig gossip) {
@@ -342,55 +255,43 @@ public final class NodeOptions {
                 : dataPath;
     }
 
+    /**
+     * Selects this class's values from a node's settings, whose type is not exported.
+     *
+     * @hidden
+     */
+    @SuppressWarnings({"exports", "InvalidBlockTag"})
+    public static NodeOptions of(Settings settings) {
+        return new NodeOptions(
+                settings.only(Setting.Owner.NODE_OPTIONS, Setting.Owner.RELAY_OPTIONS, Setting.Owner.LINK_OPTIONS));
+    }
+
+    /**
+     * Returns the values for Dunlin's other modules.
+     *
+     * @hidden
+     */
+    @SuppressWarnings({"exports", "InvalidBlockTag"})
+    public Settings settings() {
+        return settings;
+    }
+
+    private <T> NodeOptions with(Setting<T> setting, T value) {
+        return new NodeOptions(settings.with(setting, value));
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof NodeOptions that
-                && Objects.equals(values.advertise, that.values.advertise)
-                && values.gateway.equals(that.values.gateway)
-                && values.drainTimeout.equals(that.values.drainTimeout)
-                && values.bufferLimit == that.values.bufferLimit
-                && values.gracePeriod.equals(that.values.gracePeriod)
-                && values.clusterName.equals(that.values.clusterName)
-                && values.paddingPercent == that.values.paddingPercent
-                && values.ports == that.values.ports
-                && values.isSelfAssigning == that.values.isSelfAssigning
-                && values.relay.equals(that.values.relay)
-                && values.links.equals(that.values.links)
-                && Objects.equals(values.policyFile, that.values.policyFile);
+        return other instanceof NodeOptions that && settings.equals(that.settings);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(
-                values.advertise,
-                values.gateway,
-                values.drainTimeout,
-                values.bufferLimit,
-                values.ports,
-                values.relay,
-                values.links,
-                values.policyFile,
-                values.isSelfAssigning,
-                values.gracePeriod,
-                values.clusterName,
-                values.paddingPercent);
+        return settings.hashCode();
     }
 
     @Override
     public String toString() {
-        return "advertise " + (values.advertise == null ? "none" : values.advertise) + ", gateway " + values.gateway
-                + ", drain timeout "
-                + values.drainTimeout + (values.bufferLimit > 0 ? ", buffer limit " + values.bufferLimit : "")
-                + (values.bufferLimit == SHARED_HEAP ? ", shared heap" : "")
-                + (values.ports == PortPolicy.AUTO ? "" : ", ports " + values.ports)
-                + (values.relay.equals(RelayOptions.DEFAULT) ? "" : ", relay " + values.relay)
-                + (values.links.equals(LinkOptions.DEFAULT) ? "" : ", links: " + values.links)
-                + (values.policyFile == null ? "" : ", policy file " + values.policyFile)
-                + (values.gracePeriod.equals(DEFAULT.values.gracePeriod) ? "" : ", grace period " + values.gracePeriod)
-                + (values.clusterName.isEmpty() ? "" : ", cluster " + values.clusterName)
-                + (values.paddingPercent == DEFAULT.values.paddingPercent
-                        ? ""
-                        : ", padding " + values.paddingPercent + " %")
-                + (values.isSelfAssigning ? ", self-assigning" : "");
+        return settings.toString();
     }
 }

@@ -1,5 +1,7 @@
 package io.dunlin.node;
 
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Settings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,29 +10,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RelayOptions {
     /** The defaults: the node relays for up to 1,024 pairs of members, at up to 10 Gbit/s in total. */
-    public static final RelayOptions DEFAULT = new RelayOptions(true, 1024, 1_250_000_000L);
+    public static final RelayOptions DEFAULT = new RelayOptions(Settings.NONE);
 
     /** The node relays no workload traffic. It still forwards gossip for the nodes whose home node it is. */
     public static final RelayOptions OFF = DEFAULT.enabled(false);
 
-    private final boolean isEnabled;
-    private final int maxPairs;
-    private final long bytesPerSecond;
+    final Settings settings;
 
-    private RelayOptions(boolean isEnabled, int maxPairs, long bytesPerSecond) {
-        this.isEnabled = isEnabled;
-        this.maxPairs = maxPairs;
-        this.bytesPerSecond = bytesPerSecond;
+    RelayOptions(Settings settings) {
+        this.settings = settings;
     }
 
     /** Sets whether the node relays workload traffic. */
     public RelayOptions enabled(boolean enabled) {
-        return new RelayOptions(enabled, maxPairs, bytesPerSecond);
+        return new RelayOptions(settings.with(NodeSettings.RELAY_ENABLED, enabled));
     }
 
     /** Returns whether the node relays workload traffic. */
     public boolean isEnabled() {
-        return isEnabled;
+        return settings.get(NodeSettings.RELAY_ENABLED);
     }
 
     /**
@@ -39,15 +37,12 @@ public final class RelayOptions {
      * @throws IllegalArgumentException if the number is not from 1 to 65,536
      */
     public RelayOptions maxPairs(int pairs) {
-        if (pairs < 1 || pairs > 65_536) {
-            throw new IllegalArgumentException("invalid number of relayed pairs " + pairs + ": expected 1 to 65536");
-        }
-        return new RelayOptions(isEnabled, pairs, bytesPerSecond);
+        return new RelayOptions(settings.with(NodeSettings.RELAY_MAX_PAIRS, pairs));
     }
 
     /** Returns the maximum number of pairs of members for which the node relays at the same time. */
     public int maxPairs() {
-        return maxPairs;
+        return settings.get(NodeSettings.RELAY_MAX_PAIRS);
     }
 
     /**
@@ -56,32 +51,26 @@ public final class RelayOptions {
      * @throws IllegalArgumentException if the rate is not positive
      */
     public RelayOptions bytesPerSecond(long rate) {
-        if (rate < 1) {
-            throw new IllegalArgumentException("invalid relay rate " + rate + ": expected at least 1 byte per second");
-        }
-        return new RelayOptions(isEnabled, maxPairs, rate);
+        return new RelayOptions(settings.with(NodeSettings.RELAY_MAX_RATE, rate));
     }
 
     /** Returns the maximum total rate of relayed traffic, in bytes per second. */
     public long bytesPerSecond() {
-        return bytesPerSecond;
+        return settings.get(NodeSettings.RELAY_MAX_RATE);
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof RelayOptions that
-                && isEnabled == that.isEnabled
-                && maxPairs == that.maxPairs
-                && bytesPerSecond == that.bytesPerSecond;
+        return other instanceof RelayOptions that && settings.equals(that.settings);
     }
 
     @Override
     public int hashCode() {
-        return (Boolean.hashCode(isEnabled) * 31 + maxPairs) * 31 + Long.hashCode(bytesPerSecond);
+        return settings.hashCode();
     }
 
     @Override
     public String toString() {
-        return isEnabled ? "up to " + maxPairs + " pairs and " + bytesPerSecond + " bytes per second" : "off";
+        return settings.toString();
     }
 }

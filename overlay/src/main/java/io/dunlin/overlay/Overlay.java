@@ -17,6 +17,8 @@ import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.background.NodeClosing;
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Settings;
 import io.dunlin.node.state.records.BackendAdmission;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
@@ -25,7 +27,6 @@ import io.dunlin.overlay.ready.CallbackCheck;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NetworkSettings;
-import io.dunlin.overlay.settings.NodeTuning;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.RuleMode;
 import io.dunlin.overlay.settings.Secret;
@@ -258,17 +259,15 @@ public final class Overlay implements Closeable {
         private final Map<String, String> labels = new HashMap<>();
 
         private RuleMode ruleMode = RuleMode.SHARED;
-        private Optional<String> cluster = Optional.empty();
-        private Optional<Duration> gracePeriod = Optional.empty();
         private Optional<String> network = Optional.empty();
         private Optional<String> service = Optional.empty();
         private Optional<BooleanSupplier> ready = Optional.empty();
         private Optional<HostPort> address = Optional.empty();
-        private Optional<String> advertise = Optional.empty();
         private Optional<Secret<KeyRing>> key = Optional.empty();
         private Optional<Secret<String>> token = Optional.empty();
         private Optional<Path> state = Optional.empty();
         private Optional<Duration> timeout = Optional.empty();
+        private Settings node = Settings.NONE;
         private NodeOptions options = NodeOptions.DEFAULT;
         private UnaryOperator<NodeConfig> config = UnaryOperator.identity();
         private boolean hasMulticast;
@@ -377,13 +376,13 @@ public final class Overlay implements Closeable {
          * key. A member without a name excludes nobody, so a name can be added in a rolling update. Not for a swarm.
          */
         public Builder cluster(String clusterName) {
-            cluster = Optional.of(MemberValues.cluster(clusterName));
+            node = node.with(NodeSettings.CLUSTER, clusterName);
             return this;
         }
 
         /** Sets the {@linkplain NodeOptions#gracePeriod(Duration) grace period} of connections to an unreachable backend. */
         public Builder gracePeriod(Duration period) {
-            gracePeriod = Optional.of(MemberValues.gracePeriod(period));
+            node = node.with(NodeSettings.GRACE_PERIOD, period);
             return this;
         }
 
@@ -432,7 +431,7 @@ public final class Overlay implements Closeable {
          * ports. The gossip port (TCP and UDP) and the data-path port (UDP) must be forwarded with their numbers unchanged.
          */
         public Builder advertise(String hostAddress) {
-            advertise = Optional.of(MemberValues.advertise(hostAddress));
+            node = node.parse(NodeSettings.ADVERTISE_HOST, hostAddress);
             return this;
         }
 
@@ -496,20 +495,16 @@ public final class Overlay implements Closeable {
             checkCombination();
             Wording wording = new BuilderWording();
             Consumer<String> log = DefaultListener.of(name);
-            var tuning = new NodeTuning(
-                    config,
-                    UnaryOperator.identity(),
-                    gracePeriod.map(options::gracePeriod).orElse(options));
             var settings = new JoinSettings(
                     name,
-                    cluster,
                     List.copyOf(join),
                     address,
                     key,
                     token,
                     state,
                     networkSettings(),
-                    advertise.map(tuning::advertise).orElse(tuning),
+                    options.settings().with(node),
+                    config,
                     Optional.empty(),
                     false,
                     wording,
@@ -545,7 +540,7 @@ public final class Overlay implements Closeable {
                 throw new IllegalArgumentException(
                         "a token cannot be combined with a key, subnet or allowFrom: a swarm's managers decide these");
             }
-            if (token.isPresent() && (cluster.isPresent() || ruleMode != RuleMode.SHARED)) {
+            if (token.isPresent() && (node.has(NodeSettings.CLUSTER) || ruleMode != RuleMode.SHARED)) {
                 throw new IllegalArgumentException(
                         "a token cannot be combined with cluster, ownRules or clearRules: a swarm's managers decide these");
             }

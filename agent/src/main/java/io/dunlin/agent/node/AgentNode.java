@@ -18,6 +18,8 @@ import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
@@ -26,6 +28,7 @@ import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
+import io.dunlin.node.settings.Settings;
 import io.dunlin.node.state.records.BackendAdmission;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
@@ -35,7 +38,6 @@ import io.dunlin.overlay.join.Resources;
 import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
-import io.dunlin.overlay.settings.NodeSetup;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.Secret;
 import io.dunlin.vxlan.wire.Cidr;
@@ -47,6 +49,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -138,18 +141,18 @@ public final class AgentNode {
         Optional<NodePlan> plan = file.map(ConfigFile::plan);
         return new JoinSettings(
                 plan.map(each -> each.node().name()).orElse(endpointName),
-                options.cluster(),
                 options.join(),
                 options.address(),
                 options.keyFile().map(path -> Secret.keyFile(path, DefaultListener.PLAIN)),
                 options.tokenFile().map(path -> Secret.tokenFile(path, DefaultListener.PLAIN)),
                 options.state(),
                 options.networkSettings(file.flatMap(ConfigFile::network).or(options::network)),
-                options.tuning(),
+                options.node(),
+                UnaryOperator.identity(),
                 plan.map(each -> new ConfiguredNode(
                         options.config().orElseThrow(),
                         each.location(),
-                        new NodeSetup(each.node(), each.options()),
+                        each.node().settings().with(each.options().settings()),
                         Optional.ofNullable(each.settings().get("gossip.keyFile"))
                                 .map(options.config().orElseThrow()::resolveSibling),
                         !each.associations().equals(SecurityAssociations.NONE))),
@@ -182,13 +185,13 @@ public final class AgentNode {
     }
 
     /** Returns the file's configuration, or else the same for the options. It has at least the JVM's network. */
-    private static NodePlan plan(Optional<ConfigFile> file, NodeSetup setup, DesiredNetwork own) {
+    private static NodePlan plan(Optional<ConfigFile> file, Settings setup, DesiredNetwork own) {
         NodePlan plan = file.map(ConfigFile::plan)
                 .orElseGet(() -> new NodePlan(
                         "",
                         Map.of(),
-                        setup.config(),
-                        setup.options(),
+                        NodeConfig.of(setup),
+                        NodeOptions.of(setup),
                         Optional.empty(),
                         SecurityAssociations.NONE,
                         List.of(),

@@ -7,6 +7,10 @@ import io.dunlin.common.text.GoDuration;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.node.PortPolicy;
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Setting;
+import io.dunlin.node.settings.Settings;
 import io.dunlin.node.syntax.TypedAddress;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.MemberValues;
@@ -15,7 +19,6 @@ import io.dunlin.overlay.ready.PortCheck;
 import io.dunlin.overlay.ready.ReadinessCheck;
 import io.dunlin.overlay.ready.UrlCheck;
 import io.dunlin.overlay.settings.NetworkSettings;
-import io.dunlin.overlay.settings.NodeTuning;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.RuleMode;
 import io.dunlin.overlay.settings.Wording;
@@ -32,7 +35,6 @@ import java.util.Optional;
  *
  * @param name the name of the endpoint and of the node
  * @param network the network to attach to
- * @param cluster the name of the cluster
  * @param join the members or managers to join through, as {@code HOST[:PORT]}. The default port depends on which they are
  * @param service the service that the endpoint is a backend of
  * @param ready the evidence that the application is ready
@@ -45,22 +47,17 @@ import java.util.Optional;
  * @param state the directory for the swarm membership, or for the addresses that this node allocates
  * @param config the node's configuration file
  * @param address the underlay address or interface, with the gossip port or 0
- * @param advertise the IP address that other nodes send to, if the ports are forwarded from there
- * @param dataPathPort the UDP port of the cluster's data path
  * @param statusPort where to serve the probes and metrics on the host's network
  * @param subnets the network's subnets, which apply if this JVM creates it
  * @param host how the JVM uses the host's networks
  * @param cipherDirectory a further directory in which to look for ipsec-mb
- * @param gracePeriod how long connections to an unreachable backend stay open
- * @param padding the limit on the padding of encrypted datagrams, in percent
  * @param waitLimit how long to wait for the endpoint to become usable, and at the exit for a peer that has stopped reading
  * @param log the least severe messages to print
- * @param isSecondJvm whether the options are {@linkplain #ofSecondJvm inherited} from another JVM, which keeps the node's ports
+ * @param node the options that are {@linkplain NodeSettings settings of the node}
  */
 public record AgentOptions(
         Optional<String> name,
         Optional<String> network,
-        Optional<String> cluster,
         List<String> join,
         Optional<String> service,
         Optional<ReadinessCheck> ready,
@@ -73,17 +70,14 @@ public record AgentOptions(
         Optional<Path> state,
         Optional<Path> config,
         Optional<HostPort> address,
-        Optional<String> advertise,
-        Optional<Integer> dataPathPort,
         Optional<HostPort> statusPort,
         List<Cidr> subnets,
         HostPolicy host,
         Optional<Path> cipherDirectory,
-        Optional<Duration> gracePeriod,
-        Optional<Integer> padding,
         Optional<Duration> waitLimit,
         Console.Level log,
-        boolean isSecondJvm) {
+        Settings node) {
+    private static final String MANAGERS_DECIDE = "a swarm's managers decide this";
 
     /**
      * Parses the options of the {@code -javaagent} flag and the {@code DUNLIN_*} environment variables.
@@ -112,7 +106,6 @@ public record AgentOptions(
         var options = new AgentOptions(
                 values.one(Option.NAME, text -> MemberValues.hostName("endpoint", text)),
                 values.one(Option.NETWORK, MemberValues::network),
-                values.one(Option.CLUSTER, MemberValues::cluster),
                 values.all(Option.JOIN, MemberValues::member),
                 values.one(Option.SERVICE, text -> MemberValues.hostName("service", text)),
                 isSecondJvm
@@ -127,19 +120,43 @@ public record AgentOptions(
                 values.one(Option.STATE, AgentOptions::path),
                 values.one(Option.CONFIG, AgentOptions::path),
                 values.one(Option.ADDRESS, MemberValues::address),
-                values.one(Option.ADVERTISE, MemberValues::advertise),
-                values.one(Option.DATA_PATH_PORT, HostOptions::port),
                 values.one(Option.STATUS_PORT, AgentOptions::listenAddress),
                 values.all(Option.SUBNET, Cidr::parse),
                 HostOptions.parse(values),
                 values.one(Option.CIPHER_DIRECTORY, AgentOptions::path),
-                values.one(Option.GRACE_PERIOD, text -> MemberValues.gracePeriod(duration(text))),
-                values.one(Option.PADDING, MemberValues::padding),
                 values.one(Option.WAIT, AgentOptions::duration),
                 values.one(Option.LOG, AgentOptions::level).orElse(Console.Level.WARN),
-                isSecondJvm);
+                // The first JVM keeps the node's ports.
+                isSecondJvm ? nodeSettings(values).with(NodeSettings.PORTS, PortPolicy.FREE) : nodeSettings(values));
         options.checkCombination(values);
         return options;
+    }
+
+    private static Settings nodeSettings(OptionValues values) {
+        Settings all = Settings.NONE;
+        for (Option option : Option.ALL) {
+            Setting<?> setting = option.setting();
+            if (setting == null || !values.has(option)) {
+                continue;
+            }
+            all = all.with(values.one(
+                            option,
+                            text -> Settings.NONE.parse(setting, setting.type().isDuration() ? withUnit(text) : text))
+                    .orElseThrow());
+            // Only the cluster's name may override the file.
+            if (values.has(Option.CONFIG) && setting != NodeSettings.CLUSTER) {
+                reject(
+                        values,
+                        Option.CONFIG,
+                        "set it in "
+                                + values.one(Option.CONFIG, AgentOptions::path).orElseThrow(),
+                        option);
+            }
+            if (values.has(Option.TOKEN_FILE) && setting.isDecidedBySwarm()) {
+                reject(values, Option.TOKEN_FILE, MANAGERS_DECIDE, option);
+            }
+        }
+        return all;
     }
 
     private static NetworkSpec.Encryption encryption(OptionValues values) {
@@ -161,17 +178,7 @@ public record AgentOptions(
     private void checkCombination(OptionValues values) {
         if (config.isPresent()) {
             String advice = "set it in " + config.get();
-            reject(
-                    values,
-                    Option.CONFIG,
-                    advice,
-                    Option.KEY_FILE,
-                    Option.ADDRESS,
-                    Option.ADVERTISE,
-                    Option.DATA_PATH_PORT,
-                    Option.GRACE_PERIOD,
-                    Option.PADDING,
-                    Option.SUBNET);
+            reject(values, Option.CONFIG, advice, Option.KEY_FILE, Option.ADDRESS, Option.SUBNET);
             if (state.isEmpty() && tokenFile.isEmpty()) {
                 reject(values, Option.CONFIG, advice, Option.JOIN);
             }
@@ -180,11 +187,9 @@ public record AgentOptions(
             reject(
                     values,
                     Option.TOKEN_FILE,
-                    "a swarm's managers decide this",
+                    MANAGERS_DECIDE,
                     Option.KEY_FILE,
-                    Option.DATA_PATH_PORT,
                     Option.SUBNET,
-                    Option.CLUSTER,
                     Option.RULES,
                     Option.ALLOW_FROM);
         }
@@ -213,15 +218,6 @@ public record AgentOptions(
     /** Returns what the options require of the network, whose name may come from the configuration file. */
     public NetworkSettings networkSettings(Optional<String> networkName) {
         return new NetworkSettings(networkName, subnets, encryption, hasMulticast);
-    }
-
-    /** Returns the options' changes to the configuration of the node. */
-    public NodeTuning tuning() {
-        NodeTuning tuning = dataPathPort.isPresent() ? NodeTuning.NONE.port(dataPathPort.get()) : NodeTuning.NONE;
-        tuning = isSecondJvm ? tuning.freePorts() : tuning;
-        tuning = gracePeriod.map(tuning::gracePeriod).orElse(tuning);
-        tuning = padding.map(tuning::padding).orElse(tuning);
-        return advertise.map(tuning::advertise).orElse(tuning);
     }
 
     /** Returns whether the start may have to look up a host name. */
@@ -277,9 +273,13 @@ public record AgentOptions(
     }
 
     /** A final number without a unit counts seconds. */
+    private static String withUnit(String duration) {
+        return duration.matches(".*\\d") ? duration + "s" : duration;
+    }
+
     private static Duration duration(String text) {
         try {
-            return GoDuration.parse(text.matches(".*\\d") ? text + "s" : text, GoDuration.MAX);
+            return GoDuration.parse(withUnit(text), GoDuration.MAX);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "invalid duration \"" + text + "\": expected a time such as 500ms, 30s, 5m or 1h30m", e);

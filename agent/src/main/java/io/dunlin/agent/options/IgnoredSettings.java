@@ -2,7 +2,6 @@ package io.dunlin.agent.options;
 
 import io.dunlin.daemon.errors.Suggestion;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -41,7 +40,7 @@ public final class IgnoredSettings {
      * @param properties the names of the system properties
      */
     public static List<String> find(String flag, Map<String, String> environment, Set<String> properties) {
-        return find(new OptionValues(flag, environment), EnumSet.allOf(Option.class), environment, properties);
+        return find(new OptionValues(flag, environment), Set.copyOf(Option.ALL), environment, properties);
     }
 
     /** Like the other method, with only the options that the mode supports. It recommends none of the others. */
@@ -54,7 +53,7 @@ public final class IgnoredSettings {
                         + ": give the variable a value, or unset it");
             }
         }
-        for (Option option : Option.values()) {
+        for (Option option : Option.ALL) {
             if (values.has(option) && !supported.contains(option)) {
                 warnings.add(values.source(option) + " has no effect in the mode kubernetes: remove it");
             }
@@ -95,7 +94,7 @@ public final class IgnoredSettings {
         }
         String rest = letters.replaceFirst("^(io)?" + PREFIX + "(agent)?", "");
         var known = new TreeMap<String, Option>();
-        for (Option option : Option.values()) {
+        for (Option option : Option.ALL) {
             known.put(letters(option.key()), option);
         }
         return Optional.ofNullable(known.get(Suggestion.of(rest, known.keySet()).orElse(rest + "file")));

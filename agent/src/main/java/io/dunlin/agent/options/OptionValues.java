@@ -4,8 +4,8 @@ import io.dunlin.daemon.errors.Suggestion;
 import io.dunlin.overlay.input.BadInput;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumMap;
-import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,8 +19,8 @@ final class OptionValues {
     /** A longer word is no misspelled option. It may be a key or a token, so error messages do not repeat it. */
     private static final int MAX_QUOTED = 20;
 
-    private final Map<Option, List<String>> values = new EnumMap<>(Option.class);
-    private final Set<Option> fromEnvironment = EnumSet.noneOf(Option.class);
+    private final Map<Option, List<String>> values = new HashMap<>();
+    private final Set<Option> fromEnvironment = new HashSet<>();
 
     /**
      * Splits the flag, and adds the environment variables. An empty variable counts as unset.
@@ -35,7 +35,7 @@ final class OptionValues {
                 previous = add(item, previous);
             }
         }
-        for (Option option : Option.values()) {
+        for (Option option : Option.ALL) {
             String text = environment.getOrDefault(option.variable(), "").strip();
             List<String> given = option.isRepeatable() || text.isEmpty() ? split(option, text) : List.of(text);
             // For a Service named dunlin-status, Kubernetes sets DUNLIN_STATUS_PORT=tcp://IP:PORT in every pod.
@@ -60,7 +60,7 @@ final class OptionValues {
      */
     private void rejectMisspelling(String variable) {
         String name = variable.substring(Option.VARIABLE_PREFIX.length());
-        List<String> names = Arrays.stream(Option.values()).map(Option::name).toList();
+        List<String> names = Option.ALL.stream().map(Option::name).toList();
         if (names.contains(name) || PodOptions.VARIABLES.contains(variable)) {
             return;
         }
@@ -70,8 +70,8 @@ final class OptionValues {
                     "unknown environment variable " + variable + ": did you mean " + PodOptions.UNENCRYPTED_PORT + "?");
         }
         Optional<Option> similar = Suggestion.of(name, names)
-                .map(Option::valueOf)
-                .or(() -> Arrays.stream(Option.values())
+                .map(meant -> Option.ALL.get(names.indexOf(meant)))
+                .or(() -> Option.ALL.stream()
                         .filter(option -> option.name().startsWith(name + "_") && !has(option))
                         .findFirst());
         if (similar.isPresent() && !isUnrelated(name, similar.get())) {
@@ -82,13 +82,12 @@ final class OptionValues {
 
     /** Names such as {@code DUNLIN_LAB} and {@code DUNLIN_HOST} are as close to an option as a misspelling. */
     private static boolean isUnrelated(String name, Option similar) {
-        return switch (similar) {
-            case LABEL -> !name.startsWith(Option.LABEL.name());
-            case READY -> !name.matches("[READY]+"); // RELAY is another word, but REDY is a mistake.
-            case HOST_PORT -> !name.replace("_", "").startsWith("HOSTPORT");
-            case DATA_PATH_PORT, STATUS_PORT, KUBERNETES_DOMAIN, OVERLAY_NAME, CIPHER_DIRECTORY ->
-                similar.name().startsWith(name + "_");
-            default -> false;
+        return switch (similar.key()) {
+            case "label" -> !name.startsWith(Option.LABEL.name());
+            case "ready" -> !name.matches("[READY]+"); // RELAY is another word, but REDY is a mistake.
+            case "host-port" -> !name.replace("_", "").startsWith("HOSTPORT");
+            case "key-file", "token-file", "allow-from", "allow-mode", "grace-period" -> false;
+            default -> similar.name().startsWith(name + "_");
         };
     }
 
@@ -121,7 +120,7 @@ final class OptionValues {
     }
 
     private static @Nullable Option find(String key) {
-        for (Option option : Option.values()) {
+        for (Option option : Option.ALL) {
             if (option.key().equals(key)) {
                 return option;
             }
@@ -135,7 +134,7 @@ final class OptionValues {
      * @param continued the option before it, if the word may have been meant as a further value of that option
      */
     private static BadInput unknown(String key, @Nullable Option continued) {
-        List<String> keys = Arrays.stream(Option.values()).map(Option::key).toList();
+        List<String> keys = Option.ALL.stream().map(Option::key).toList();
         String quoted = key.length() > MAX_QUOTED ? key.substring(0, 4) + "..." : key;
         Optional<String> similar = key.length() > MAX_QUOTED
                 ? Optional.empty()

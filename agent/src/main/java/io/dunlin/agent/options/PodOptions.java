@@ -7,7 +7,6 @@ import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.MemberValues;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +52,7 @@ public record PodOptions(
     /** The variables that only this mode has. A JVM with its own agent gets them from the label too. */
     static final Set<String> VARIABLES = Set.of(POD_IP, NODE_IP, DIRECTORY, PROBE, UNENCRYPTED_PORT);
 
-    private static final Set<Option> SUPPORTED = EnumSet.of(
+    private static final Set<Option> SUPPORTED = Set.of(
             Option.ALLOW_FROM, Option.ALLOW_MODE, Option.HOST_PORT, Option.SERVICE, Option.STATUS_PORT, Option.LOG);
 
     public static boolean isRequested(String flag) {

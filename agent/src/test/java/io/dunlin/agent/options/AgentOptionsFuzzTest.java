@@ -14,7 +14,7 @@ class AgentOptionsFuzzTest {
     void anyTextIsAcceptedOrRefusedInOneLine(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);
         check(text, Map.of());
-        for (Option option : Option.values()) {
+        for (Option option : Option.ALL) {
             check(option.key() + "=" + text, Map.of());
             check("", Map.of(option.variable(), text));
         }

@@ -9,6 +9,7 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.nio.routing.HostFirewall.Exposure;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.NetworkSpec.Encryption;
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.node.syntax.TypedAddress;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.settings.RuleMode;
@@ -76,8 +77,8 @@ class AgentOptionsTest {
 
     @Test
     void paddingIsAPercentage() {
-        assertThat(AgentOptions.parse("", Map.of("DUNLIN_PADDING", "0")).padding())
-                .contains(0);
+        assertThat(AgentOptions.parse("", Map.of("DUNLIN_PADDING", "0")).node().get(NodeSettings.PADDING))
+                .isZero();
         for (String wrong : List.of("-1", "101", "5%", "off", "0,config=node.yaml")) {
             assertThatThrownBy(() -> AgentOptions.parse("padding=" + wrong, Map.of()))
                     .hasMessageContaining("padding");
@@ -85,10 +86,19 @@ class AgentOptionsTest {
     }
 
     @Test
+    void theNameOfTheClusterMayOverrideTheFile() {
+        assertThat(AgentOptions.parse("config=node.yaml,cluster=Shop", Map.of())
+                        .node()
+                        .get(NodeSettings.CLUSTER))
+                .isEqualTo("shop");
+    }
+
+    @Test
     void advertiseIsTheAddressOfOneHost() {
         assertThat(AgentOptions.parse("token-file=t", Map.of("DUNLIN_ADVERTISE", "192.0.2.1"))
-                        .advertise())
-                .contains("192.0.2.1");
+                        .node()
+                        .get(NodeSettings.ADVERTISE_HOST))
+                .hasToString("192.0.2.1");
         for (String wrong : List.of("host1", "0.0.0.0", "192.0.2.1:7946", "192.0.2.1,config=node.yaml")) {
             assertThatThrownBy(() -> AgentOptions.parse("advertise=" + wrong, Map.of()))
                     .hasMessageContaining("advertise");
@@ -217,6 +227,7 @@ class AgentOptionsTest {
         "PORT",
         "KEY",
         "HOST",
+        "MAX",
         "HTTP_PORT",
         "PRIVATE_KEY"
     })
@@ -264,6 +275,10 @@ class AgentOptionsTest {
             service=db,allow-mode=audit    | has no effect without rules
             label==ops                     | option label:
             token-file=t,service=db,allow-from=api | a swarm's managers decide this
+            config=node.yaml,max-flows=2048 | option max-flows cannot be combined with option config: set it in node.yaml
+            token-file=t,cluster=shop      | a swarm's managers decide this
+            max-flows=1000                 | option max-flows: invalid maximum number of flows 1000: expected 1024 to
+            grace-period=3601              | option grace-period: 3601s is too long
             config=node.yaml,join=a        | set it in node.yaml
             """)
     void aMistakeIsExplainedWithoutRepeatingASecret(String flag, String message) {

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.node.settings.ValueType;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -33,7 +34,7 @@ public record EngineApiSetting(boolean isEnabled, Optional<Path> path, boolean i
         if (text.startsWith("/")) {
             return new EngineApiSetting(true, Optional.of(Path.of(text)), true, Optional.empty());
         }
-        boolean isEnabled = NodeFile.asBoolean(text)
+        boolean isEnabled = ValueType.asBoolean(text)
                 .orElseThrow(
                         () -> new IllegalArgumentException("\"" + text + "\": expected true, false, or the absolute"
                                 + " path of a socket, such as /run/dunlin/host2/docker.sock, or [PATH,]group=NAME"));

@@ -1,17 +1,16 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.common.text.GoDuration;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.node.NodeOptions;
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Settings;
 import io.dunlin.node.syntax.TypedAddress;
 import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.wire.IpAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -24,12 +23,15 @@ final class GossipReader {
      */
     private static final List<String> UNSPECIFIED = List.of("0.0.0.0", "::");
 
-    private static final Duration MAX_GRACE_PERIOD = Duration.ofHours(1);
-
     private GossipReader() {}
 
-    static GossipConfig read(MappingReader top, String node, IpAddress dataPath, PathResolver files) {
+    static Settings addTo(Settings settings, MappingReader top, PathResolver files) {
         var from = section(top);
+        GossipConfig gossip = read(from, settings.get(NodeSettings.NAME), settings.get(NodeSettings.DATA_PATH), files);
+        return from.addTo(settings).with(NodeSettings.GOSSIP, gossip);
+    }
+
+    private static GossipConfig read(MappingReader from, String node, IpAddress dataPath, PathResolver files) {
         var listen = from.optional("listen", "192.168.39.1:7946", GossipReader::listenAddress)
                 .orElseGet(() -> new HostPort(dataPath.toString(), GossipConfig.DEFAULT_PORT));
         var advertise = from.optional("advertise", "203.0.113.1:7946", text -> TypedAddress.parse(text, 0));
@@ -69,22 +71,8 @@ final class GossipReader {
                 "join",
                 "keyFile",
                 "profile",
-                "gracePeriod",
-                "cluster",
                 "label",
                 "compression");
-    }
-
-    /** Applies the keys of the section that are options of the node, and not of the protocol. */
-    static NodeOptions apply(MappingReader top, NodeOptions options) {
-        if (!top.has("gossip")) {
-            return options;
-        }
-        var from = section(top);
-        NodeOptions named =
-                from.optional("cluster", "production", options::clusterName).orElse(options);
-        return from.optional("gracePeriod", "30s", text -> named.gracePeriod(GoDuration.parse(text, MAX_GRACE_PERIOD)))
-                .orElse(named);
     }
 
     /** Returns whether the listen address explicitly includes the default port. */

@@ -2,9 +2,14 @@ package io.dunlin.daemon.config;
 
 import io.dunlin.daemon.errors.Suggestion;
 import io.dunlin.lb.internal.LegalName;
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Setting;
+import io.dunlin.node.settings.Settings;
+import io.dunlin.node.settings.ValueType;
 import io.dunlin.overlay.input.BadInput;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,14 +29,20 @@ final class MappingReader {
      * Creates a reader and rejects unknown keys.
      *
      * @param path the path of the mapping in the document, such as {@code networks[0].}; empty for the top level
-     * @param allowed the keys that the mapping may contain
+     * @param allowed the keys that the mapping may contain besides those of {@link NodeSettings}
      * @throws BadInput if the mapping contains any other key
      */
     MappingReader(String file, String path, YamlNode.Mapping mapping, String... allowed) {
         this.file = file;
         this.path = path;
         this.mapping = mapping;
-        var known = List.of(allowed);
+        var known = new LinkedHashSet<String>();
+        for (Setting<?> setting : NodeSettings.all()) {
+            if (!setting.yaml().isEmpty() && setting.yaml().startsWith(path)) {
+                known.add(setting.yaml().substring(path.length()).split("\\.", 2)[0]);
+            }
+        }
+        known.addAll(List.of(allowed));
         mapping.entries().forEach((key, entry) -> {
             if (!known.contains(key)) {
                 String suggestion = Suggestion.of(key, known)
@@ -78,8 +89,25 @@ final class MappingReader {
         return entry == null ? Optional.empty() : Optional.of(parsed(path + key, entry.value(), example, parse));
     }
 
+    /** Adds the values of this mapping's keys in {@link NodeSettings}, except those that the caller has already read. */
+    Settings addTo(Settings settings) {
+        Settings all = settings;
+        for (Setting<?> setting : NodeSettings.all()) {
+            String key = setting.yaml().substring(setting.yaml().lastIndexOf('.') + 1);
+            var entry = mapping.entries().get(key);
+            if (entry != null && setting.yaml().equals(path + key) && !settings.has(setting)) {
+                if (setting.type().isInteger()) {
+                    var _ = integer(key, entry.value(), Integer.parseInt(setting.example()));
+                }
+                Settings before = all;
+                all = parsed(path + key, entry.value(), setting.example(), text -> before.parse(setting, text));
+            }
+        }
+        return all;
+    }
+
     boolean flag(String key, boolean defaultValue) {
-        return optional(key, "true", NodeFile::parseBoolean).orElse(defaultValue);
+        return optional(key, "true", ValueType::parseBoolean).orElse(defaultValue);
     }
 
     /** Returns the integer value of {@code key}, or {@code defaultValue} if the key is absent. */

@@ -3,7 +3,6 @@ package io.dunlin.daemon.config;
 import io.dunlin.common.text.GoDuration;
 import io.dunlin.common.text.Utf8Text;
 import io.dunlin.gossip.GossipConfig;
-import io.dunlin.lb.FlowTable;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.KeysConfig;
 import io.dunlin.node.NetworkOptions;
@@ -14,6 +13,9 @@ import io.dunlin.node.PortPolicy;
 import io.dunlin.node.RemoteSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Settings;
+import io.dunlin.node.settings.ValueType;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.InterfaceAddress;
 import io.dunlin.overlay.input.OneLine;
@@ -29,7 +31,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -152,12 +153,6 @@ public final class NodeFile {
                 file,
                 "",
                 document,
-                "node",
-                "dataPath",
-                "gossip",
-                "plaintext",
-                "relay",
-                "links",
                 "keys",
                 "pools",
                 "names",
@@ -172,62 +167,10 @@ public final class NodeFile {
                 "networks");
         String name =
                 defaultName.isPresent() && !top.has("node") ? defaultName.get() : top.name("node", "node", "host1");
-        var path = top.mapping(
-                "dataPath",
-                "{address: 192.168.39.1}",
-                "address",
-                "advertise",
-                "port",
-                "mtu",
-                "socket",
-                "workers",
-                "offloads",
-                "aead",
-                "padding",
-                "maxFlows");
-        var named = NodeConfig.named(name);
-        var address = path.required(
-                "address",
-                "192.168.39.1",
-                text -> InterfaceAddress.isName(text) ? interfaces.apply(text) : IpAddress.parse(text));
-        var advertised = path.optional("advertise", "203.0.113.1", NodeOptions.DEFAULT::advertise)
-                .orElse(NodeOptions.DEFAULT)
-                .padding(path.integer("padding", 0, NodeOptions.DEFAULT.padding(), NodeOptions.DEFAULT::padding))
-                .gateway(GatewayReader.read(top));
-        int port = path.integer("port", NodeConfig.VXLAN_PORT, NodeConfig.VXLAN_PORT, named::port);
-        int mtu = path.integer("mtu", 1500, 0, named::underlayMtu);
-        var socket = path.optional("socket", "auto", NodeFile::socketKind).orElse(NodeConfig.SocketKind.AUTO);
-        int workers = path.integer("workers", 2, 0, named::workers);
-        boolean offloads = path.flag("offloads", true);
-        var aead = path.optional("aead", "auto", NodeFile::engine).orElse(NodeConfig.Engine.AUTO);
-        int maxFlows = path.integer("maxFlows", 65_536, FlowTable.DEFAULT_MAX_FLOWS, named::maxFlows);
-        var gossip = top.has("gossip") ? GossipReader.read(top, name, address, files) : null;
-        // A default port that the file spells out was chosen by the user, like any other port.
-        boolean isFixed = path.has("port") && port == NodeConfig.VXLAN_PORT
-                || gossip != null && GossipReader.namesDefaultPort(top);
-        var options = GossipReader.apply(
-                top, PathSettings.read(top, isFixed ? advertised.ports(PortPolicy.FIXED) : advertised));
-        var keys = keys(top, gossip, files);
-        var pools = PoolsReader.read(top, files);
-        var names = NamesReader.read(top);
-        boolean isPlaintext = top.flag("plaintext", false);
-        var node = BadInput.validated(
-                path.location(),
-                () -> new NodeConfig(
-                        name,
-                        address,
-                        port,
-                        mtu,
-                        socket,
-                        workers,
-                        offloads,
-                        aead,
-                        gossip,
-                        keys,
-                        pools,
-                        names,
-                        maxFlows,
-                        isPlaintext));
+        var path = top.mapping("dataPath", "{address: 192.168.39.1}");
+        Settings settings = settings(top, path, name);
+        var node = NodeConfig.of(settings);
+        var options = NodeOptions.of(settings);
         var _ = BadInput.validated(path.location(), () -> Optional.ofNullable(options.reachedAt(node)));
         var networks = top
                 .mappings(
@@ -254,7 +197,7 @@ public final class NodeFile {
         // Only validate the web UI address here; NodePlan.ui() parses it again when it is needed.
         var _ = top.optional("ui", "127.0.0.1:8642", ListenAddress::parse);
         // NodePlan parses the next two values again, too.
-        var _ = top.optional("liveRestore", "true", NodeFile::parseBoolean);
+        var _ = top.optional("liveRestore", "true", ValueType::parseBoolean);
         var _ = top.optional("engineApi", "false", EngineApiSetting::parse);
         var associations = AssociationReader.read(top, RANDOM::nextLong, files);
         Optional<Path> docker = top.optional("docker", "true", NodeFile::docker).flatMap(Function.identity());
@@ -268,6 +211,33 @@ public final class NodeFile {
                 networks,
                 files.warnings(),
                 docker);
+    }
+
+    private Settings settings(MappingReader top, MappingReader dataPath, String name) {
+        IpAddress address = dataPath.required(
+                "address",
+                NodeSettings.DATA_PATH.example(),
+                text -> InterfaceAddress.isName(text) ? interfaces.apply(text) : IpAddress.parse(text));
+        Settings settings = Settings.NONE.with(NodeSettings.NAME, name).with(NodeSettings.DATA_PATH, address);
+        settings = top.addTo(dataPath.addTo(settings));
+        if (top.has("gossip")) {
+            settings = GossipReader.addTo(settings, top, files);
+        }
+        if (top.has("relay")) {
+            settings = top.mapping("relay", "{enabled: false}").addTo(settings);
+        }
+        if (top.has("links")) {
+            settings = top.mapping("links", "{tlsListen: 443}").addTo(settings);
+        }
+        // A default port that the file spells out was chosen by the user, like any other port.
+        if (settings.has(NodeSettings.PORT) && settings.get(NodeSettings.PORT) == NodeConfig.VXLAN_PORT
+                || top.has("gossip") && GossipReader.namesDefaultPort(top)) {
+            settings = settings.with(NodeSettings.PORTS, PortPolicy.FIXED);
+        }
+        return settings.with(NodeSettings.GATEWAY, GatewayReader.read(top))
+                .with(NodeSettings.KEYS, keys(top, settings.getOrNull(NodeSettings.GOSSIP), files))
+                .with(NodeSettings.POOLS, PoolsReader.read(top, files))
+                .with(NodeSettings.NAMES, NamesReader.read(top));
     }
 
     private static KeysConfig keys(MappingReader top, @Nullable GossipConfig gossip, PathResolver files) {
@@ -292,43 +262,6 @@ public final class NodeFile {
         });
     }
 
-    private static NodeConfig.SocketKind socketKind(String text) {
-        return switch (text.toLowerCase(Locale.ROOT)) {
-            case "auto" -> NodeConfig.SocketKind.AUTO;
-            case "linux" -> NodeConfig.SocketKind.LINUX;
-            case "portable" -> NodeConfig.SocketKind.PORTABLE;
-            default ->
-                throw new IllegalArgumentException(
-                        "\"" + text + "\" is not a valid socket type: expected one of auto, linux, portable");
-        };
-    }
-
-    private static NodeConfig.Engine engine(String text) {
-        return switch (text.toLowerCase(Locale.ROOT)) {
-            case "auto" -> NodeConfig.Engine.AUTO;
-            case "ipsec-mb" -> NodeConfig.Engine.IPSEC_MB;
-            case "openssl" -> NodeConfig.Engine.OPENSSL;
-            case "jdk" -> NodeConfig.Engine.JDK;
-            default ->
-                throw new IllegalArgumentException(
-                        "\"" + text + "\" is not a valid AES-GCM engine: expected one of auto, ipsec-mb, openssl, jdk");
-        };
-    }
-
-    static boolean parseBoolean(String text) {
-        return asBoolean(text)
-                .orElseThrow(() -> new IllegalArgumentException("\"" + text + "\": expected true or false"));
-    }
-
-    /** Reads the Boolean values of YAML 1.1 and 1.2, ignoring case. */
-    static Optional<Boolean> asBoolean(String text) {
-        return switch (text.toLowerCase(Locale.ROOT)) {
-            case "true", "yes", "on" -> Optional.of(true);
-            case "false", "no", "off" -> Optional.of(false);
-            default -> Optional.empty();
-        };
-    }
-
     /**
      * Parses the value of the {@code docker} key, and returns the Docker daemon's runtime directory, or empty if the
      * value is {@code false}.
@@ -337,7 +270,7 @@ public final class NodeFile {
         if (text.startsWith("/")) {
             return Optional.of(Path.of(text));
         }
-        boolean isEnabled = asBoolean(text)
+        boolean isEnabled = ValueType.asBoolean(text)
                 .orElseThrow(() -> new IllegalArgumentException("\"" + text
                         + "\": expected true, false, or the directory that contains docker.sock, such as /run"));
         return isEnabled ? Optional.of(DOCKER_RUN) : Optional.empty();
@@ -423,7 +356,7 @@ public final class NodeFile {
                 from.location(), () -> new EndpointSpec(name, addresses, device, place, routes, service, weight));
         @Nullable
         Boolean gateway =
-                from.optional("gateway", "true", NodeFile::parseBoolean).orElse(null);
+                from.optional("gateway", "true", ValueType::parseBoolean).orElse(null);
         Map<String, String> labels = from.strings("labels", "{team: ops}");
         return BadInput.validated(
                 from.location(),

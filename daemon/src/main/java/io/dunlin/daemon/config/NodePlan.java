@@ -7,6 +7,9 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Settings;
+import io.dunlin.node.settings.ValueType;
 import io.dunlin.overlay.input.InterfaceAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -77,12 +80,26 @@ public record NodePlan(
 
     /** Returns whether the host's tasks keep running when the daemon stops. */
     public boolean hasLiveRestore() {
-        return NodeFile.parseBoolean(settings.getOrDefault("liveRestore", "false"));
+        return ValueType.parseBoolean(settings.getOrDefault("liveRestore", "false"));
+    }
+
+    /** Returns a copy in which the given node settings replace those of the file. */
+    public NodePlan with(Settings overrides) {
+        Settings all = node.settings().with(options.settings()).with(overrides);
+        return new NodePlan(
+                location,
+                settings,
+                NodeConfig.of(all),
+                NodeOptions.of(all),
+                control,
+                associations,
+                networks,
+                warnings,
+                docker);
     }
 
     public NodePlan pools(PoolsConfig pools) {
-        return new NodePlan(
-                location, settings, node.pools(pools), options, control, associations, networks, warnings, docker);
+        return with(Settings.NONE.with(NodeSettings.POOLS, pools));
     }
 
     public NodePlan options(NodeOptions options) {
@@ -90,8 +107,7 @@ public record NodePlan(
     }
 
     public NodePlan names(NamesConfig names) {
-        return new NodePlan(
-                location, settings, node.names(names), options, control, associations, networks, warnings, docker);
+        return with(Settings.NONE.with(NodeSettings.NAMES, names));
     }
 
     /** Returns a copy that enables the network driver for the Docker daemon with the given runtime directory. */

@@ -12,13 +12,14 @@ import io.dunlin.node.PeerPath;
 import io.dunlin.node.PeerStatus;
 import io.dunlin.node.PortPolicy;
 import io.dunlin.node.Problem;
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Settings;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinRefusedException;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NetworkSettings;
-import io.dunlin.overlay.settings.NodeTuning;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.RuleMode;
 import io.dunlin.overlay.settings.Secret;
@@ -87,16 +88,13 @@ public final class TemporaryNode implements ForwardingNode {
     public static TemporaryNode join(
             GossipConfig gossip, LinkOptions links, @Nullable String network, Consumer<String> progress)
             throws IOException, InterruptedException {
-        var tuning = new NodeTuning(
-                UnaryOperator.identity(),
-                _ -> gossip,
-                NodeOptions.DEFAULT.ports(PortPolicy.PREFERRED).links(links));
+        NodeOptions options = NodeOptions.DEFAULT.ports(PortPolicy.PREFERRED).links(links);
         return start(
                 gossip.name(),
                 gossip.listen().host(),
                 gossip.seeds(),
                 Optional.empty(),
-                tuning,
+                options.settings().with(NodeSettings.GOSSIP, gossip),
                 networkSettings(network, gossip.isPlaintext()),
                 progress);
     }
@@ -121,7 +119,7 @@ public final class TemporaryNode implements ForwardingNode {
                 access.address(),
                 access.members(),
                 Optional.of(access::token),
-                NodeTuning.NONE,
+                Settings.NONE,
                 networkSettings(network, access.isPlaintext()),
                 progress);
     }
@@ -136,20 +134,20 @@ public final class TemporaryNode implements ForwardingNode {
             String address,
             List<HostPort> members,
             Optional<Supplier<String>> token,
-            NodeTuning tuning,
+            Settings node,
             NetworkSettings network,
             Consumer<String> progress)
             throws IOException, InterruptedException {
         var settings = new JoinSettings(
                 name,
-                Optional.empty(),
                 members.stream().map(HostPort::toString).toList(),
                 Optional.of(new HostPort(address, 0)),
                 Optional.empty(),
                 token.map(Secret::fixed),
                 Optional.empty(),
                 network,
-                tuning,
+                node,
+                UnaryOperator.identity(),
                 Optional.empty(),
                 true,
                 new CommandWording(),

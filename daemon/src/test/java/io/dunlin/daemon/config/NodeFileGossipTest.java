@@ -93,8 +93,8 @@ class NodeFileGossipTest {
                 "node.yaml:13: gossip.keyFile: key file /none/keys does not exist: copy it from a member, or for a new cluster, create it with \"overlay-node keys create FILE\"");
         assertRejected(
                 GOOD + "gossip: {seeds: []}\n",
-                "node.yaml:13: unknown key \"gossip.seeds\": allowed here: listen, advertise, join, keyFile, profile, gracePeriod,"
-                        + " cluster, label, compression");
+                "node.yaml:13: unknown key \"gossip.seeds\": allowed here: gracePeriod, cluster, listen, advertise, join, keyFile,"
+                        + " profile, label, compression");
     }
 
     @Test

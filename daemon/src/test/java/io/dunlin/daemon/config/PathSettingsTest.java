@@ -43,7 +43,7 @@ class PathSettingsTest {
     @ParameterizedTest
     @CsvSource({"64kbit, 8000", "1.5 Mbit/s, 187500", "999999GBIT, 124999875000000"})
     void ratesAreDecimalBitsPerSecond(String text, long bytes) {
-        assertThat(PathSettings.withMaxRate(RelayOptions.DEFAULT, text).bytesPerSecond())
+        assertThat(plan("relay: {maxRate: " + text + "}").options().relay().bytesPerSecond())
                 .isEqualTo(bytes);
     }
 

@@ -4,6 +4,7 @@ import io.dunlin.lb.FlowTable;
 import io.dunlin.node.Problem;
 import io.dunlin.node.background.Limit;
 import io.dunlin.node.background.Limits;
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.tcp.BufferBudget;
 
 /** Declares the limits that the modules tcp and lb enforce, which know nothing of a node's health. */
@@ -24,7 +25,9 @@ public final class CoreLimits {
         Limit limit = limits.of(
                 "flow table",
                 "it holds at most " + maxFlows + " flows to services, and fewer if direct memory runs out, so open"
-                        + " connections are reset: raise dataPath.maxFlows or -XX:MaxDirectMemorySize");
+                        + " connections are reset: raise -XX:MaxDirectMemorySize or " + NodeSettings.MAX_FLOWS.yaml()
+                        + " (without node.yaml: " + NodeSettings.MAX_FLOWS.flag() + ", the agent's "
+                        + NodeSettings.MAX_FLOWS.option() + ", or NodeConfig.maxFlows)");
         flows.onOverflow(limit::refused);
     }
 }

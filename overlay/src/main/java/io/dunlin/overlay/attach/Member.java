@@ -16,6 +16,8 @@ import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.Origin;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Settings;
 import io.dunlin.node.state.records.BackendAdmission;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
@@ -28,7 +30,6 @@ import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinRefusedException;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.NetworkSettings;
-import io.dunlin.overlay.settings.NodeSetup;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.RuleMode;
 import io.dunlin.overlay.settings.Wording;
@@ -106,7 +107,7 @@ public final class Member implements Closeable {
         };
 
         /** Returns a reconciler in which a network with the name of {@code own} is open. */
-        NetworkReconciler open(OverlayNode node, NodeSetup setup, DesiredNetwork own, ReconcileLoop loop)
+        NetworkReconciler open(OverlayNode node, Settings setup, DesiredNetwork own, ReconcileLoop loop)
                 throws IOException;
     }
 
@@ -186,7 +187,7 @@ public final class Member implements Closeable {
                     + settings.wording().option(wanted.policy().isOpen() ? "rules" : "allow-from")
                     + ", and run \"overlay-node service update --allow-from\" on a manager");
         }
-        NodeSetup setup = cluster.find();
+        Settings setup = cluster.find();
         checkAllocatable(settings.network().subnets(), setup);
         OverlayNode node = startNode(cluster, setup);
         cluster.followSecret(node);
@@ -266,7 +267,7 @@ public final class Member implements Closeable {
                 node.gossipAddress().map(address -> ", gossip on " + address).orElse(""));
     }
 
-    private OverlayNode startNode(Cluster cluster, NodeSetup setup) throws IOException {
+    private OverlayNode startNode(Cluster cluster, Settings setup) throws IOException {
         try {
             OverlayNode node = cluster.start(setup);
             resources.add(node::close);
@@ -277,7 +278,7 @@ public final class Member implements Closeable {
     }
 
     private NetworkReconciler open(
-            Networks networks, OverlayNode node, NodeSetup setup, String name, boolean hasManagers) throws IOException {
+            Networks networks, OverlayNode node, Settings setup, String name, boolean hasManagers) throws IOException {
         var loop = new ReconcileLoop(node.supervisor());
         resources.add(loop::close);
         NetworkSettings own = settings.network();
@@ -301,7 +302,7 @@ public final class Member implements Closeable {
         }
     }
 
-    private void checkNetwork(OverlayNode node, OverlayNetwork network, NodeSetup setup) throws IOException {
+    private void checkNetwork(OverlayNode node, OverlayNetwork network, Settings setup) throws IOException {
         NetworkSpec spec = network.spec();
         Wording wording = settings.wording();
         if (settings.network().requiresEncryption() && !spec.isEncrypted()) {
@@ -338,8 +339,8 @@ public final class Member implements Closeable {
     }
 
     /** Rejects subnets in which this node could never allocate an address, however long it waited. */
-    private static void checkAllocatable(List<Cidr> subnets, NodeSetup setup) {
-        IpAddress underlay = setup.config().dataPath();
+    private static void checkAllocatable(List<Cidr> subnets, Settings setup) {
+        IpAddress underlay = setup.getOrNull(NodeSettings.DATA_PATH);
         for (Cidr subnet : subnets) {
             if (underlay != null && subnet.contains(underlay)) {
                 throw new BadInput("subnet " + subnet + " contains this host's address " + underlay

@@ -3,12 +3,9 @@ package io.dunlin.overlay.input;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.lb.internal.LegalName;
-import io.dunlin.node.NodeOptions;
 import io.dunlin.node.syntax.TypedAddress;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
-import java.time.Duration;
-import java.util.Locale;
 
 /** Validates the values with which a program joins a cluster. Each method throws {@link IllegalArgumentException}. */
 public final class MemberValues {
@@ -16,25 +13,6 @@ public final class MemberValues {
     public static final int MAX_JOIN = GossipConfig.MAX_SEEDS / 2;
 
     private MemberValues() {}
-
-    /** Returns the name of a cluster, in lower case. */
-    public static String cluster(String text) {
-        LegalName.check("cluster", text);
-        return text.toLowerCase(Locale.ROOT);
-    }
-
-    /** Returns a valid grace period. */
-    public static Duration gracePeriod(Duration period) {
-        return NodeOptions.DEFAULT.gracePeriod(period).gracePeriod();
-    }
-
-    /** Returns a limit on padding, in percent. */
-    public static int padding(String text) {
-        if (!text.matches("\\d{1,9}")) {
-            throw new IllegalArgumentException("invalid padding \"" + text + "\": expected a number from 0 to 100");
-        }
-        return NodeOptions.DEFAULT.padding(Integer.parseInt(text)).padding();
-    }
 
     /** Returns the name of a network. */
     public static String network(String text) {
@@ -71,16 +49,5 @@ public final class MemberValues {
             }
         }
         return parsed;
-    }
-
-    /** Validates the address that a member advertises, and returns it in its canonical form. */
-    public static String advertise(String text) {
-        try {
-            var _ = NodeOptions.DEFAULT.advertise(text);
-            return IpAddress.parse(text).toString();
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "cannot advertise \"" + text + "\": expected the IP address of one host, without a port", e);
-        }
     }
 }

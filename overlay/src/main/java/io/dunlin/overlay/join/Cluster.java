@@ -3,11 +3,11 @@ package io.dunlin.overlay.join;
 import io.dunlin.common.host.JdkModule;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.settings.Settings;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
-import io.dunlin.overlay.settings.NodeSetup;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import io.dunlin.swarm.assembly.SwarmMembership;
@@ -52,10 +52,10 @@ public sealed interface Cluster permits GossipCluster, SwarmCluster {
     }
 
     /** Blocks until the cluster is reachable, and returns the node's complete configuration. */
-    NodeSetup find() throws IOException, InterruptedException;
+    Settings find() throws IOException, InterruptedException;
 
     /** Starts the node, without any network. */
-    OverlayNode start(NodeSetup setup) throws IOException;
+    OverlayNode start(Settings setup) throws IOException;
 
     /** Begins to follow the file of the key or the token, if the secret comes from one. */
     void followSecret(OverlayNode node) throws IOException;

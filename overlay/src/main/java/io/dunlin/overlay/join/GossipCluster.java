@@ -8,8 +8,11 @@ import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Settings;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.secrets.FollowedKeys;
 import io.dunlin.overlay.seeds.DataPathDiscovery;
@@ -18,7 +21,6 @@ import io.dunlin.overlay.seeds.Underlay;
 import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
-import io.dunlin.overlay.settings.NodeSetup;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.Secret;
 import io.dunlin.swarm.assembly.SwarmAgent;
@@ -29,7 +31,6 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -86,42 +87,41 @@ final class GossipCluster implements Cluster {
     }
 
     @Override
-    public NodeSetup find() throws IOException, InterruptedException {
-        NodeSetup setup = settings.file().isPresent() ? findFrom(settings.file().get()) : findFromSettings();
+    public Settings find() throws IOException, InterruptedException {
+        Settings setup = settings.file().isPresent() ? findFrom(settings.file().get()) : findFromSettings();
         if (settings.state().isEmpty()) {
             return setup;
         }
         Path state = settings.state().get();
-        NodeConfig node = setup.config();
-        return new NodeSetup(
-                node.pools().stateFile() == null
-                        ? node.pools(node.pools().stateFile(state.resolve("addresses")))
-                        : node,
-                setup.options().policyFile(state.resolve(node.name() + ".policies")));
+        PoolsConfig pools = setup.get(NodeSettings.POOLS);
+        return setup.with(
+                        NodeSettings.POOLS,
+                        pools.stateFile() == null ? pools.stateFile(state.resolve("addresses")) : pools)
+                .with(NodeSettings.POLICY_FILE, state.resolve(setup.get(NodeSettings.NAME) + ".policies"));
     }
 
-    private NodeSetup findFrom(ConfiguredNode file) throws IOException, InterruptedException {
+    private Settings findFrom(ConfiguredNode file) throws IOException, InterruptedException {
         if (!settings.join().isEmpty()) {
             throw new BadInput("option join cannot be combined with config: set gossip.join in the file");
         }
-        NodeSetup setup = file.setup();
-        GossipConfig gossip = setup.config().gossip();
-        InetAddress address =
-                Underlay.named(Objects.requireNonNull(setup.config().dataPath()).toString());
+        Settings setup = file.node();
+        GossipConfig gossip = setup.getOrNull(NodeSettings.GOSSIP);
+        InetAddress address = Underlay.named(setup.get(NodeSettings.DATA_PATH).toString());
         if (gossip != null) {
             InetAddress listen = gossip.listen().address().getAddress();
             InetAddress source = listen == null || listen.isAnyLocalAddress() ? address : listen;
-            SeedSearch.Found found =
-                    new SeedSearch(gossip, Optional.of(source), setup.options().links(), settings, progress).run();
+            SeedSearch.Found found = new SeedSearch(
+                            gossip, Optional.of(source), NodeOptions.of(setup).links(), settings, progress)
+                    .run();
             isFirst = found.member().isEmpty();
             isSeed = found.isSeed();
         }
         return setup;
     }
 
-    private NodeSetup findFromSettings() throws IOException, InterruptedException {
+    private Settings findFromSettings() throws IOException, InterruptedException {
         GossipConfig gossip = gossip();
-        NodeOptions options = settings.tuning().options();
+        NodeOptions options = NodeOptions.of(settings.node());
         Optional<InetAddress> given = settings.address().isPresent()
                 ? Optional.of(Underlay.named(settings.address().get().host()))
                 : Optional.empty();
@@ -150,7 +150,13 @@ final class GossipCluster implements Cluster {
         } else {
             node = node.pools(DefaultPools.ofHost());
         }
-        return new NodeSetup(tuned(node).dataPath(address).gossip(gossip), options);
+        Settings setup = settings.applyTo(node);
+        if (setup.has(NodeSettings.GOSSIP)) { // The seed search has run without them.
+            LOG.warn(
+                    settings.log(),
+                    "the gossip settings of nodeConfig are ignored: use the builder's keyFile and join");
+        }
+        return setup.parse(NodeSettings.DATA_PATH, address).with(NodeSettings.GOSSIP, gossip);
     }
 
     /** Refuses a node without a key, unless it has opted out of encryption, or only this host can reach it. */
@@ -166,31 +172,10 @@ final class GossipCluster implements Cluster {
         return literal == null ? seed.host().equalsIgnoreCase("localhost") : literal.isLoopbackAddress();
     }
 
-    /** Applies the program's changes, except for gossip settings, because the seed search has run without them. */
-    private NodeConfig tuned(NodeConfig node) {
-        NodeConfig tuned = settings.tuning().config().apply(node);
-        if (tuned.gossip() == null) {
-            return tuned;
-        }
-        LOG.warn(settings.log(), "the gossip settings of nodeConfig are ignored: use the builder's keyFile and join");
-        return new NodeConfig(
-                tuned.name(),
-                tuned.dataPath(),
-                tuned.port(),
-                tuned.underlayMtu(),
-                tuned.socket(),
-                tuned.workers(),
-                tuned.offloads(),
-                tuned.aead(),
-                null,
-                tuned.keys(),
-                tuned.pools(),
-                tuned.names(),
-                tuned.maxFlows(),
-                tuned.isPlaintext());
-    }
-
     private GossipConfig gossip() throws IOException {
+        if (settings.node().has(NodeSettings.GOSSIP)) {
+            return settings.node().get(NodeSettings.GOSSIP);
+        }
         int port = settings.address()
                 .map(HostPort::port)
                 .filter(given -> given != 0)
@@ -204,15 +189,19 @@ final class GossipCluster implements Cluster {
             resources.add(keys::close);
             gossip = gossip.encrypted(keys);
         }
-        gossip = settings.tuning().gossip().apply(gossip);
+        IpAddress host = settings.node().getOrNull(NodeSettings.ADVERTISE_HOST);
+        if (host != null) {
+            gossip = gossip.advertise(new HostPort(host.toString(), 0).toString()); // with the port that is bound
+        }
         return settings.network().isPlaintext() ? gossip.plaintext() : gossip;
     }
 
     @Override
-    public OverlayNode start(NodeSetup setup) throws IOException {
-        NodeOptions options = setup.options().selfAssigning().sharedHeap();
+    public OverlayNode start(Settings setup) throws IOException {
+        NodeOptions options = NodeOptions.of(setup).selfAssigning().sharedHeap();
         return OverlayNode.start(
-                setup.config(), settings.clusterName().map(options::clusterName).orElse(options));
+                NodeConfig.of(setup),
+                settings.clusterName().map(options::clusterName).orElse(options));
     }
 
     @Override

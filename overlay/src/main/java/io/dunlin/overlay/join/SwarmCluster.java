@@ -7,6 +7,8 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Settings;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.secrets.FollowedToken;
@@ -15,7 +17,6 @@ import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinRefusedException;
 import io.dunlin.overlay.settings.JoinSettings;
-import io.dunlin.overlay.settings.NodeSetup;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.Secret;
 import io.dunlin.swarm.SwarmConfig;
@@ -46,7 +47,7 @@ final class SwarmCluster implements Cluster {
 
     private final JoinSettings settings;
     private final Optional<Path> directory;
-    private final Optional<NodeSetup> file;
+    private final Optional<Settings> file;
     private final Progress progress;
     private final Resources resources;
 
@@ -57,13 +58,13 @@ final class SwarmCluster implements Cluster {
     SwarmCluster(JoinSettings settings, Progress progress, Resources resources) {
         this.settings = settings;
         this.directory = settings.state();
-        this.file = settings.file().map(ConfiguredNode::setup);
+        this.file = settings.file().map(ConfiguredNode::node);
         this.progress = progress;
         this.resources = resources;
     }
 
     @Override
-    public NodeSetup find() throws IOException, InterruptedException {
+    public Settings find() throws IOException, InterruptedException {
         if (settings.key().isPresent() || !settings.network().subnets().isEmpty()) {
             throw new BadInput(directory.orElseThrow()
                     + " belongs to a member of a swarm, whose managers decide on keys and subnets: remove "
@@ -99,12 +100,8 @@ final class SwarmCluster implements Cluster {
             return file.get();
         }
         NodeConfig node = NodeConfig.named(settings.name()).workers(1).port(opened.dataPathPort());
-        return new NodeSetup(
-                settings.tuning()
-                        .config()
-                        .apply(node)
-                        .dataPath(address(opened.status().managers())),
-                options());
+        return settings.applyTo(node)
+                .parse(NodeSettings.DATA_PATH, address(opened.status().managers()));
     }
 
     private void activate(SwarmMembership opened) throws IOException, InterruptedException {
@@ -116,10 +113,6 @@ final class SwarmCluster implements Cluster {
                 retryAfter(e);
             }
         }
-    }
-
-    private NodeOptions options() {
-        return file.map(NodeSetup::options).orElse(settings.tuning().options()).sharedHeap();
     }
 
     private SwarmMembership resume() throws IOException {
@@ -188,7 +181,7 @@ final class SwarmCluster implements Cluster {
                 new HostPort(address, SwarmConfig.MANAGER_PORT),
                 address,
                 settings.log(),
-                options().links());
+                NodeOptions.of(file.orElse(settings.node())).links());
     }
 
     private static List<InetSocketAddress> resolve(List<HostPort> managers) {
@@ -199,7 +192,7 @@ final class SwarmCluster implements Cluster {
 
     private String address(List<HostPort> managers) throws IOException {
         if (file.isPresent()) {
-            return String.valueOf(file.get().config().dataPath());
+            return file.get().get(NodeSettings.DATA_PATH).toString();
         }
         if (settings.address().isPresent()) {
             return IpAddress.of(Underlay.named(settings.address().get().host())).toString();
@@ -217,11 +210,10 @@ final class SwarmCluster implements Cluster {
     }
 
     @Override
-    public OverlayNode start(NodeSetup setup) throws IOException {
-        return member().startNode(
-                        setup.config(),
-                        setup.options(),
-                        String.valueOf(setup.options().reachedAt(setup.config())));
+    public OverlayNode start(Settings setup) throws IOException {
+        NodeConfig config = NodeConfig.of(setup);
+        NodeOptions options = NodeOptions.of(setup).sharedHeap();
+        return member().startNode(config, options, String.valueOf(options.reachedAt(config)));
     }
 
     @Override

@@ -38,7 +38,7 @@ public final class SeedProbe {
         /** A member of a cluster without managers. */
         MEMBER,
         SWARM_MEMBER,
-        /** Something that does not accept links, such as version 0.2.0. */
+        /** Something that does not accept links. */
         OTHER
     }
 

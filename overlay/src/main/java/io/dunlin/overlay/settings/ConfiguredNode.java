@@ -1,5 +1,6 @@
 package io.dunlin.overlay.settings;
 
+import io.dunlin.node.settings.Settings;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -11,4 +12,4 @@ import java.util.Optional;
  * @param hasStaticKeys whether the file has security associations, with which a network is encrypted without a gossip key
  */
 public record ConfiguredNode(
-        Path path, String location, NodeSetup setup, Optional<Path> keyFile, boolean hasStaticKeys) {}
+        Path path, String location, Settings node, Optional<Path> keyFile, boolean hasStaticKeys) {}

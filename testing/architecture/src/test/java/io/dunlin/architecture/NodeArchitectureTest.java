@@ -58,7 +58,7 @@ class NodeArchitectureTest {
                 .consideringOnlyDependenciesInLayers()
                 .ensureAllClassesAreContainedInArchitectureIgnoring(ROOT)
                 .layer("foundation")
-                .definedBy(below("background", "local", "platform", "runtime", "syntax"))
+                .definedBy(below("background", "local", "platform", "runtime", "settings", "syntax"))
                 .layer("state")
                 .definedBy(below("state", "managers"))
                 .layer("edge")
@@ -116,11 +116,11 @@ class NodeArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** Returns the exported classes that use an internal class other than a parser, directly or through another. */
+    /** Returns the exported classes that use an internal class other than a setting or a parser, directly or through another. */
     private static Set<JavaClass> facades() {
         var facades = new HashSet<JavaClass>();
         var pending = new ArrayDeque<JavaClass>();
-        CLASSES.that(resideInAPackage(INTERNAL).and(not(resideInAnyPackage(below("syntax")))))
+        CLASSES.that(resideInAPackage(INTERNAL).and(not(resideInAnyPackage(below("settings", "syntax")))))
                 .forEach(pending::add);
         while (!pending.isEmpty()) {
             for (Dependency use : pending.remove().getDirectDependenciesToSelf()) {

@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.dns;
 
+import io.dunlin.node.NamesConfig;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NamespaceResolvConf {
     /** The directory in which ip-netns(8) looks for per-namespace files. */
-    public static final Path ROOT = Path.of("/etc/netns");
+    public static final Path ROOT = Objects.requireNonNull(NamesConfig.DEFAULT.namespaceFiles());
 
     private static final Path HOSTS_LOOKUP = Path.of("/etc/nsswitch.conf");
     private static final Pattern LEGAL = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,254}");

@@ -7,6 +7,7 @@ import io.dunlin.ipsec.rotation.internal.KeyRing;
 import io.dunlin.ipsec.rotation.internal.KeyRingException;
 import io.dunlin.ipsec.rotation.internal.KeyRingFile;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.settings.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,20 +54,7 @@ public final class SwarmSettings {
      * @param gossip the swarm's gossip configuration
      */
     public static NodeConfig complete(NodeConfig config, ClusterMember membership, GossipConfig gossip) {
-        return new NodeConfig(
-                membership.assignments().orElseThrow().view().name(),
-                config.dataPath(),
-                config.port(),
-                config.underlayMtu(),
-                config.socket(),
-                config.workers(),
-                config.offloads(),
-                config.aead(),
-                gossip,
-                config.keys(),
-                config.pools(),
-                config.names(),
-                config.maxFlows(),
-                config.isPlaintext());
+        String name = membership.assignments().orElseThrow().view().name();
+        return NodeConfig.of(config.settings().with(NodeSettings.NAME, name).with(NodeSettings.GOSSIP, gossip));
     }
 }

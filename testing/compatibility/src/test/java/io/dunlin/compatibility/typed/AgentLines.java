@@ -1,10 +1,12 @@
 package io.dunlin.compatibility.typed;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -18,8 +20,9 @@ final class AgentLines {
     static Set<String> current() throws IOException, ReflectiveOperationException {
         var lines = new TreeSet<String>();
         try (var loader = new URLClassLoader(new URL[] {CLASSES.toUri().toURL()})) {
-            for (Object option :
-                    loader.loadClass("io.dunlin.agent.options.Option").getEnumConstants()) {
+            Field all = loader.loadClass("io.dunlin.agent.options.Option").getDeclaredField("ALL");
+            all.setAccessible(true);
+            for (Object option : (List<?>) all.get(null)) {
                 String name = "agent option " + call(option, "key");
                 lines.add(name + ((boolean) call(option, "isRepeatable") ? "=VALUE..." : "=VALUE"));
                 if ((boolean) call(option, "isFlag")) {
