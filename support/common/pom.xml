@@ -9,7 +9,7 @@
   </parent>
   <artifactId>common</artifactId>
   <name>Dunlin: common</name>
-  <description>Threads, logging and private files for the other modules. It has no API</description>
+  <description>Threads, logging, HTTP and other plumbing for the other modules. It has no API</description>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -38,6 +38,11 @@
     <dependency>
       <groupId>net.jqwik</groupId>
       <artifactId>jqwik</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer-junit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -1,4 +1,4 @@
-/** The threads, logging and private files of Dunlin's modules. It has no API. */
+/** The threads, logging, HTTP and other plumbing of Dunlin's modules. It has no API. */
 @SuppressWarnings("module") // the qualified exports name modules that are compiled later
 module io.dunlin.common {
     requires static transitive org.jspecify;
@@ -22,6 +22,13 @@ module io.dunlin.common {
             io.dunlin.overlay,
             io.dunlin.swarm,
             io.dunlin.vxlan;
+    exports io.dunlin.common.http to
+            io.dunlin.daemon,
+            io.dunlin.docker,
+            io.dunlin.kubernetes,
+            io.dunlin.links,
+            io.dunlin.node,
+            io.dunlin.overlay;
     exports io.dunlin.common.log to
             io.dunlin.daemon,
             io.dunlin.docker,

@@ -4,16 +4,19 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.common.http.HttpRequest;
+import io.dunlin.common.http.HttpResponse;
+import io.dunlin.common.http.HttpStatus;
 import io.dunlin.common.threads.Supervisor;
-import io.dunlin.node.local.HttpRequest;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.node.local.LocalServer;
 import io.dunlin.node.local.SocketFile;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -65,35 +68,36 @@ final class PluginServer implements AutoCloseable {
             if (first.isEmpty()) {
                 return;
             }
-            String response;
-            try {
-                HttpRequest request =
-                        server.withTimeout(connection, () -> HttpRequest.read(first.get(), lines, MAX_REQUEST_SIZE));
-                response = respond(request, handler);
-            } catch (IllegalArgumentException e) { // malformed HTTP request
-                response = respond("400 Bad Request", error(e));
-            }
-            String whole = response;
+            HttpResponse response = answer(server, connection, first.get(), lines, handler);
             server.withTimeout(connection, () -> {
-                lines.write(whole);
+                response.writeTo(connection, true);
                 return true;
             });
         }
     }
 
-    private static String respond(HttpRequest request, RequestHandler handler) {
+    private static HttpResponse answer(
+            LocalServer server, SocketChannel connection, String first, LineChannel lines, RequestHandler handler)
+            throws IOException {
         try {
-            JsonNode body = request.body().isBlank() ? JSON.createObjectNode() : JSON.readTree(request.body());
-            return handler.respond(request.target().substring(1), body)
-                    .map(result -> respond("200 OK", result))
+            HttpRequest request = server.withTimeout(connection, () -> lines.readHttpRequest(first));
+            return respond(request.target(), server.withTimeout(connection, () -> lines.readBody(request)), handler);
+        } catch (ProtocolException e) {
+            return respond(HttpStatus.BAD_REQUEST, error(e));
+        }
+    }
+
+    private static HttpResponse respond(String target, String body, RequestHandler handler) {
+        try {
+            return handler.respond(target.substring(1), body.isBlank() ? JSON.createObjectNode() : JSON.readTree(body))
+                    .map(result -> respond(HttpStatus.OK, result))
                     .orElseGet(() -> respond(
-                            "404 Not Found",
-                            JSON.createObjectNode().put("Err", "unknown method: " + request.target())));
+                            HttpStatus.NOT_FOUND, JSON.createObjectNode().put("Err", "unknown method: " + target)));
         } catch (JacksonException e) {
-            return respond("400 Bad Request", error(e));
+            return respond(HttpStatus.BAD_REQUEST, error(e));
             // Always send an error response. Without one, Docker would keep retrying for half a minute.
         } catch (IOException | RuntimeException e) {
-            return respond("200 OK", error(e));
+            return respond(HttpStatus.OK, error(e));
         }
     }
 
@@ -106,13 +110,8 @@ final class PluginServer implements AutoCloseable {
         return JSON.createObjectNode().put("Err", reason).put("Error", reason);
     }
 
-    private static String respond(String status, ObjectNode body) {
-        String text = body.toString();
-        // The extra byte is for the newline that the channel appends.
-        int length = text.getBytes(StandardCharsets.UTF_8).length + 1;
-        return "HTTP/1.1 " + status
-                + "\r\nContent-Type: application/vnd.docker.plugins.v1.2+json\r\nConnection: close\r\nContent-Length: "
-                + length + "\r\n\r\n" + text;
+    private static HttpResponse respond(HttpStatus status, ObjectNode body) {
+        return new HttpResponse(status, "application/vnd.docker.plugins.v1.2+json", Map.of(), body + "\n");
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.dunlin.docker;
 
+import io.dunlin.common.http.HttpRequest;
 import io.dunlin.common.threads.Supervisor;
-import io.dunlin.node.local.HttpRequest;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.node.local.LocalServer;
 import io.dunlin.node.local.SocketFile;
@@ -47,8 +47,8 @@ final class FakeDaemon implements AutoCloseable {
 
     private void serve(LocalServer server, SocketChannel connection) throws IOException {
         try (var lines = new LineChannel(connection, 4096)) {
-            HttpRequest request =
-                    HttpRequest.read(lines.read().orElseThrow(() -> new IOException("nothing")), lines, 4096);
+            HttpRequest request = lines.readHttpRequest(lines.read().orElseThrow(() -> new IOException("nothing")));
+            var _ = lines.readBody(request);
             if (request.method().equals("DELETE")) {
                 deleted.add(request.target());
             } else if (request.method().equals("POST")) {

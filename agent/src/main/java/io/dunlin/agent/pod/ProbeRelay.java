@@ -3,11 +3,13 @@ package io.dunlin.agent.pod;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.dunlin.agent.log.Console;
+import io.dunlin.common.http.HttpHead;
+import io.dunlin.common.http.HttpRequest;
+import io.dunlin.common.http.HttpResponse;
 import io.dunlin.nio.routing.RefusedClient;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Proxy;
@@ -15,7 +17,6 @@ import java.net.Socket;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,6 @@ import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,9 +45,7 @@ final class ProbeRelay {
     /** The kubelet's own limit. */
     private static final int MAX_REDIRECTIONS = 10;
 
-    private static final Pattern REQUEST_LINE = Pattern.compile("GET (/[!-~]*) HTTP/1\\.[01]");
-    private static final Pattern LOCATION = Pattern.compile("(?i)location: *([!-~]+)");
-    private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[01] (\\d{3})(?: .*)?");
+    private static final Pattern LOCATION = Pattern.compile("(?i)location: *([!-~]+)\\s*");
 
     /** Other headers are dropped, because some make a server choose another path or method, or wait for a body. */
     private static final Pattern PASSED_HEADER = Pattern.compile(
@@ -122,16 +120,18 @@ final class ProbeRelay {
     private void relay(Exchange exchange) {
         RefusedClient client = exchange.client;
         try {
-            List<String> head = readHead(new BufferedInputStream(client.input()));
-            Matcher request = REQUEST_LINE.matcher(head.getFirst());
-            if (!request.matches() || !probes.contains(client.local().getPort() + request.group(1))) {
+            HttpHead head = HttpHead.read(new BufferedInputStream(client.input())::read, MAX_HEAD_BYTES);
+            Optional<String> target = declaredTarget(head, client.local().getPort());
+            if (target.isEmpty()) {
                 onRefusal.accept(client);
                 return;
             }
             exchange.hasRequest = true;
-            String response =
-                    "HTTP/1.1 " + follow(exchange, head) + " \r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
-            client.output().write(response.getBytes(ISO_8859_1));
+            String headers = head.headerLines().stream()
+                    .filter(PASSED_HEADER.asMatchPredicate())
+                    .map(line -> line + "\r\n")
+                    .collect(Collectors.joining());
+            client.output().write(HttpResponse.statusOnly(follow(exchange, target.get(), headers)));
         } catch (IOException e) {
             // A TCP probe ends like this too. If the application has failed, the closed connection fails the probe.
             Console.log(Console.Level.DEBUG, "an outsider's connection has ended: " + e, null);
@@ -140,22 +140,30 @@ final class ProbeRelay {
         }
     }
 
-    private static String filter(List<String> head) {
-        return Stream.concat(Stream.of(head.getFirst()), head.stream().skip(1).filter(PASSED_HEADER.asMatchPredicate()))
-                .collect(Collectors.joining("\r\n", "", "\r\nConnection: close\r\n\r\n"));
+    /** Returns the target of a request, if that is one of the pod's probes. */
+    private Optional<String> declaredTarget(HttpHead head, int port) {
+        try {
+            HttpRequest request = head.request();
+            return Optional.of(request.target())
+                    .filter(target ->
+                            request.method().equals("GET") && target.startsWith("/") && probes.contains(port + target));
+        } catch (ProtocolException _) {
+            return Optional.empty(); // The caller reports the refusal.
+        }
     }
 
     /** Returns the status that the kubelet would find. It follows redirections within the pod, and takes any other for a success. */
-    private int follow(Exchange exchange, List<String> request) throws IOException {
-        var head = new ArrayList<>(request);
+    private int follow(Exchange exchange, String declared, String headers) throws IOException {
+        String current = declared;
         InetSocketAddress server = exchange.client.local();
         for (int redirections = 0; redirections < MAX_REDIRECTIONS; redirections++) {
-            List<String> response = send(exchange, server, head);
-            int status = statusOf(response);
+            HttpHead response =
+                    send(exchange, server, "GET " + current + " HTTP/1.1\r\n" + headers + "Connection: close\r\n\r\n");
+            int status = response.status();
             if (status / 100 != 3) {
                 return status;
             }
-            URI target = targetOf(head, response, server).orElse(null);
+            URI target = targetOf(current, response.headerLines(), server).orElse(null);
             if (target == null) {
                 return 200;
             }
@@ -163,16 +171,16 @@ final class ProbeRelay {
                 server = new InetSocketAddress(server.getAddress(), target.getPort());
             }
             String path = target.getRawPath().isEmpty() ? "/" : target.getRawPath();
-            head.set(0, "GET " + path + (target.getRawQuery() == null ? "" : "?" + target.getRawQuery()) + " HTTP/1.1");
+            current = path + (target.getRawQuery() == null ? "" : "?" + target.getRawQuery());
         }
         throw new ProtocolException("the application keeps redirecting");
     }
 
     /** Returns where a redirection leads, unless that is another host or protocol. The client's Host header is not trusted. */
-    private static Optional<URI> targetOf(List<String> request, List<String> response, InetSocketAddress server) {
+    private static Optional<URI> targetOf(String requested, List<String> response, InetSocketAddress server) {
         try {
             var base = new URI("http", null, server.getAddress().getHostAddress(), server.getPort(), null, null, null);
-            URI current = base.resolve(new URI(request.getFirst().split(" ", -1)[1]));
+            URI current = base.resolve(new URI(requested));
             for (String header : response) {
                 Matcher location = LOCATION.matcher(header);
                 if (location.matches()) {
@@ -188,7 +196,7 @@ final class ProbeRelay {
     }
 
     /** Returns the head of the final response. */
-    private List<String> send(Exchange exchange, InetSocketAddress server, List<String> head) throws IOException {
+    private HttpHead send(Exchange exchange, InetSocketAddress server, String request) throws IOException {
         try (var application = new Socket(Proxy.NO_PROXY)) {
             synchronized (exchanges) {
                 if (!exchanges.contains(exchange)) {
@@ -197,45 +205,14 @@ final class ProbeRelay {
                 exchange.application = application;
             }
             application.connect(server);
-            application.getOutputStream().write(filter(head).getBytes(ISO_8859_1));
+            application.getOutputStream().write(request.getBytes(ISO_8859_1));
             var in = new BufferedInputStream(application.getInputStream());
-            List<String> response = readHead(in);
-            while (statusOf(response) < 200) {
-                response = readHead(in);
+            HttpHead response = HttpHead.read(in::read, MAX_HEAD_BYTES);
+            while (response.status() < 200) {
+                response = HttpHead.read(in::read, MAX_HEAD_BYTES);
             }
             return response;
         }
-    }
-
-    private static int statusOf(List<String> response) throws ProtocolException {
-        Matcher line = STATUS_LINE.matcher(response.getFirst());
-        if (!line.matches()) {
-            throw new ProtocolException("the application did not respond with HTTP");
-        }
-        return Integer.parseInt(line.group(1));
-    }
-
-    /** Reads the lines before the first empty one. It returns at least one, and only the first if they are not HTTP's. */
-    private static List<String> readHead(InputStream in) throws IOException {
-        var lines = new ArrayList<String>();
-        var line = new StringBuilder();
-        for (int count = 0; count < MAX_HEAD_BYTES; count++) {
-            int next = in.read();
-            if (next < 0) {
-                throw new EOFException("the head is incomplete");
-            }
-            if (next != '\n') {
-                line.append((char) next);
-                continue;
-            }
-            String text = line.toString().stripTrailing();
-            line.setLength(0);
-            lines.add(text);
-            if (text.isEmpty() || !lines.getFirst().contains("HTTP/")) {
-                return lines;
-            }
-        }
-        throw new ProtocolException("the head exceeds " + MAX_HEAD_BYTES + " bytes");
     }
 
     private void end(Exchange exchange) {

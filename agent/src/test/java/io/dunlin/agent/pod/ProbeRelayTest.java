@@ -74,7 +74,7 @@ class ProbeRelayTest {
         new Thread(received).start();
 
         Response response = connect(
-                "GET /ready HTTP/1.1\r\nHost: web\r\nX-Original-URL: /admin\r\nAccept: a\rb\r\nContent-Length: 9\r\n\r\nGET /admin");
+                "GET /ready HTTP/1.1\r\nHost: web\r\nX-Original-URL: /admin\r\nAccept: \u00fc\r\nContent-Length: 9\r\n\r\nGET /admin");
         tasks.remove().run();
 
         assertThat(received.get()).isEqualTo("GET /ready HTTP/1.1\r\nHost: web\r\nConnection: close\r\n\r\n");
@@ -90,6 +90,8 @@ class ProbeRelayTest {
                 "POST /ready HTTP/1.1",
                 "GET /ready/../admin HTTP/1.1",
                 "GET /ready?x HTTP/1.1",
+                "GET /ready HTTP/1.1\r\nAccept: a\rb",
+                "GET /ready HTTP/1.1\r\nTransfer-Encoding: chunked",
                 "PING",
                 ""
             })

@@ -1,6 +1,7 @@
 package io.dunlin.daemon.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.common.http.HttpStatus;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.request.Operation;
 import io.dunlin.daemon.api.request.Request;

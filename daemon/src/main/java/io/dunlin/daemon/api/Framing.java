@@ -6,7 +6,8 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.dunlin.node.local.HttpRequest;
+import io.dunlin.common.http.HttpHead;
+import io.dunlin.common.http.HttpStatus;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
@@ -49,7 +50,7 @@ interface Framing {
 
     /** Detects the framing from the first line of a connection. */
     static Framing of(String first) {
-        return HttpRequest.isRequestLine(first) ? new HttpFraming() : LINES;
+        return HttpHead.isRequestLine(first) ? new HttpFraming() : LINES;
     }
 
     /**

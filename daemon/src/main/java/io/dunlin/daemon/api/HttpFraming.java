@@ -3,14 +3,17 @@ package io.dunlin.daemon.api;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.common.http.HttpRequest;
+import io.dunlin.common.http.HttpResponse;
+import io.dunlin.common.http.HttpStatus;
 import io.dunlin.daemon.api.reply.MetricsReply;
 import io.dunlin.daemon.api.request.NodeRequests.GetMetrics;
 import io.dunlin.daemon.api.request.RequestCodec;
 import io.dunlin.metrics.TextFormat;
-import io.dunlin.node.local.HttpRequest;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -37,9 +40,11 @@ final class HttpFraming implements Framing {
     @Override
     public JsonNode request(String first, LineChannel lines) throws IOException {
         HttpRequest http;
+        String body;
         try {
-            http = HttpRequest.read(first, lines, lines.limit());
-        } catch (IllegalArgumentException e) {
+            http = lines.readHttpRequest(first);
+            body = lines.readBody(http);
+        } catch (ProtocolException e) {
             throw new BadInput(e);
         }
         String[] target = http.target().split("\\?", 2);
@@ -55,7 +60,7 @@ final class HttpFraming implements Framing {
             throw new BadInput("unknown path " + target[0] + ": expected " + METRICS_PATH + " or " + API_PREFIX
                     + "REQUEST, such as " + API_PREFIX + "status");
         }
-        ObjectNode request = http.body().isEmpty() ? JSON.createObjectNode() : object(JSON.readTree(http.body()));
+        ObjectNode request = body.isEmpty() ? JSON.createObjectNode() : object(JSON.readTree(body));
         if (target.length == 2 && !target[1].isEmpty()) {
             for (String field : target[1].split("&", -1)) {
                 String[] parts = field.split("=", 2);

@@ -1,12 +1,12 @@
 package io.dunlin.daemon.web;
 
+import io.dunlin.common.http.HttpRequest;
+import io.dunlin.common.http.HttpResponse;
+import io.dunlin.common.http.HttpStatus;
 import io.dunlin.daemon.api.ControlSocket;
-import io.dunlin.daemon.api.HttpResponse;
-import io.dunlin.daemon.api.HttpStatus;
 import io.dunlin.daemon.api.request.NodeRequests.GetMetrics;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.metrics.TextFormat;
-import io.dunlin.node.local.HttpRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

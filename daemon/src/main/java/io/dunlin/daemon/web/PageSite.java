@@ -1,9 +1,10 @@
 package io.dunlin.daemon.web;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.common.http.HttpRequest;
+import io.dunlin.common.http.HttpResponse;
+import io.dunlin.common.http.HttpStatus;
 import io.dunlin.daemon.api.ControlSocket;
-import io.dunlin.daemon.api.HttpResponse;
-import io.dunlin.daemon.api.HttpStatus;
 import io.dunlin.daemon.api.reply.ServiceMapReply;
 import io.dunlin.daemon.api.request.FlowRequests.GetServiceMap;
 import io.dunlin.daemon.api.request.NodeRequests.GetStats;
@@ -11,7 +12,6 @@ import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
 import io.dunlin.daemon.api.request.Request;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.local.HttpRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

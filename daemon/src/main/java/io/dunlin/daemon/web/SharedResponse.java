@@ -1,6 +1,6 @@
 package io.dunlin.daemon.web;
 
-import io.dunlin.daemon.api.HttpResponse;
+import io.dunlin.common.http.HttpResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;

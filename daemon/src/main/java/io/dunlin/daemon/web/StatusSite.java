@@ -1,12 +1,12 @@
 package io.dunlin.daemon.web;
 
+import io.dunlin.common.http.HttpRequest;
+import io.dunlin.common.http.HttpResponse;
+import io.dunlin.common.http.HttpStatus;
 import io.dunlin.common.threads.Supervisor;
-import io.dunlin.daemon.api.HttpResponse;
-import io.dunlin.daemon.api.HttpStatus;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.Problem;
-import io.dunlin.node.local.HttpRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumMap;

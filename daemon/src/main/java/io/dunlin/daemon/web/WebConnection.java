@@ -1,13 +1,14 @@
 package io.dunlin.daemon.web;
 
-import io.dunlin.node.local.HttpRequest;
+import io.dunlin.common.http.HttpHead;
+import io.dunlin.common.http.HttpRequest;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /** One request and its response on a non-blocking channel. Confined to the thread of its {@link WebServer}. */
@@ -15,7 +16,7 @@ final class WebConnection {
     /** The limit is generous, because a browser also sends any cookies that it has stored for the same host. */
     private static final int MAX_HEAD_BYTES = 32 << 10;
 
-    private static final int INITIAL_BYTES = 1024;
+    private static final int READ_BYTES = 4096;
 
     /** The JDK copies each write to direct memory, whose limit the application shares. */
     private static final int MAX_WRITE_BYTES = 64 << 10;
@@ -23,8 +24,8 @@ final class WebConnection {
     private final SocketChannel channel;
     private final SelectionKey key;
     private final long deadlineNanos;
-    private ByteBuffer buffer = ByteBuffer.allocate(INITIAL_BYTES);
-    private int lineStart;
+    private ByteBuffer buffer = ByteBuffer.allocate(READ_BYTES);
+    private final HttpHead head = new HttpHead(MAX_HEAD_BYTES);
     private Phase phase = Phase.READING;
 
     enum Phase {
@@ -53,7 +54,7 @@ final class WebConnection {
      * Transfers what the channel is ready for. Returns the request once, when it is complete.
      *
      * @throws IOException if the client has disconnected
-     * @throws IllegalArgumentException if the request is malformed
+     * @throws ProtocolException if the request is malformed, or has a body
      */
     Optional<HttpRequest> advance() throws IOException {
         switch (phase) {
@@ -74,29 +75,18 @@ final class WebConnection {
     }
 
     private Optional<HttpRequest> readRequest() throws IOException {
-        int scanned = buffer.position();
-        read(buffer);
-        for (int i = scanned; i < buffer.position(); i++) {
-            if (buffer.get(i) == '\n') {
-                String line = text(lineStart, i);
-                if (lineStart == 0 ? !HttpRequest.isRequestLine(line) : line.isBlank()) {
-                    enter(Phase.WAITING_FOR_SITE, 0);
-                    return Optional.of(HttpRequest.withoutBody(text(0, i)));
+        read(buffer.clear());
+        for (int i = 0; i < buffer.position(); i++) {
+            if (head.add(buffer.get(i) & 0xff)) {
+                enter(Phase.WAITING_FOR_SITE, 0);
+                HttpRequest request = head.request();
+                if (request.bodyLength() > 0) {
+                    throw new ProtocolException("expected a request without a body");
                 }
-                lineStart = i + 1;
+                return Optional.of(request);
             }
         }
-        if (buffer.position() == MAX_HEAD_BYTES) {
-            throw new IllegalArgumentException("the request headers exceed " + MAX_HEAD_BYTES + " bytes");
-        }
-        if (!buffer.hasRemaining()) {
-            buffer = ByteBuffer.allocate(2 * buffer.capacity()).put(buffer.flip());
-        }
         return Optional.empty();
-    }
-
-    private String text(int from, int to) {
-        return StandardCharsets.UTF_8.decode(buffer.slice(from, to - from)).toString();
     }
 
     /** Sets the response, which {@link #advance} sends. */
@@ -110,7 +100,7 @@ final class WebConnection {
         buffer.position(buffer.position() + written);
         if (!buffer.hasRemaining()) {
             channel.shutdownOutput();
-            buffer = ByteBuffer.allocate(INITIAL_BYTES);
+            buffer = ByteBuffer.allocate(READ_BYTES);
             enter(Phase.CLOSING, SelectionKey.OP_READ);
         }
     }

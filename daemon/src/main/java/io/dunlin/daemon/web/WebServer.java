@@ -1,18 +1,19 @@
 package io.dunlin.daemon.web;
 
+import io.dunlin.common.http.HttpRequest;
+import io.dunlin.common.http.HttpResponse;
+import io.dunlin.common.http.HttpStatus;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.threads.AcceptLoop;
 import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.common.threads.Loop;
 import io.dunlin.common.threads.Supervisor;
-import io.dunlin.daemon.api.HttpResponse;
-import io.dunlin.daemon.api.HttpStatus;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.local.HttpRequest;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ProtocolException;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -197,7 +198,7 @@ public final class WebServer implements AutoCloseable {
     private void advance(WebConnection connection) {
         try {
             connection.advance().ifPresent(request -> dispatch(connection, request));
-        } catch (IllegalArgumentException e) {
+        } catch (ProtocolException e) {
             send(connection, HttpResponse.error(HttpStatus.BAD_REQUEST, String.valueOf(e.getMessage())), true);
         } catch (IOException _) {
             disconnect(connection); // The client has left, so there is no one to report this to.

@@ -3,10 +3,10 @@ package io.dunlin.daemon.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.common.http.HttpRequest;
+import io.dunlin.common.http.HttpResponse;
 import io.dunlin.common.threads.Supervisor;
-import io.dunlin.daemon.api.HttpResponse;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.local.HttpRequest;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.net.Socket;

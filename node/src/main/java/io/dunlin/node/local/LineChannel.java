@@ -1,7 +1,10 @@
 package io.dunlin.node.local;
 
+import io.dunlin.common.http.HttpHead;
+import io.dunlin.common.http.HttpRequest;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +20,12 @@ public final class LineChannel implements AutoCloseable {
      * little memory.
      */
     private static final int INITIAL_CAPACITY = 4096;
+
+    /** This is several times what browsers and metrics scrapers send. */
+    private static final int MAX_HTTP_HEADER_BYTES = 1 << 16;
+
+    /** A client that announces a longer body gets its refusal at once. */
+    private static final int MAX_SKIPPED_BYTES = 999_999_999;
 
     private final SocketChannel channel;
     private int maxLineLength;
@@ -120,6 +129,33 @@ public final class LineChannel implements AutoCloseable {
     }
 
     /**
+     * Reads the headers of an HTTP request.
+     *
+     * @param first the request line, which the caller has already read
+     * @throws ProtocolException if the request is malformed or unsupported
+     */
+    public HttpRequest readHttpRequest(String first) throws IOException {
+        HttpHead.Source rest = () -> received.hasRemaining() || receive() ? received.get() & 0xff : -1;
+        return HttpHead.readAfter(first + "\n", rest, first.length() + MAX_HTTP_HEADER_BYTES)
+                .request();
+    }
+
+    /**
+     * Reads the body of an HTTP request, which may be as long as a line.
+     *
+     * @throws ProtocolException if it is longer. It is discarded first, so that the client can read the response
+     */
+    public String readBody(HttpRequest request) throws IOException {
+        long length = request.bodyLength();
+        if (length > maxLineLength) {
+            skip(length > MAX_SKIPPED_BYTES ? 0 : (int) length);
+            throw new ProtocolException(
+                    "the request is too large: its body has " + length + " bytes, and the maximum is " + maxLineLength);
+        }
+        return read((int) length);
+    }
+
+    /**
      * Copies the given number of bytes to a stream.
      *
      * @throws IOException if the connection ends before all bytes have been read
@@ -146,7 +182,7 @@ public final class LineChannel implements AutoCloseable {
      * Discards the given number of bytes. Closing a connection with unread bytes would reset it, and the client could
      * lose the response.
      */
-    public void skip(int bytes) throws IOException {
+    private void skip(int bytes) throws IOException {
         for (int left = bytes; left > 0; ) {
             int some = Math.min(left, received.capacity());
             var _ = read(some);

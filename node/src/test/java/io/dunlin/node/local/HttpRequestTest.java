@@ -3,6 +3,7 @@ package io.dunlin.node.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.common.http.HttpRequest;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -35,7 +36,7 @@ class HttpRequestTest {
                 while (bytes.hasRemaining()) {
                     client.write(bytes);
                 }
-                return HttpRequest.read(FIRST, lines, 0);
+                return lines.readHttpRequest(FIRST);
             }
         }
     }
@@ -46,6 +47,6 @@ class HttpRequestTest {
 
         assertThat(read(header + "\r\n").headers().get("cookie")).hasSize(40_000);
         assertThatThrownBy(() -> read(header + header + "\r\n"))
-                .hasMessageContaining("the request headers exceed 65536");
+                .hasMessageContaining("the HTTP headers exceed " + (FIRST.length() + 65536));
     }
 }

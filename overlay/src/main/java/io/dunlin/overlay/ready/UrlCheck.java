@@ -1,18 +1,20 @@
 package io.dunlin.overlay.ready;
 
+import io.dunlin.common.http.HttpHead;
 import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -25,8 +27,6 @@ import java.util.regex.Pattern;
 public record UrlCheck(URI url) implements ReadinessCheck {
     private static final int TIMEOUT_MILLIS = 20_000;
     private static final int MAX_RESPONSE_BYTES = 64 << 10;
-    private static final int STATUS_BYTES = "HTTP/1.1 200".length();
-    private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3})");
     private static final Pattern LOCAL_URL =
             Pattern.compile("(?i)http://(localhost|127\\.0\\.0\\.1|\\[::1])(:\\d{1,5})?(/.*)?");
 
@@ -80,13 +80,13 @@ public record UrlCheck(URI url) implements ReadinessCheck {
                 + " HTTP/1.1\r\nHost: " + url.getRawAuthority()
                 + "\r\nUser-Agent: dunlin-probe\r\nAccept: */*\r\nConnection: close\r\n\r\n";
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-        byte[] start = socket.getInputStream().readNBytes(STATUS_BYTES);
-        Matcher line = STATUS.matcher(new String(start, StandardCharsets.US_ASCII));
-        if (!line.matches()) {
-            throw new IOException(path + " sent no HTTP response");
+        int status;
+        try {
+            status = HttpHead.readStatus(socket.getInputStream()::read);
+        } catch (ProtocolException | EOFException e) {
+            throw new IOException(path + " sent no HTTP response", e);
         }
         discardResponse(socket);
-        int status = Integer.parseInt(line.group(1));
         return status >= 200 && status < 400 ? Optional.empty() : Optional.of(path + " answers with status " + status);
     }
 

@@ -5,15 +5,16 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.common.http.HttpHead;
 import java.io.BufferedInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +28,6 @@ public record EngineClient(Path socket) {
     private static final JsonMapper JSON = new JsonMapper();
     private static final int MAX_RESPONSE_SIZE = 8 << 20;
     private static final int BUFFER_SIZE = 1 << 16;
-    private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3})[^\r\n]*\r\n");
-    private static final String END_OF_HEADERS = "\r\n\r\n";
     private static final int FIRST_ERROR = 400;
 
     /**
@@ -114,49 +113,37 @@ public record EngineClient(Path socket) {
             throws IOException {
         byte[] content = body == null ? new byte[0] : JSON.writeValueAsBytes(body);
         String head = method + " " + path + " HTTP/1.0\r\nHost: docker\r\n" + headers
-                + "Content-Type: application/json\r\nContent-Length: " + content.length + END_OF_HEADERS;
+                + "Content-Type: application/json\r\nContent-Length: " + content.length + "\r\n\r\n";
         var connection = new Connection(socket, limit);
         try {
             connection.send(head.getBytes(StandardCharsets.US_ASCII), content);
             var response = new BufferedInputStream(connection, BUFFER_SIZE);
-            Matcher status = STATUS.matcher(head(response));
-            if (!status.lookingAt()) {
-                throw connection.failed(new IOException("the response is not HTTP"));
+            int status;
+            InputStream answer;
+            try {
+                HttpHead received = HttpHead.read(response::read, BUFFER_SIZE);
+                status = received.status();
+                answer = received.body(response);
+            } catch (ProtocolException | EOFException e) {
+                throw connection.failed(e);
             }
-            int code = Integer.parseInt(status.group(1));
-            if (code >= FIRST_ERROR) {
+            if (status >= FIRST_ERROR) {
                 String request = method + " " + path;
-                throw new EngineException(
-                        code,
-                        request,
-                        reason(readBody(response, request), status.group().strip()));
+                throw new EngineException(status, request, reason(readBody(answer, request), "HTTP status " + status));
             }
-            return response;
+            return answer;
         } catch (IOException | RuntimeException e) {
             connection.close();
             throw e;
         }
     }
 
-    private static String reason(String body, String statusLine) throws IOException {
+    private static String reason(String body, String fallback) throws IOException {
         try {
-            return lastJsonValue(JSON.createParser(body)).path("message").asText(statusLine);
+            return lastJsonValue(JSON.createParser(body)).path("message").asText(fallback);
         } catch (JsonProcessingException _) {
-            return statusLine; // Podman answers an unknown path in plain text.
+            return fallback; // Podman answers an unknown path in plain text.
         }
-    }
-
-    /** Reads the status line and the headers. Returns an empty string if they are incomplete. */
-    private static String head(InputStream response) throws IOException {
-        var head = new StringBuilder();
-        while (head.indexOf(END_OF_HEADERS, head.length() - END_OF_HEADERS.length()) < 0) {
-            int next = response.read();
-            if (next < 0 || head.length() == BUFFER_SIZE) {
-                return "";
-            }
-            head.append((char) next);
-        }
-        return head.toString();
     }
 
     /**

@@ -52,7 +52,7 @@ public final class ApiClient implements Closeable {
     }
 
     /** Sends a GET request. Whether or not that succeeds, the caller must then call {@link #disconnect}. */
-    HttpResponse get(String target, boolean isWatch) throws IOException {
+    ApiResponse get(String target, boolean isWatch) throws IOException {
         String request = "GET " + target + " HTTP/1.1\r\n"
                 + "Host: " + authority() + "\r\n"
                 + "Authorization: Bearer " + token() + "\r\n"
@@ -68,7 +68,7 @@ public final class ApiClient implements Closeable {
             plain.setSoTimeout(timeouts.answer());
             SSLSocket socket = tls.secure(factory, plain, host);
             socket.getOutputStream().write(request.getBytes(ISO_8859_1));
-            HttpResponse response = HttpResponse.read(new BufferedInputStream(socket.getInputStream()) {
+            ApiResponse response = ApiResponse.read(new BufferedInputStream(socket.getInputStream()) {
                 @Override
                 public void close() throws IOException {
                     plain.close(); // Closing TLS could wait for a dead peer.

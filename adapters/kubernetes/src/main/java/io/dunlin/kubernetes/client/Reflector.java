@@ -111,7 +111,7 @@ public final class Reflector {
     }
 
     private ListPage page(String query) throws IOException {
-        try (HttpResponse response = client.get(resource.path() + "?limit=" + PAGE_SIZE + query, false)) {
+        try (ApiResponse response = client.get(resource.path() + "?limit=" + PAGE_SIZE + query, false)) {
             check(response);
             return ListPage.read(response.body(), resource.kind(), store::addToList);
         }
@@ -120,7 +120,7 @@ public final class Reflector {
     private void watch() throws IOException {
         String query = "?watch=true&allowWatchBookmarks=true&resourceVersion=" + URLEncoder.encode(version, UTF_8)
                 + "&timeoutSeconds=" + random.nextLong(MIN_WATCH_SECONDS, 2 * MIN_WATCH_SECONDS);
-        try (HttpResponse response = client.get(resource.path() + query, true);
+        try (ApiResponse response = client.get(resource.path() + query, true);
                 var events = new WatchEvents(response.body(), resource.kind())) {
             check(response);
             if (wasRefused) { // The objects may have been withdrawn as outdated, and only a list brings them back.
@@ -179,7 +179,7 @@ public final class Reflector {
         }
     }
 
-    private void check(HttpResponse response) throws IOException {
+    private void check(ApiResponse response) throws IOException {
         if (response.status() != 200) {
             extraPause = response.retryAfter();
             if (response.status() == 504) { // The server has not reached the version, as after a restore of etcd.

@@ -256,7 +256,11 @@ class ReflectorTest {
     @Test
     void aTruncatedOrMalformedListIsNotUsed() {
         step(broken(list("5", A).replaceFirst("]}$", "")));
-        assertThat(calls).doesNotContain("finish").last().asString().contains("ended before the answer");
+        assertThat(calls)
+                .doesNotContain("finish")
+                .last()
+                .asString()
+                .contains("ended before the HTTP message was complete");
 
         for (Answer answer : List.of(ok("secret"), ok("{}"), ok(list("5", "{}")), raw(TOKEN + "\r\n\r\n"))) {
             step(answer);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.Logger;
 
 @Timeout(120)
 class SupervisorTest {
@@ -295,7 +296,11 @@ class SupervisorTest {
     @Tag("slow")
     void theFirstFailureOfAJvmMayBeAFullHeap() throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        String classPath = locationOf(Loop.class) + File.pathSeparator + locationOf(FullHeapProgram.class);
+        String classPath = locationOf(Loop.class)
+                + File.pathSeparator
+                + locationOf(Logger.class)
+                + File.pathSeparator
+                + locationOf(FullHeapProgram.class);
         Process program = new ProcessBuilder(
                         List.of(java, "-Xmx16m", "-XX:+UseSerialGC", "-cp", classPath, FullHeapProgram.class.getName()))
                 .redirectErrorStream(true)

@@ -1,4 +1,4 @@
-package io.dunlin.daemon.api;
+package io.dunlin.common.http;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * An HTTP/1.1 response (RFC 9112) sent by the control socket, the metrics endpoint or the web UI. The connection is
+ * An HTTP/1.1 response (RFC 9112) of one of Dunlin's servers. The connection is
  * closed after every response.
  *
  * @param headers additional headers, beyond the standard ones sent with every response
@@ -24,6 +24,12 @@ public record HttpResponse(HttpStatus status, String contentType, Map<String, St
     /** Returns a response whose body is one line of plain text. */
     public static HttpResponse error(HttpStatus status, String message) {
         return new HttpResponse(status, TEXT, Map.of(), message + "\n");
+    }
+
+    /** Formats a response that reveals nothing but a status, which may be another server's. */
+    public static byte[] statusOnly(int status) {
+        return ("HTTP/1.1 " + status + " \r\nContent-Length: 0\r\nConnection: close\r\n\r\n")
+                .getBytes(StandardCharsets.ISO_8859_1);
     }
 
     public HttpResponse with(Map<String, String> more) {
@@ -62,7 +68,7 @@ public record HttpResponse(HttpStatus status, String contentType, Map<String, St
      * Formats the status line and the headers. If the headers include no {@code Content-Length}, the body is terminated
      * by closing the connection.
      */
-    static String head(HttpStatus status, String contentType, Map<String, String> headers) {
+    public static String head(HttpStatus status, String contentType, Map<String, String> headers) {
         var head = new StringBuilder(status.line())
                 .append("\r\nContent-Type: ")
                 .append(contentType)

@@ -1,6 +1,6 @@
-package io.dunlin.daemon.api;
+package io.dunlin.common.http;
 
-/** The HTTP status codes that the daemon sends (RFC 9110 section 15). */
+/** The HTTP status codes that Dunlin's servers send (RFC 9110 section 15). */
 public enum HttpStatus {
     OK(200, "OK"),
     BAD_REQUEST(400, "Bad Request"),
