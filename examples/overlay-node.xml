@@ -1,7 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Builds examples/target/overlay-node.jar, which holds the program and the examples. Scripts written for 0.1.0
-     expect the program there. Both cli and examples run this file when they are packaged, so the jar is never older
-     than either. -->
+<!-- Builds examples/target/overlay-node.jar, which holds the program and the examples. -->
 <project default="jar">
   <target name="jar">
     <mkdir dir="examples/target" />

@@ -13,11 +13,11 @@
     <pit.skip>false</pit.skip>
     <pit.classes>
       DepartureGuard | Departures | Encryption | Gossiper | Incarnations | KeyRing | LocalHealth | MergeRules | Prober |
-      RepairExchanges | ReturnChecks | Roster | Runs | Suspicion | Suspicions | TurningKeys
+      RepairExchanges | ReturnChecks | Roster | Runs | Suspicion | Suspicions | RotatingKeys
     </pit.classes>
     <pit.tests>
       Departure.* | Encryption | Gossiper | GossipRounds | Incarnations | KeyRing | LocalHealth | MergeRules |
-      PacketCodec | Prober | RepairExchanges | Roster.* | Runs | Suspicion.* | TurningKeys
+      PacketCodec | Prober | RepairExchanges | Roster.* | Runs | Suspicion.* | RotatingKeys
     </pit.tests>
   </properties>
   <dependencies>

@@ -27,7 +27,6 @@ require_commit() {
 package_modules() { # MODULES MAVEN_ARGUMENT...
     mkdir -p .mvn # Maven would otherwise look for its options in the parent directories.
     # CI would turn on the static checks, and the other variables belong to a Maven whose tests call this script.
-    # Release 0.1.0 runs its format check with the java in PATH.
     if ! env -u CI -u MAVEN_ARGS -u MAVEN_BASEDIR PATH="$jdk/bin:$PATH" mvn -B -pl "$@" -am package \
         -DskipTests -Dmaven.test.skip -Dmaven.source.skip -Dformat.skip </dev/null >"$built.log" 2>&1; then
         tail -n 30 "$built.log" >&2

@@ -56,12 +56,12 @@ require_maven() {
 after_build() { :; }
 
 stale() {
-    # Scripts written for 0.1.0 expect a copy of overlay-node.jar in examples/target.
+    # The module examples has a copy of the jar that also contains the examples.
     [ -f "$jar" ] && [ -f "$home/$module/target/${jar##*/}" ] || return 0
     [ ! -e "$home/$module/target/.build-began" ] || return 0 # An interrupted build may have left a truncated jar.
     [ -z "${with_agent:-}" ] || [ -f "$home/$AGENT_JAR" ] || return 0
     local sources=("$home/pom.xml") other
-    for other in "$home"/*/ "$home"/{adapters,orchestration}/*/ "$home"/{testing/testkit,tools/class-files}/; do
+    for other in "$home"/*/ "$home"/{adapters,orchestration,support}/*/ "$home"/{testing/testkit,tools/class-files}/; do
         case $module:$other in
             benchmarks:*/cli/ | benchmarks:*/examples/ | examples:*/benchmarks/) continue ;; # Not a dependency.
         esac

@@ -34,7 +34,7 @@ final class DepartureGuard {
     static final int INHERITED = 128;
 
     /** How many departures are announced to stragglers in {@link #QUIET_INTERVALS}. */
-    static final int MAX_TOLD = 64;
+    static final int MAX_REPORTED = 64;
 
     /** The probe intervals for which a departure is not announced again, so that two members cannot echo a suspicion. */
     private static final int QUIET_INTERVALS = 5;
@@ -91,7 +91,7 @@ final class DepartureGuard {
     }
 
     private boolean mayAnnounce(String name) {
-        return told.size() < MAX_TOLD && !told.contains(name);
+        return told.size() < MAX_REPORTED && !told.contains(name);
     }
 
     private void announce(String name, NodeState to, Message message) {

@@ -9,8 +9,8 @@ import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.transport.internal.MemoryNetwork;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.gossip.wire.internal.RotatingKeys;
 import io.dunlin.gossip.wire.internal.StreamCodec;
-import io.dunlin.gossip.wire.internal.TurningKeys;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -48,7 +48,7 @@ public final class Gossip implements AutoCloseable {
     private final PendingSends pendingSends = new PendingSends();
     private final UserMessages messages;
     private final @Nullable Tables tables;
-    private final @Nullable TurningKeys keys;
+    private final @Nullable RotatingKeys keys;
     private final Protocol protocol;
     private volatile boolean hasCalledSeeds;
 
@@ -335,7 +335,7 @@ public final class Gossip implements AutoCloseable {
             throw new IllegalStateException("gossip \"" + config.name() + "\" is not encrypted: configure a key ring");
         }
         thread.requireOpen();
-        keys.turn(newestFirst); // install the keys before announcing them
+        keys.rotate(newestFirst); // install the keys before announcing them
         thread.run(protocol::announceKeys);
     }
 

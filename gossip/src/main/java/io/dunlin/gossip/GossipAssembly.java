@@ -11,8 +11,8 @@ import io.dunlin.gossip.transport.internal.Clock;
 import io.dunlin.gossip.transport.internal.MemoryNetwork;
 import io.dunlin.gossip.transport.internal.Transport;
 import io.dunlin.gossip.wire.internal.PacketCodec;
+import io.dunlin.gossip.wire.internal.RotatingKeys;
 import io.dunlin.gossip.wire.internal.StreamCodec;
-import io.dunlin.gossip.wire.internal.TurningKeys;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -28,7 +28,7 @@ record GossipAssembly(
         TransportCounters counters,
         UserMessages messages,
         @Nullable Tables tables,
-        @Nullable TurningKeys keys) {
+        @Nullable RotatingKeys keys) {
     /**
      * The secure random source for encryption nonces. It also seeds a faster generator that supplies all other
      * randomness.
@@ -78,7 +78,7 @@ record GossipAssembly(
         Tables tables = limits == null
                 ? null
                 : new Tables(config.name(), clock, random, limits.within(maxHeap), thread.callbacks(), node);
-        TurningKeys keys = config.keyRing() == null ? null : new TurningKeys(config.keyRing());
+        RotatingKeys keys = config.keyRing() == null ? null : new RotatingKeys(config.keyRing());
         HookedTransport router = routing != null && transport instanceof SocketTransport sockets
                 ? routing.create(sockets, sockets::sharePort, clock, random, entropy)
                 : null;

@@ -2,7 +2,7 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.internal.Message.NodeState;
-import io.dunlin.gossip.wire.internal.TurningKeys;
+import io.dunlin.gossip.wire.internal.RotatingKeys;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * member.
  */
 final class KeySelector {
-    private final @Nullable TurningKeys keys;
+    private final @Nullable RotatingKeys keys;
     private final MemberTable table;
 
     /**
@@ -20,7 +20,7 @@ final class KeySelector {
      *
      * @param keys the rotating keys, or null if encryption is disabled
      */
-    KeySelector(@Nullable TurningKeys keys, MemberTable table) {
+    KeySelector(@Nullable RotatingKeys keys, MemberTable table) {
         this.keys = keys;
         this.table = table;
     }

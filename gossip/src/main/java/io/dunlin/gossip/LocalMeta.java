@@ -2,18 +2,18 @@ package io.dunlin.gossip;
 
 import io.dunlin.gossip.hooks.RoutingAnnouncement;
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.gossip.wire.internal.TurningKeys;
+import io.dunlin.gossip.wire.internal.RotatingKeys;
 import org.jspecify.annotations.Nullable;
 
 /** Composes and announces the local member's metadata: the application's part, routing's, and the key IDs. */
 final class LocalMeta {
     private final Roster roster;
-    private final @Nullable TurningKeys keys;
+    private final @Nullable RotatingKeys keys;
     private final String clusterName;
     private Bytes application;
     private @Nullable RoutingAnnouncement routing;
 
-    LocalMeta(Roster roster, @Nullable TurningKeys keys, Bytes application, String clusterName) {
+    LocalMeta(Roster roster, @Nullable RotatingKeys keys, Bytes application, String clusterName) {
         this.clusterName = clusterName;
         this.roster = roster;
         this.keys = keys;

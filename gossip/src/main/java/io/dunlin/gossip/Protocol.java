@@ -18,9 +18,9 @@ import io.dunlin.gossip.wire.internal.Message.User;
 import io.dunlin.gossip.wire.internal.PacketCodec;
 import io.dunlin.gossip.wire.internal.ProtocolException;
 import io.dunlin.gossip.wire.internal.Refused;
+import io.dunlin.gossip.wire.internal.RotatingKeys;
 import io.dunlin.gossip.wire.internal.StreamCodec;
 import io.dunlin.gossip.wire.internal.StreamFramer;
-import io.dunlin.gossip.wire.internal.TurningKeys;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -82,7 +82,7 @@ final class Protocol {
             RandomGenerator random,
             PacketCodec packets,
             StreamCodec streams,
-            @Nullable TurningKeys keys,
+            @Nullable RotatingKeys keys,
             Layer layer,
             Observer observer,
             ProtocolHooks routing) {

@@ -15,14 +15,14 @@ import java.time.Duration;
  * @param bytes the maximum total size of all keys and values, in bytes. Each row takes about 200 additional bytes of
  *     memory
  * @param removals the maximum number of tombstones (deletion markers) per row owner. A member that missed more
- *     removals, or was disconnected for longer than {@code removalsKept}, fetches all of that owner's rows again. A
+ *     removals, or was disconnected for longer than {@code tombstoneRetention}, fetches all of that owner's rows again. A
  *     larger value costs memory; a smaller one costs traffic after a partition
- * @param removalsKept how long tombstones are kept; should exceed the propagation time of an update, which is seconds
- * @param absentKept how long the rows of a failed member are kept in case it returns; should exceed the longest
+ * @param tombstoneRetention how long tombstones are kept; should exceed the propagation time of an update, which is seconds
+ * @param absentRetention how long the rows of a failed member are kept in case it returns; should exceed the longest
  *     partition that must heal without fetching them again
  */
 public record TableLimits(
-        int rowsPerOwner, int rows, long bytes, int removals, Duration removalsKept, Duration absentKept) {
+        int rowsPerOwner, int rows, long bytes, int removals, Duration tombstoneRetention, Duration absentRetention) {
     /**
      * The default limits: 250,000 rows per member, one million rows and 256 MiB in total, 4,096 tombstones kept for 10
      * minutes, and the rows of failed members kept for one hour.
@@ -34,8 +34,8 @@ public record TableLimits(
     private static final int HEAP_DIVISOR = 4;
 
     public TableLimits {
-        requireNonNull(removalsKept, "removalsKept");
-        requireNonNull(absentKept, "absentKept");
+        requireNonNull(tombstoneRetention, "tombstoneRetention");
+        requireNonNull(absentRetention, "absentRetention");
         if (rowsPerOwner < 1 || rows < rowsPerOwner || bytes < 1 || removals < 0) {
             throw new IllegalArgumentException("invalid table limits: rowsPerOwner " + rowsPerOwner + ", rows " + rows
                     + ", bytes " + bytes + ", removals " + removals
@@ -51,7 +51,7 @@ public record TableLimits(
                 maxRows,
                 Math.clamp(maxHeap / HEAP_DIVISOR, 1, bytes),
                 removals,
-                removalsKept,
-                absentKept);
+                tombstoneRetention,
+                absentRetention);
     }
 }

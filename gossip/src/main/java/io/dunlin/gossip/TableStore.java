@@ -367,7 +367,7 @@ final class TableStore {
         }
         while (!absent.isEmpty()
                 && nowNanos - absent.firstEntry().getValue()
-                        > limits.absentKept().toNanos()) {
+                        > limits.absentRetention().toNanos()) {
             purge(absent.firstEntry().getKey());
         }
         endChange();

@@ -18,7 +18,7 @@ final class Tombstones {
 
     Tombstones(TableLimits limits) {
         maxCount = limits.removals();
-        keptNanos = limits.removalsKept().toNanos();
+        keptNanos = limits.tombstoneRetention().toNanos();
     }
 
     record Tombstone(Key key, long version, long sinceNanos) {}

@@ -14,8 +14,8 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.internal.Message.Versions;
 import io.dunlin.gossip.wire.internal.PacketCodec;
+import io.dunlin.gossip.wire.internal.RotatingKeys;
 import io.dunlin.gossip.wire.internal.StreamCodec;
-import io.dunlin.gossip.wire.internal.TurningKeys;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -39,7 +39,7 @@ final class BareMember implements AutoCloseable {
     private final EventLog events;
     private final GossipThreads threads;
     private final EventLoop loop;
-    private final @Nullable TurningKeys keys;
+    private final @Nullable RotatingKeys keys;
     private final Protocol protocol;
     private final InetSocketAddress address;
 
@@ -69,7 +69,7 @@ final class BareMember implements AutoCloseable {
                 new TransportCounters(),
                 Runtime.getRuntime().maxMemory()));
         var random = new SecureRandom();
-        this.keys = ring == null ? null : new TurningKeys(ring);
+        this.keys = ring == null ? null : new RotatingKeys(ring);
         var seen = new Seen(state);
         this.protocol = new Protocol(
                 config,
@@ -145,7 +145,7 @@ final class BareMember implements AutoCloseable {
 
     /** Rotates the keys as {@link Gossip#rotateKeys} does. Requires a key ring. */
     void rotateKeys(List<byte[]> newestFirst) {
-        Objects.requireNonNull(keys).turn(newestFirst);
+        Objects.requireNonNull(keys).rotate(newestFirst);
         loop.execute(protocol::announceKeys);
     }
 

@@ -167,7 +167,7 @@ class DepartureGuardTest {
         pass(3100);
         assertThat(gone.received(Ping.class).stream().map(Ping::node).distinct())
                 .hasSize(100);
-        assertThat(told()).hasSize(DepartureGuard.MAX_TOLD);
+        assertThat(told()).hasSize(DepartureGuard.MAX_REPORTED);
     }
 
     @Test

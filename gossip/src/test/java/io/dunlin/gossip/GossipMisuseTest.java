@@ -10,7 +10,7 @@ import io.dunlin.gossip.transport.internal.MemoryNetwork;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.internal.PacketCodec;
-import io.dunlin.gossip.wire.internal.TurningKeys;
+import io.dunlin.gossip.wire.internal.RotatingKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -103,7 +103,7 @@ class GossipMisuseTest {
                 () -> table.watch(null),
                 () -> new TableLimits(1, 1, 1, 1, null, null),
                 () -> new MemoryNetwork(null),
-                () -> new TurningKeys(null),
+                () -> new RotatingKeys(null),
                 () -> new PacketCodec("", ring, false, null));
     }
 

@@ -9,8 +9,8 @@ import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.internal.PacketCodec;
 import io.dunlin.gossip.wire.internal.ProtocolException;
 import io.dunlin.gossip.wire.internal.Refused;
+import io.dunlin.gossip.wire.internal.RotatingKeys;
 import io.dunlin.gossip.wire.internal.StreamCodec;
-import io.dunlin.gossip.wire.internal.TurningKeys;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -58,7 +58,8 @@ final class KeyRotationSimulation {
         this.turning = turning;
         this.random = new SplittableRandom(seed);
         this.cluster = new SimulatedCluster(
-                seed, Options.of(Profile.lan()).compressed().withKeys(number -> new TurningKeys(KeyRing.of(JOIN_KEY))));
+                seed,
+                Options.of(Profile.lan()).compressed().withKeys(number -> new RotatingKeys(KeyRing.of(JOIN_KEY))));
         cluster.startFormed(turning + plain);
         cluster.nodes().forEach(node -> node.protocol.join(seeds(), result -> {}));
         cluster.watch((by, what, member) -> {
@@ -103,7 +104,7 @@ final class KeyRotationSimulation {
     private void give(int number) {
         Node node = cluster.node(number);
         if (node.keys != null && node.isUp()) {
-            node.keys.turn(List.copyOf(ringOf(number)));
+            node.keys.rotate(List.copyOf(ringOf(number)));
             node.protocol.announceKeys();
         }
     }

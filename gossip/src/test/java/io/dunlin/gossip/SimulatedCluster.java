@@ -5,8 +5,8 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.internal.Message.NodeState;
 import io.dunlin.gossip.wire.internal.Message.State;
 import io.dunlin.gossip.wire.internal.PacketCodec;
+import io.dunlin.gossip.wire.internal.RotatingKeys;
 import io.dunlin.gossip.wire.internal.StreamCodec;
-import io.dunlin.gossip.wire.internal.TurningKeys;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class SimulatedCluster {
             boolean lifeguard,
             boolean compress,
             IntFunction<Layer> layer,
-            IntFunction<@Nullable TurningKeys> keys) {
+            IntFunction<@Nullable RotatingKeys> keys) {
         static Options of(Profile profile) {
             return new Options(profile, true, false, number -> new NoLayer(), number -> null);
         }
@@ -79,7 +79,7 @@ final class SimulatedCluster {
             return new Options(profile, lifeguard, compress, made, keys);
         }
 
-        Options withKeys(IntFunction<@Nullable TurningKeys> made) {
+        Options withKeys(IntFunction<@Nullable RotatingKeys> made) {
             return new Options(profile, lifeguard, compress, layer, made);
         }
     }
@@ -105,7 +105,7 @@ final class SimulatedCluster {
         final SimulatedHost host;
         final Protocol protocol;
         final Layer layer;
-        final @Nullable TurningKeys keys;
+        final @Nullable RotatingKeys keys;
 
         Node(int number, int hostNumber) {
             this.number = number;

@@ -83,7 +83,12 @@ class TableStoreTest {
         assertThat(usual.within(4L << 30)).isEqualTo(usual);
         assertThat(usual.within(128 << 20))
                 .isEqualTo(new TableLimits(
-                        131_072, 131_072, 32 << 20, usual.removals(), usual.removalsKept(), usual.absentKept()));
+                        131_072,
+                        131_072,
+                        32 << 20,
+                        usual.removals(),
+                        usual.tombstoneRetention(),
+                        usual.absentRetention()));
     }
 
     @Test

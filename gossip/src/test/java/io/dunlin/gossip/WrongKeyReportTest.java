@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.gossip.SimulatedCluster.Options;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.internal.Refused;
-import io.dunlin.gossip.wire.internal.TurningKeys;
+import io.dunlin.gossip.wire.internal.RotatingKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +21,7 @@ class WrongKeyReportTest {
 
     private final KeyRing[] rings = new KeyRing[MEMBERS + 1];
     private final SimulatedCluster cluster =
-            new SimulatedCluster(1, Options.of(Profile.lan()).withKeys(number -> new TurningKeys(rings[number])));
+            new SimulatedCluster(1, Options.of(Profile.lan()).withKeys(number -> new RotatingKeys(rings[number])));
 
     private static byte[] key(int number) {
         var key = new byte[32];
@@ -53,7 +53,7 @@ class WrongKeyReportTest {
     @ValueSource(ints = {0, 1})
     void aMemberThatRestartsWithoutItsRotatingKeyReportsNothing(int number) {
         for (var node : cluster.nodes()) {
-            Objects.requireNonNull(node.keys).turn(List.of(key(2)));
+            Objects.requireNonNull(node.keys).rotate(List.of(key(2)));
             node.protocol.announceKeys();
         }
         cluster.pass(MINUTE);

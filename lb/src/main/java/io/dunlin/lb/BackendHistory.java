@@ -12,10 +12,10 @@ final class BackendHistory {
     private static final long MILLISECOND = 1_000_000;
 
     /** The connection attempt delay that RFC 8305 section 5 recommends. */
-    private static final long MIN_PATIENCE = 250 * MILLISECOND;
+    private static final long MIN_TIMEOUT = 250 * MILLISECOND;
 
     /** The limit keeps one late answer, such as after a pause, from exhausting the next client's connect timeout. */
-    private static final long MAX_PATIENCE = 1000 * MILLISECOND;
+    private static final long MAX_TIMEOUT = 1000 * MILLISECOND;
 
     /** A client retransmits its SYN after a second, so a single lost packet is not taken for a failure. */
     private static final long SILENCE = 1500 * MILLISECOND;
@@ -47,7 +47,7 @@ final class BackendHistory {
 
     /** Returns how long a SYN waits for this backend before it is also sent to another one. */
     long patienceNanos() {
-        return Math.min(MIN_PATIENCE + 2 * roundTrip, MAX_PATIENCE);
+        return Math.min(MIN_TIMEOUT + 2 * roundTrip, MAX_TIMEOUT);
     }
 
     /** Returns after how long an unanswered SYN counts as a failure. */
@@ -66,7 +66,7 @@ final class BackendHistory {
     }
 
     void accepted(int port, long sentAt, long now) {
-        roundTrip = Math.min(Math.max(0, now - sentAt), MAX_PATIENCE); // Each worker reads the clock once for a batch.
+        roundTrip = Math.min(Math.max(0, now - sentAt), MAX_TIMEOUT); // Each worker reads the clock once for a batch.
         acceptedAt = now;
         acceptedPort = port;
         forgive(port);

@@ -30,10 +30,10 @@ public final class FlowTable {
     public static final int DEFAULT_MAX_FLOWS = 1 << 20;
 
     /** The minimum value that can be configured as the limit on established flows. */
-    public static final int LEAST_FLOWS = 1024;
+    public static final int MIN_CAPACITY = 1024;
 
     /** The maximum value that can be configured as the limit on established flows. */
-    public static final int MOST_FLOWS = 1 << 24;
+    public static final int MAX_CAPACITY = 1 << 24;
 
     private static final int SHARDS = 64;
     /** The number of flow records above which the table no longer fits in a typical L2 cache. */
@@ -80,7 +80,7 @@ public final class FlowTable {
     /**
      * Creates an empty table.
      *
-     * @param maxFlows the maximum number of established flows, from {@value #LEAST_FLOWS} to {@value #MOST_FLOWS}
+     * @param maxFlows the maximum number of established flows, from {@value #MIN_CAPACITY} to {@value #MAX_CAPACITY}
      * @param random an unpredictable source for the hash seed, so that an attacker cannot construct colliding flows
      */
     public FlowTable(int maxFlows, RandomGenerator random) {
@@ -88,9 +88,9 @@ public final class FlowTable {
     }
 
     FlowTable(int maxFlows, RandomGenerator random, FlowMemory memory) {
-        if (maxFlows < LEAST_FLOWS || maxFlows > MOST_FLOWS) {
+        if (maxFlows < MIN_CAPACITY || maxFlows > MAX_CAPACITY) {
             throw new IllegalArgumentException(
-                    "invalid flow table size " + maxFlows + ": expected " + LEAST_FLOWS + " to " + MOST_FLOWS);
+                    "invalid flow table size " + maxFlows + ": expected " + MIN_CAPACITY + " to " + MAX_CAPACITY);
         }
         this.memory = memory;
         seed = random.nextLong();

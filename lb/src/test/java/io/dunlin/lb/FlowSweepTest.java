@@ -92,7 +92,7 @@ class FlowSweepTest {
 
     @Test
     void resetsBothSidesOfAnEvictedConnection() {
-        var small = new BalancerFixture(FlowTable.LEAST_FLOWS);
+        var small = new BalancerFixture(FlowTable.MIN_CAPACITY);
         for (int port = 1; small.flows.evictedSettled() == 0; port++) {
             small.connect(new AddressPort(CLIENT.address(), port));
         }

@@ -31,7 +31,7 @@ class UdpFlowTest {
 
     @Test
     void evictingAnsweredFlowsIsNoOverflow() {
-        var small = new BalancerFixture(FlowTable.LEAST_FLOWS);
+        var small = new BalancerFixture(FlowTable.MIN_CAPACITY);
         var hasOverflowed = new AtomicBoolean();
         small.flows.onOverflow(() -> hasOverflowed.set(true));
         for (int port = 1; port < 5000; port++) {

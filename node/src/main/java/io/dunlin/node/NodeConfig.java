@@ -292,7 +292,7 @@ public final class NodeConfig {
 
     /**
      * Sets the maximum number of tracked flows between workloads and services across all networks,
-     * {@value FlowTable#LEAST_FLOWS} to {@value FlowTable#MOST_FLOWS}. Memory is allocated on demand, 110 bytes per flow.
+     * {@value FlowTable#MIN_CAPACITY} to {@value FlowTable#MAX_CAPACITY}. Memory is allocated on demand, 110 bytes per flow.
      * Most of it is in direct buffers, which count against {@code -XX:MaxDirectMemorySize} (by default the maximum heap
      * size). When the table is full, the least useful flow is evicted.
      */

@@ -114,7 +114,7 @@ class LimitProblemsTest {
     @Test
     @Tag("slow")
     void aFlowTableThatResetsConnections() throws Exception {
-        start(config.maxFlows(FlowTable.LEAST_FLOWS), NodeOptions.DEFAULT.drainTimeout(Duration.ZERO));
+        start(config.maxFlows(FlowTable.MIN_CAPACITY), NodeOptions.DEFAULT.drainTimeout(Duration.ZERO));
         var _ = network.service(ServiceSpec.named("web").vip("10.0.0.100").port(ServicePort.tcp(80)));
         Endpoint client = network.attach(spec(2).sockets());
         var server = network.attach(spec(3).service("web").sockets())
@@ -130,7 +130,7 @@ class LimitProblemsTest {
             }
         });
 
-        assertThat(open).hasSizeGreaterThan(FlowTable.LEAST_FLOWS);
+        assertThat(open).hasSizeGreaterThan(FlowTable.MIN_CAPACITY);
         assertProblemUntilQuiet(Problem.LIMIT, "flow table", "1024 flows");
     }
 
@@ -176,7 +176,7 @@ class LimitProblemsTest {
     @Test
     @Tag("slow")
     void congestionDeniedCallsFloodsAndStrangersRemainCounters() throws Exception {
-        start(config.maxFlows(FlowTable.LEAST_FLOWS), NodeOptions.DEFAULT);
+        start(config.maxFlows(FlowTable.MIN_CAPACITY), NodeOptions.DEFAULT);
         var _ = network.service(ServiceSpec.named("web").vip("10.0.0.100").port(ServicePort.udp(7)));
         Endpoint client = network.attach(spec(2).inMemory());
         var _ = network.attach(spec(3).service("web").inMemory()); // It neither reads nor replies.

@@ -91,7 +91,7 @@ class ServiceFlowsTest {
 
     @Test
     void countsEvictedFlows() throws IOException {
-        try (var node = nodes.start("127.0.15.1", FlowTable.LEAST_FLOWS)) {
+        try (var node = nodes.start("127.0.15.1", FlowTable.MIN_CAPACITY)) {
             var network = node.network(BACKEND);
             attach(network, "web.1"); // this backend never replies
             var web = network.service(ServiceSpec.named("web").port(ServicePort.udp(53)));
@@ -107,7 +107,7 @@ class ServiceFlowsTest {
             int held = 64 * 42;
             await(() -> node.stats().counters().getOrDefault(Counter.FLOWS_EVICTED_OPENING, 0L) >= sent - held);
             assertThat(node.stats().counters().get(Counter.FLOWS_EVICTED_OPENING))
-                    .isLessThanOrEqualTo(sent - FlowTable.LEAST_FLOWS);
+                    .isLessThanOrEqualTo(sent - FlowTable.MIN_CAPACITY);
             assertThat(node.stats().counters())
                     .containsEntry(Counter.FLOWS_EVICTED, 0L)
                     .containsEntry(Counter.FLOW_MEMORY_REFUSED, 0L);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** The latest objects of each resource, and whether they can still be relied on. Its monitor guards all stores. */
 final class ClusterState {
     /** How long a first list is retried before the view goes without it. A throttled or early request soon succeeds. */
-    static final Duration FIRST_PATIENCE = Duration.ofSeconds(3);
+    static final Duration FIRST_TIMEOUT = Duration.ofSeconds(3);
 
     /** A refusal that lasts this long withdraws the Services that have no strict pod. A restarting server refuses briefly. */
     static final Duration MAX_REFUSAL = Duration.ofSeconds(30);
@@ -287,7 +287,7 @@ final class ClusterState {
         private boolean isWorthRetrying() {
             return failure != null
                     && failure.reason() == ApiFailure.Reason.UNAVAILABLE
-                    && nanoTime.getAsLong() - failingSince < FIRST_PATIENCE.toNanos();
+                    && nanoTime.getAsLong() - failingSince < FIRST_TIMEOUT.toNanos();
         }
 
         private static long footprint(@Nullable ApiObject object) {

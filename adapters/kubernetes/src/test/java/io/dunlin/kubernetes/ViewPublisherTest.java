@@ -114,7 +114,7 @@ class ViewPublisherTest {
 
         container.fail(container.slices, UNAVAILABLE);
         assertThat(container.hasFirstView()).as("after one failure").isFalse();
-        now += ClusterState.FIRST_PATIENCE.toNanos();
+        now += ClusterState.FIRST_TIMEOUT.toNanos();
         container.fail(container.slices, UNAVAILABLE);
         assertThat(container.hasFirstView()).isTrue();
         assertThat(container.views).isEmpty();
@@ -243,7 +243,7 @@ class ViewPublisherTest {
     void aDamagedFileIsAProblemUntilItIsReplaced() throws Exception {
         Files.writeString(file(), "{\"version\":2}");
         var container = new Container().offline();
-        now += ClusterState.FIRST_PATIENCE.toNanos();
+        now += ClusterState.FIRST_TIMEOUT.toNanos();
         container.offline();
 
         assertThat(container.hasFirstView()).isTrue();

@@ -62,7 +62,7 @@ public final class PodMember implements Closeable {
 
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final int TICKS_PER_AUDIT = 5;
-    private static final Duration DRAIN_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
     /** Lets the calls that were dispatched before a drain reach the program. */
     private static final Duration DRAIN_DELAY = Duration.ofMillis(300);
@@ -403,8 +403,8 @@ public final class PodMember implements Closeable {
 
     /** Makes this pod its callers' last resort, and waits until its listeners can close without losing a call. */
     public void drain() throws InterruptedException {
-        if (!hasSteppedAside && pairings.isPresent() && pairings.get().drain(DRAIN_PATIENCE)) {
-            long deadline = System.nanoTime() + DRAIN_PATIENCE.toNanos();
+        if (!hasSteppedAside && pairings.isPresent() && pairings.get().drain(DRAIN_TIMEOUT)) {
+            long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
             do {
                 Thread.sleep(DRAIN_DELAY);
             } while (sockets().withTcp(TcpStack::hasUnaccepted) && deadline - System.nanoTime() > 0);

@@ -111,7 +111,7 @@ final class LockedDirectory implements AutoCloseable {
     }
 
     private static boolean isOurs(SecureDirectoryStream<Path> directory) throws IOException {
-        return !FileOwner.isStranger(
+        return !FileOwner.isAnotherUser(
                 directory.getFileAttributeView(FileOwnerAttributeView.class).getOwner());
     }
 

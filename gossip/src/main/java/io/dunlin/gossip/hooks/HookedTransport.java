@@ -6,7 +6,7 @@ import java.security.SecureRandom;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** A transport on top of a member's sockets, which also takes part in joins and probes. */
+/** A transport on top of a member's sockets, which the protocol also consults on joins and probes. */
 public interface HookedTransport extends Transport, ProtocolHooks {
     /** Creates the transport of one member, before that member starts. */
     interface Factory {

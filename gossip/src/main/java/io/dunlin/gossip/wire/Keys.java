@@ -1,10 +1,10 @@
 package io.dunlin.gossip.wire;
 
-import io.dunlin.gossip.wire.internal.TurningKeys;
+import io.dunlin.gossip.wire.internal.RotatingKeys;
 import java.util.List;
 
 /** The keys that a member uses to encrypt and decrypt gossip traffic. Thread-safe. */
-public sealed interface Keys permits KeyRing, TurningKeys {
+public sealed interface Keys permits KeyRing, RotatingKeys {
     /**
      * Returns the primary encryption key. It is used unless automatic key rotation selects a different key for the
      * recipient.

@@ -87,7 +87,7 @@ final class EndpointProtocol implements AutoCloseable {
         nowNanos = nanos;
         wallMillis = millis;
         if (generation.isSetBack(nanos, millis, 0) || rotation.isSetBack()) {
-            rotation.beginAnew(BootId.random(random), nanos);
+            rotation.restart(BootId.random(random), nanos);
         }
         if (tickedNanos == null || nanos - tickedNanos >= tickNanos()) {
             tick();

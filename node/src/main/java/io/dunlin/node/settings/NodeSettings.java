@@ -151,7 +151,7 @@ public final class NodeSettings {
     public static final Setting<Integer> MAX_FLOWS = row(
                     NODE_CONFIG,
                     "maxFlows",
-                    range("maximum number of flows #", FlowTable.LEAST_FLOWS, FlowTable.MOST_FLOWS))
+                    range("maximum number of flows #", FlowTable.MIN_CAPACITY, FlowTable.MAX_CAPACITY))
             .byDefault(FlowTable.DEFAULT_MAX_FLOWS)
             .yaml("dataPath.maxFlows", "65536")
             .option("max-flows")

@@ -10,8 +10,8 @@ import io.dunlin.gossip.transport.internal.Transport;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.internal.PacketCodec;
+import io.dunlin.gossip.wire.internal.RotatingKeys;
 import io.dunlin.gossip.wire.internal.StreamCodec;
-import io.dunlin.gossip.wire.internal.TurningKeys;
 import io.dunlin.links.Link;
 import io.dunlin.links.LinkSettings;
 import io.dunlin.links.Links;
@@ -280,7 +280,7 @@ final class RoutedCluster {
             this.links = new SimulatedLinks(RoutedCluster.this, this);
             var sockets = new FilteredSockets(this);
             SplittableRandom own = random.split();
-            TurningKeys keys = hasKey ? new TurningKeys(ring) : null;
+            RotatingKeys keys = hasKey ? new RotatingKeys(ring) : null;
             this.tables = new Tables(name, host, own, TableLimits.DEFAULT);
             var options = new RoutingOptions(
                     this, LinkSettings.NONE, () -> spec.extraSeeds, spec.isPinned, spec.relays, spec.scope);

@@ -18,7 +18,7 @@ public final class EspRoom {
     /**
      * The maximum number of bytes that ESP encryption appends to a packet: padding, trailer and integrity check value.
      */
-    public static final int MOST_BEHIND = ALIGNMENT - 1 + TRAILER + ICV_LENGTH;
+    public static final int MAX_BEHIND = ALIGNMENT - 1 + TRAILER + ICV_LENGTH;
 
     private EspRoom() {}
 

@@ -73,7 +73,7 @@ public final class GroCoalescer {
      * @param capacity the capacity of the batches to be processed
      */
     public GroCoalescer(int capacity) {
-        this(capacity, KernelRelease.here().mostDatagrams());
+        this(capacity, KernelRelease.here().maxDatagrams());
     }
 
     /**

@@ -8,7 +8,7 @@ import io.dunlin.vxlan.wire.internal.UdpHeader;
 /** Computes the inner MTU: the underlay MTU minus the encapsulation overhead. */
 public final class InnerMtu {
     /** The minimum usable inner MTU: the packet size that every IPv4 host must accept (RFC 791). */
-    public static final int LEAST = 576;
+    public static final int MIN = 576;
 
     private InnerMtu() {}
 

@@ -114,7 +114,7 @@ public final class NeighbourAnswer {
             return DropReason.ND_UNANSWERED;
         }
         // reserve space for the ESP trailer if the reply will be encrypted
-        int tailroom = batch.isOpened(index) ? EspRoom.MOST_BEHIND : 0;
+        int tailroom = batch.isOpened(index) ? EspRoom.MAX_BEHIND : 0;
         if (!batch.hasRoom(index, Ipv6Header.LENGTH + NeighbourMessage.LENGTH_WITH_MAC + tailroom)) {
             // the advertisement is longer than the solicitation and would overwrite the next datagram in the buffer
             return DropReason.ND_UNANSWERED;

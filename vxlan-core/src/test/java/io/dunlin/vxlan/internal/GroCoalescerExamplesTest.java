@@ -145,7 +145,7 @@ class GroCoalescerExamplesTest {
         "unknown, 64"
     })
     void coalescesAsManyDatagramsAsTheKernelAccepts(String release, int most) {
-        assertThat(new KernelRelease(release).mostDatagrams()).isEqualTo(most);
+        assertThat(new KernelRelease(release).maxDatagrams()).isEqualTo(most);
     }
 
     @Test

@@ -128,7 +128,7 @@ sealed interface Message {
         try {
             return switch (in.get()) {
                 case 1 -> Optional.of(hello(in));
-                case 2 -> Optional.of(new Ask(in.remaining() < Character.BYTES ? 0 : in.getChar()));
+                case 2 -> Optional.of(new Ask(in.getChar()));
                 case 3 -> Optional.of(offer(in));
                 case 4 -> Optional.of(new Rejection(text(in)));
                 case 5 -> Optional.of(new Claim(in.getChar(), in.getChar(), (in.get() & 1) != 0));

@@ -19,7 +19,7 @@ import java.util.Set;
  */
 public final class Rehearsal {
     private static final int KEY_BYTES = 32;
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private Rehearsal() {}
 
@@ -40,7 +40,7 @@ public final class Rehearsal {
                     workload.id(),
                     System.nanoTime());
             var _ = NodeConfig.Engine.AUTO.load();
-            var _ = answered.await(PATIENCE.toNanos());
+            var _ = answered.await(TIMEOUT.toNanos());
         }
     }
 }

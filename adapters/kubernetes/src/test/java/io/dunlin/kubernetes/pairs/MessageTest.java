@@ -38,7 +38,6 @@ class MessageTest {
         assertThat(hex.formatHex(Message.encode(new Message.Rejection("a")))).isEqualTo("04000161");
         assertThat(Message.decode(hex.parseHex("04000161"))).contains(new Message.Rejection("a"));
         assertThat(hex.formatHex(Message.encode(new Message.Ask(80)))).isEqualTo("020050");
-        assertThat(Message.decode(hex.parseHex("02"))).as("as 0.6.0 sends it").contains(new Message.Ask(0));
         assertThat(Message.decode(hex.parseHex("63ee"))).isEmpty();
     }
 

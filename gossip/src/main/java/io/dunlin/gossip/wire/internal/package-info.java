@@ -7,7 +7,7 @@
  * {@linkplain io.dunlin.gossip.wire.internal.StreamCodec a message on a stream}, and
  * {@linkplain io.dunlin.gossip.wire.internal.StreamFramer stream framing}. The packet and stream codecs compress (LZW), encrypt,
  * and prepend the cluster's label. Keys come from a {@link io.dunlin.gossip.wire.KeyRing}, optionally combined with
- * {@linkplain io.dunlin.gossip.wire.internal.TurningKeys rotating keys}.
+ * {@linkplain io.dunlin.gossip.wire.internal.RotatingKeys rotating keys}.
  *
  * <p>All input is treated as hostile. Every length has a named limit, and memory is never allocated for a declared
  * length before the bytes are present. Invalid input yields a {@link io.dunlin.gossip.wire.internal.Refused} reason, either

@@ -198,7 +198,7 @@ public final class Rotation implements AutoCloseable {
      * ESP sequence numbers it used after the snapshot was taken, so all current security associations are retired. Call
      * this before encrypting any further packet.
      */
-    public void beginAnew(BootId boot, long nowNanos) {
+    public void restart(BootId boot, long nowNanos) {
         Objects.requireNonNull(boot, "boot");
         guard.run(() -> changeBootId(boot, nowNanos));
     }
@@ -422,7 +422,7 @@ public final class Rotation implements AutoCloseable {
     /**
      * Returns whether this machine is known to have been restored from a snapshot. A restore is detected when two peers,
      * or the only one, acknowledge a status message that this node has not sent yet. The caller must then call
-     * {@link #beginAnew} immediately.
+     * {@link #restart} immediately.
      */
     public boolean isSetBack() {
         return statuses.isSetBack();

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RotationSchedule {
     /** How many grace periods the promotion and the retirement of a key each wait for all peers. */
-    static final int PATIENCE = 10;
+    static final int TIMEOUT = 10;
 
     /** How many grace periods a node waits for the leader, before the random delay that separates the nodes. */
-    static final int LEADER_PATIENCE = 2;
+    static final int LEADER_TIMEOUT = 2;
 
     /** How long a replaced key is kept for a failed peer that still sends with it. Routes are kept just as long. */
     static final Duration FAILED_PEER_RETENTION = Duration.ofHours(1);
@@ -62,7 +62,7 @@ final class RotationSchedule {
             return false;
         }
         if (takeoverNanos == null) {
-            long patience = LEADER_PATIENCE * graceNanos;
+            long patience = LEADER_TIMEOUT * graceNanos;
             takeoverNanos = nowNanos + patience + random.nextLong(Math.max(patience, peers.size() * retryNanos));
         }
         return nowNanos - takeoverNanos >= 0;
@@ -88,7 +88,7 @@ final class RotationSchedule {
         if (pendingSince == null) {
             pendingSince = nowNanos;
         }
-        boolean isOverdue = nowNanos - pendingSince >= PATIENCE * graceNanos;
+        boolean isOverdue = nowNanos - pendingSince >= TIMEOUT * graceNanos;
         for (RingKey key : ring.keys().reversed()) {
             if (key.id().isAfter(current) && !peers.isHeldUp(peer -> peer.offered(key.id()) == null, isOverdue)) {
                 pendingSince = null;
@@ -112,7 +112,7 @@ final class RotationSchedule {
         if (retained.remove(key)) {
             neededAt.put(key, nowNanos); // A failed peer that returns needs time to switch.
         }
-        boolean isOverdue = nowNanos - neededAt.computeIfAbsent(key, _ -> nowNanos) >= PATIENCE * graceNanos;
+        boolean isOverdue = nowNanos - neededAt.computeIfAbsent(key, _ -> nowNanos) >= TIMEOUT * graceNanos;
         if (peers.isHeldUp(peer -> peer.maySendWith(key), isOverdue)) {
             unusedSince.remove(key);
             return false;

@@ -96,7 +96,7 @@ class ChannelsTest {
         for (int second = 0; second < 60; second++) {
             cluster.advance(Duration.ofSeconds(1));
             if (restored.isSetBack()) {
-                restored.beginAnew(new BootId(1, second), cluster.nowNanos());
+                restored.restart(new BootId(1, second), cluster.nowNanos());
             }
         }
 

@@ -148,7 +148,7 @@ class HostileWorkerTest {
             for (String name : honest) {
                 Rotation rotation = cluster.node(name).rotation;
                 if (rotation.isSetBack()) {
-                    rotation.beginAnew(BootId.random(random), cluster.nowNanos());
+                    rotation.restart(BootId.random(random), cluster.nowNanos());
                 }
             }
             checkPairs();

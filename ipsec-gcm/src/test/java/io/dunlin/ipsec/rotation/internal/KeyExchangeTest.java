@@ -273,7 +273,7 @@ class KeyExchangeTest {
         cluster.advance(MINUTE);
         Rotation restored = cluster.node("a").rotation;
         assertThat(restored.isSetBack()).isTrue();
-        restored.beginAnew(new BootId(1, 2), cluster.nowNanos());
+        restored.restart(new BootId(1, 2), cluster.nowNanos());
         cluster.advance(MINUTE);
         capture();
         assertThat(protectionAt("b")).containsEntry("a", SIGNED);

@@ -57,7 +57,7 @@ class KeyLifecycleTest {
         var node = new ScriptedNode(ringOf(K1));
         node.run(GRACE);
         node.rotation.rotate();
-        node.rotation.beginAnew(NEW_BOOT, node.nowNanos);
+        node.rotation.restart(NEW_BOOT, node.nowNanos);
 
         node.run(GRACE - RETRY);
         assertThat(node.keys()).containsExactly(K1);
@@ -159,7 +159,7 @@ class KeyLifecycleTest {
     @Test
     void aLaggingPeerLearnsAtOnceThatItsKeyIsWithdrawn() {
         var node = new ScriptedNode(ringOf(K1, K2), "b", "c");
-        for (long passed = 0; passed < RotationSchedule.PATIENCE * GRACE; passed += GRACE) {
+        for (long passed = 0; passed < RotationSchedule.TIMEOUT * GRACE; passed += GRACE) {
             node.agree("b", K1, K2);
             node.agree("c", K2);
             node.run(GRACE);
@@ -177,7 +177,7 @@ class KeyLifecycleTest {
         node.agree("c", K2);
         node.run(GRACE);
 
-        node.nowNanos += RotationSchedule.PATIENCE * GRACE;
+        node.nowNanos += RotationSchedule.TIMEOUT * GRACE;
         node.run(2 * GRACE);
 
         assertThat(node.lastStatus("b").offers()).extracting(Offer::key).containsExactly(K1, K2);
@@ -246,7 +246,7 @@ class KeyLifecycleTest {
         var node = new ScriptedNode(ringOf(K1), "b");
         node.agree("b", K1);
         OutboundSa retired = node.outbound("b");
-        node.rotation.beginAnew(NEW_BOOT, node.nowNanos);
+        node.rotation.restart(NEW_BOOT, node.nowNanos);
         node.agree("b", K1);
         OutboundSa current = node.outbound("b");
 

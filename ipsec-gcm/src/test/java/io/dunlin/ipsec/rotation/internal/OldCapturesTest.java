@@ -52,7 +52,7 @@ class OldCapturesTest {
         return packets;
     }
 
-    private void turn() {
+    private void rotate() {
         long epoch = hall.node("a").epoch();
         hall.node("a").rotation.rotate();
         hall.advance(MINUTE);
@@ -103,7 +103,7 @@ class OldCapturesTest {
     @Test
     void aNodeThatWasWipedAndCameBackHasNoKeyThatOpensWhatWasRecordedBeforeTheLastTurn() {
         List<byte[]> old = capture();
-        turn();
+        rotate();
         TestCluster.TestNode wiped = wipe("c");
         assertThat(readable(old, keysOf(wiped))).isZero();
         for (byte[] packet : old) {
@@ -117,7 +117,7 @@ class OldCapturesTest {
         List<byte[]> old = capture();
         byte[] retired = hall.node("a").ring().keys().getFirst().copy();
         assertThat(latin(hall.node("a").disk)).contains(latin(retired));
-        turn();
+        rotate();
         for (TestCluster.TestNode station : hall.nodes.values()) {
             assertThat(readable(old, keysOf(station))).as(station.name).isZero();
             assertThat(latin(station.disk)).as(station.name).doesNotContain(latin(retired));

@@ -66,7 +66,7 @@ class PairKeyLifecycleTest {
     @Test
     void aNewBootIdWipesThePairKey() {
         RingKey pairKey = agreeOnPairKey();
-        a.rotation.beginAnew(NEW_BOOT, a.nowNanos);
+        a.rotation.restart(NEW_BOOT, a.nowNanos);
 
         assertThat(isWiped(pairKey)).isTrue();
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests what keeps one member, or the loss of gossip, from damaging the ring. None of it needs certificates. */
 class RingDefenseTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
-    private static final Duration PATIENCE = TestCluster.CONFIG.grace().multipliedBy(RotationSchedule.PATIENCE);
+    private static final Duration PATIENCE = TestCluster.CONFIG.grace().multipliedBy(RotationSchedule.TIMEOUT);
 
     private final TestCluster cluster = new TestCluster();
 

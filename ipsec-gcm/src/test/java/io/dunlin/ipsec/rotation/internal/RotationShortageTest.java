@@ -93,11 +93,11 @@ class RotationShortageTest {
                 run.await(0, () -> true);
                 AssociationTable before = run.a().table();
                 var random = new SplittableRandom(1);
-                HeapShortage.Action beginAnew = () -> run.a().beginAnew(BootId.random(random), run.cluster.nowNanos());
-                if (!shortage.allows(beginAnew)) {
+                HeapShortage.Action restart = () -> run.a().restart(BootId.random(random), run.cluster.nowNanos());
+                if (!shortage.allows(restart)) {
                     run.cluster.advance(SECOND);
                     var _ = run.cluster.packet("a", "b");
-                    beginAnew.run();
+                    restart.run();
                 }
                 run.await(MAX_SECONDS, () -> !run.a().table().equals(before));
             }

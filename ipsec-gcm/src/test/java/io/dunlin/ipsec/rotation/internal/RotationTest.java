@@ -169,7 +169,7 @@ class RotationTest {
         TestCluster.TestNode back = cluster.restoreSnapshot("b", moment);
         cluster.advance(TestCluster.CONFIG.grace().multipliedBy(2));
         assertThat(back.rotation.isSetBack()).isTrue();
-        back.rotation.beginAnew(new BootId(1, 2), cluster.nowNanos());
+        back.rotation.restart(new BootId(1, 2), cluster.nowNanos());
         assertThat(back.rotation.isSetBack()).isFalse();
         cluster.advance(MINUTE);
         assertThat(sendAllWays()).isEqualTo(6);
@@ -363,7 +363,7 @@ class RotationTest {
     @Test
     void aDetectedSnapshotRestoreReusesNoNonce() {
         TestCluster.TestNode back = restoreSnapshot();
-        back.rotation.beginAnew(new BootId(2, 2), cluster.nowNanos());
+        back.rotation.restart(new BootId(2, 2), cluster.nowNanos());
         assertThat(back.traffic.canSend("a")).as("before a knows its new start").isFalse();
         cluster.advance(Duration.ofSeconds(2));
         for (int i = 0; i < 50; i++) {

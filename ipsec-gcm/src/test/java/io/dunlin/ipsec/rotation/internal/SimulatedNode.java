@@ -154,7 +154,7 @@ final class SimulatedNode implements Outlet {
         if (watch.isSetBack(world.now(), wallMillis(), 0)) {
             boots++;
             begunAt = world.now();
-            own.beginAnew(BootId.random(world.random), world.now());
+            own.restart(BootId.random(world.random), world.now());
         }
         updateMembership(own);
         own.settle(world.now());

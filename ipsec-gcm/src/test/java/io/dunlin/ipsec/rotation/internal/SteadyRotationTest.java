@@ -165,7 +165,7 @@ class SteadyRotationTest {
         askForReply("c", 1_000);
         assertThat(rotation.isSetBack()).isTrue();
 
-        rotation.beginAnew(NEW_BOOT, node.nowNanos);
+        rotation.restart(NEW_BOOT, node.nowNanos);
 
         assertThat(rotation.isSetBack()).isFalse();
         assertThat(node.published.outbound()).isEmpty();

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What the pings on one path to one peer have shown. */
 final class PathState {
-    private static final long MIN_PATIENCE = 150;
+    private static final long MIN_TIMEOUT = 150;
 
     /** The least time between two requested pings, since each of a peer's frames can cause one. */
     private static final long MIN_SPACING = 20;
@@ -78,7 +78,7 @@ final class PathState {
 
     /** Returns the time after which an answer is overdue. */
     long patience() {
-        return Math.max(MIN_PATIENCE, 3 * smoothedRoundTrip / 2);
+        return Math.max(MIN_TIMEOUT, 3 * smoothedRoundTrip / 2);
     }
 
     /** Returns whether the path has fallen silent and recovered more than once lately, as behind a full queue. */

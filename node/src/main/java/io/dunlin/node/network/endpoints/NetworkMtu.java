@@ -18,7 +18,7 @@ final class NetworkMtu {
     static int of(NetworkSpec network, int underlayMtu, boolean isUnderlayIpv4) {
         int max = InnerMtu.of(underlayMtu, isUnderlayIpv4, network.isEncrypted());
         int overhead = underlayMtu - max;
-        int min = network.subnets().stream().allMatch(subnet -> subnet.base().isIpv4()) ? InnerMtu.LEAST : MIN_IPV6_MTU;
+        int min = network.subnets().stream().allMatch(subnet -> subnet.base().isIpv4()) ? InnerMtu.MIN : MIN_IPV6_MTU;
         if (max < min) {
             throw new IllegalArgumentException("network \"" + network.name() + "\" needs an MTU of at least " + min
                     + ", but the maximum is " + max + " (underlay MTU " + underlayMtu + " − " + overhead

@@ -131,7 +131,7 @@ final class EspRuns {
 
     /** Clears the padding, where the buffer holds earlier packets of any network. Returns false if there is no room. */
     private boolean pad(PacketBatch batch, int index, int padded) {
-        if (!batch.hasRoom(index, padded + EspRoom.MOST_BEHIND)) {
+        if (!batch.hasRoom(index, padded + EspRoom.MAX_BEHIND)) {
             return false;
         }
         Memory memory = batch.memory();

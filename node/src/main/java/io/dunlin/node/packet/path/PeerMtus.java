@@ -104,6 +104,6 @@ final class PeerMtus {
     }
 
     private static int innerMtu(int payload, ForwardingTable.Network network) {
-        return Math.min(network.mtu(), Math.max(InnerMtu.LEAST, InnerMtu.of(payload + IPV4_AND_UDP, true, true)));
+        return Math.min(network.mtu(), Math.max(InnerMtu.MIN, InnerMtu.of(payload + IPV4_AND_UDP, true, true)));
     }
 }

@@ -41,7 +41,7 @@ public record ServiceFlows(
     /** Returns an instance with an empty flow table and service table, for a data path that has no services. */
     static ServiceFlows none() {
         return new ServiceFlows(
-                new FlowTable(FlowTable.LEAST_FLOWS, () -> 0),
+                new FlowTable(FlowTable.MIN_CAPACITY, () -> 0),
                 new AtomicReference<>(ServiceTable.empty("none")),
                 new ServedNetworks());
     }

@@ -6,7 +6,7 @@ package io.dunlin.node.packet.path;
  */
 final class UnroutedFlows {
     /** This is a little less than three seconds, so that the SYN that TCP repeats at that time gets the error. */
-    static final long PATIENCE_NANOS = 2_500_000_000L;
+    static final long TIMEOUT_NANOS = 2_500_000_000L;
 
     /** A flow that has been quiet for this long starts over. It exceeds the pauses between the first repeated SYNs. */
     static final long MEMORY_NANOS = 5_000_000_000L;
@@ -37,6 +37,6 @@ final class UnroutedFlows {
             words[at + FIRST] = nowNanos;
         }
         words[at + LATEST] = nowNanos;
-        return nowNanos - words[at + FIRST] >= PATIENCE_NANOS;
+        return nowNanos - words[at + FIRST] >= TIMEOUT_NANOS;
     }
 }

@@ -74,7 +74,7 @@ final class WarmUpServices {
             Service whole = service;
             table = table.with(edit -> edit.putService(whole));
         }
-        var flows = new FlowTable(FlowTable.LEAST_FLOWS, () -> 0);
+        var flows = new FlowTable(FlowTable.MIN_CAPACITY, () -> 0);
         var shared = new ServiceFlows(flows, new AtomicReference<>(table), networks).with(rules.guards());
         var stage = new ServiceStage(shared, counters, limit);
         var _ = stage.enableRedispatch(1); // Code that was compiled without it would be discarded at the first reply.

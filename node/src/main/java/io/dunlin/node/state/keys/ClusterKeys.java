@@ -431,7 +431,7 @@ public final class ClusterKeys {
             LOG.info(
                     "node {}: the clock jumped, or the machine was restored from a snapshot: negotiating new security associations",
                     name);
-            beginAnew();
+            restart();
         }
     }
 
@@ -441,14 +441,14 @@ public final class ClusterKeys {
         if (current != null && !current.equals(signer)) {
             if (signer != null) {
                 LOG.info("node {}: joined the swarm again as {}: negotiating new security associations", name, current);
-                beginAnew();
+                restart();
             }
             signer = current;
         }
     }
 
-    private void beginAnew() {
-        rotation.beginAnew(BootId.random(random), nanoClock.getAsLong());
+    private void restart() {
+        rotation.restart(BootId.random(random), nanoClock.getAsLong());
         needsBootId = false;
         node.onRollback();
         isStatusStale = true;

@@ -1,7 +1,7 @@
 package io.dunlin.node.state.keys;
 
 import io.dunlin.common.crypto.Hkdf;
-import io.dunlin.gossip.wire.internal.TurningKeys;
+import io.dunlin.gossip.wire.internal.RotatingKeys;
 import io.dunlin.ipsec.rotation.internal.KeyRing;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,7 +31,7 @@ final class GossipKeys {
         mixed = node.joinKeys();
         List<byte[]> derived = ring.derived(ClusterKeys.GOSSIP);
         List<byte[]> keys = mixed.isEmpty() ? derived : mix(derived);
-        node.installGossipKeys(keys.subList(0, Math.min(keys.size(), TurningKeys.MAX_KEYS)));
+        node.installGossipKeys(keys.subList(0, Math.min(keys.size(), RotatingKeys.MAX_KEYS)));
         derived.forEach(GossipKeys::wipe);
         keys.forEach(GossipKeys::wipe);
     }

@@ -15,7 +15,7 @@ final class RefusedPeers {
      * How long a refusal must last to be reported. Short ones are normal while the nodes learn of a removed node, a
      * reused name or a new root CA.
      */
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final String node;
     private final Map<String, Long> refusedSince = new HashMap<>();
@@ -30,7 +30,7 @@ final class RefusedPeers {
         refusedSince.keySet().retainAll(peers);
         peers.forEach(peer -> refusedSince.putIfAbsent(peer, nowNanos));
         List<String> lasting = peers.stream()
-                .filter(peer -> nowNanos - refusedSince.getOrDefault(peer, nowNanos) >= PATIENCE_NANOS)
+                .filter(peer -> nowNanos - refusedSince.getOrDefault(peer, nowNanos) >= TIMEOUT_NANOS)
                 .toList();
         for (String peer : lasting) {
             if (!refused.contains(peer)) {

@@ -109,7 +109,7 @@ class DataPathsTest {
                 new AtomicReference<>(ForwardingTable.empty()),
                 new StandIns(),
                 new ServiceFlows(
-                        new FlowTable(FlowTable.LEAST_FLOWS, new Random(1)),
+                        new FlowTable(FlowTable.MIN_CAPACITY, new Random(1)),
                         new AtomicReference<>(services),
                         new ServedNetworks()),
                 names,

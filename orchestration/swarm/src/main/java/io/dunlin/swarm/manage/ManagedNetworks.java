@@ -193,7 +193,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
     private void checkMtu(NetworkEntry network, boolean hasIpv6) {
         IpAddress dataPath = node.config().dataPath();
         boolean isUnderlayIpv4 = dataPath == null || dataPath.isIpv4();
-        int minInner = hasIpv6 ? MIN_IPV6_MTU : InnerMtu.LEAST;
+        int minInner = hasIpv6 ? MIN_IPV6_MTU : InnerMtu.MIN;
         int min = minInner;
         while (InnerMtu.of(min, isUnderlayIpv4, network.isEncrypted()) < minInner) {
             min++; // the encryption overhead depends on the packet size, because of padding

@@ -3,7 +3,7 @@ package io.dunlin.links.protocol;
 import io.dunlin.common.crypto.Sha256;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.gossip.wire.Keys;
-import io.dunlin.gossip.wire.internal.TurningKeys;
+import io.dunlin.gossip.wire.internal.RotatingKeys;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyProofs {
     static final int PROOF_LENGTH = 32;
-    static final int MAX_PROOFS = KeyRing.MAX_KEYS + TurningKeys.MAX_KEYS;
+    static final int MAX_PROOFS = KeyRing.MAX_KEYS + RotatingKeys.MAX_KEYS;
 
     private final @Nullable Keys keys;
     private final byte[] ownChallenge;

@@ -32,7 +32,7 @@ final class DialBackCheck {
     private static final long QUICK_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int MIN_PATIENT_ROUNDS = 8;
     private static final long PATIENT_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Clock clock;
     private final PeerLink link;
@@ -124,7 +124,7 @@ final class DialBackCheck {
 
     private void endRound(CheckReport latest) {
         boolean isBehindNat = expectsNat && arrived == 0 && rounds >= QUICK_ROUNDS;
-        if (isBehindNat || rounds >= MIN_PATIENT_ROUNDS && clock.nanoTime() - startNanos >= PATIENCE_NANOS) {
+        if (isBehindNat || rounds >= MIN_PATIENT_ROUNDS && clock.nanoTime() - startNanos >= TIMEOUT_NANOS) {
             conclude(latest);
         } else {
             startRound();

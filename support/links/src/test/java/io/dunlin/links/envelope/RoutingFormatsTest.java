@@ -14,7 +14,7 @@ import io.dunlin.gossip.wire.ZeroKeys;
 import io.dunlin.gossip.wire.internal.KeyAnnouncement;
 import io.dunlin.gossip.wire.internal.Message;
 import io.dunlin.gossip.wire.internal.ProtocolException;
-import io.dunlin.gossip.wire.internal.TurningKeys;
+import io.dunlin.gossip.wire.internal.RotatingKeys;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -85,8 +85,8 @@ class RoutingFormatsTest {
 
     @Test
     void anAnnouncementLiesBetweenTheApplicationsMetadataAndTheKeyIds() {
-        var keys = new TurningKeys(ring);
-        keys.turn(List.of(HexFormat.of().parseHex("01".repeat(32))));
+        var keys = new RotatingKeys(ring);
+        keys.rotate(List.of(HexFormat.of().parseHex("01".repeat(32))));
 
         Bytes meta = keys.announce(ANNOUNCEMENT.appendTo(Bytes.utf8("A")));
 

@@ -22,7 +22,7 @@ final class SimulatedConnections {
     private final FlowSweep sweep;
 
     SimulatedConnections(SimulatedJvm client, PacketBatch batch, RandomGenerator random) {
-        var flows = new FlowTable(FlowTable.LEAST_FLOWS, random);
+        var flows = new FlowTable(FlowTable.MIN_CAPACITY, random);
         this.client = client;
         this.batch = batch;
         this.balancer = new Balancer(flows, client.services.table(), new Counters(), _ -> true);

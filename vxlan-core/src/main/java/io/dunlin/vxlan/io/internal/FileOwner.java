@@ -33,7 +33,7 @@ public final class FileOwner {
     public static Optional<String> stranger(Path file) {
         try {
             UserPrincipal owner = Files.getOwner(file);
-            return isStranger(owner) ? Optional.of(owner.getName()) : Optional.empty();
+            return isAnotherUser(owner) ? Optional.of(owner.getName()) : Optional.empty();
         } catch (IOException | UnsupportedOperationException e) {
             return Optional.empty();
         }
@@ -43,7 +43,7 @@ public final class FileOwner {
      * Returns whether the owner is neither root nor the user of this process. Returns false if that cannot be
      * determined.
      */
-    public static boolean isStranger(UserPrincipal owner) {
+    public static boolean isAnotherUser(UserPrincipal owner) {
         try {
             Optional<String> process = processUser();
             return process.isPresent() && !owner.equals(user(ROOT)) && !owner.equals(user(process.get()));

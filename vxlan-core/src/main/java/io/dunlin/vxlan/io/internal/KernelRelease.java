@@ -29,7 +29,7 @@ public record KernelRelease(String text) {
      * Returns the maximum number of datagrams in one UDP GSO packet for a socket or TUN device (UDP_MAX_SEGMENTS in
      * Linux's include/linux/udp.h). The kernel rejects packets with more.
      */
-    public int mostDatagrams() {
+    public int maxDatagrams() {
         return isAtLeast(6, 9) ? 128 : 64;
     }
 }

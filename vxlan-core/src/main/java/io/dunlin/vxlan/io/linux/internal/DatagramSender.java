@@ -64,7 +64,7 @@ public final class DatagramSender {
     }
 
     public DatagramSender(int family, int port, boolean segmenting, KernelRelease kernel, Call call) {
-        this.maxDatagrams = kernel.mostDatagrams();
+        this.maxDatagrams = kernel.maxDatagrams();
         this.call = call;
         this.messages = new MessageArray(family, port, MAX_IOVECS);
         this.segmenting = segmenting;

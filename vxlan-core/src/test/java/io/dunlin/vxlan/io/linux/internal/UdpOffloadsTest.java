@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "makes Linux's system calls")
 class UdpOffloadsTest extends OffloadSockets {
-    private static final int MAX_DATAGRAMS = KernelRelease.here().mostDatagrams();
+    private static final int MAX_DATAGRAMS = KernelRelease.here().maxDatagrams();
 
     // ---- grouping datagrams into messages
 

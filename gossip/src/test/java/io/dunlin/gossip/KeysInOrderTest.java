@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * shared key.
  */
 @Tag("slow")
-class KeysInTurnTest {
+class KeysInOrderTest {
     private static final Duration STEP = Duration.ofMillis(100);
     private static final int SEEDS = 3;
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe.
  */
-public final class TurningKeys implements Keys, AutoCloseable {
+public final class RotatingKeys implements Keys, AutoCloseable {
     /**
      * The maximum number of rotating keys. The limit bounds the cost of an undecryptable packet, because the receiver
      * tries every key.
@@ -39,7 +39,7 @@ public final class TurningKeys implements Keys, AutoCloseable {
      *
      * @param ring the static key ring. The caller retains ownership, and may modify the ring while it is in use
      */
-    public TurningKeys(KeyRing ring) {
+    public RotatingKeys(KeyRing ring) {
         this.ring = requireNonNull(ring, "ring");
     }
 
@@ -51,7 +51,7 @@ public final class TurningKeys implements Keys, AutoCloseable {
      * @param newestFirst up to {@value #MAX_KEYS} keys of 16, 24 or 32 bytes each, and not all zeros; they are copied
      * @throws IllegalStateException if this object is closed
      */
-    public synchronized void turn(List<byte[]> newestFirst) {
+    public synchronized void rotate(List<byte[]> newestFirst) {
         if (isClosed) {
             throw new IllegalStateException("the rotating keys are closed");
         }
@@ -120,7 +120,7 @@ public final class TurningKeys implements Keys, AutoCloseable {
     @Override
     public synchronized void close() {
         if (!isClosed) {
-            turn(List.of());
+            rotate(List.of());
             isClosed = true;
         }
     }
@@ -128,6 +128,6 @@ public final class TurningKeys implements Keys, AutoCloseable {
     /** Returns a string with the fingerprints of the keys. */
     @Override
     public String toString() {
-        return "TurningKeys" + rotating + " and " + ring;
+        return "RotatingKeys" + rotating + " and " + ring;
     }
 }

@@ -20,7 +20,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
-class TurningKeysTest {
+class RotatingKeysTest {
     private static final byte[] RING_KEY = key(100);
 
     private static byte[] key(int number) {
@@ -29,14 +29,14 @@ class TurningKeysTest {
         return key;
     }
 
-    private static TurningKeys holding(int... numbers) {
-        var keys = new TurningKeys(KeyRing.of(RING_KEY));
-        keys.turn(Arrays.stream(numbers).mapToObj(TurningKeysTest::key).toList());
+    private static RotatingKeys holding(int... numbers) {
+        var keys = new RotatingKeys(KeyRing.of(RING_KEY));
+        keys.rotate(Arrays.stream(numbers).mapToObj(RotatingKeysTest::key).toList());
         return keys;
     }
 
     /** Returns the fingerprint of the key that {@code from} uses for messages to {@code to}. */
-    private static String chosen(TurningKeys from, TurningKeys to) {
+    private static String chosen(RotatingKeys from, RotatingKeys to) {
         return from.keyFor(to.announce(Bytes.EMPTY)).fingerprint();
     }
 
@@ -59,8 +59,8 @@ class TurningKeysTest {
             @ForAll("keys") List<Integer> ours,
             @ForAll("keys") List<Integer> theirs,
             @ForAll @Size(max = 475) byte[] meta) {
-        try (TurningKeys us = holding(ours.stream().mapToInt(each -> each).toArray());
-                TurningKeys them =
+        try (RotatingKeys us = holding(ours.stream().mapToInt(each -> each).toArray());
+                RotatingKeys them =
                         holding(theirs.stream().mapToInt(each -> each).toArray())) {
             Bytes announced = them.announce(Bytes.wrap(meta));
             assertThat(announced.length()).isLessThanOrEqualTo(Message.MAX_META);
@@ -87,7 +87,7 @@ class TurningKeysTest {
         return Arbitraries.integers()
                 .between(1, 12)
                 .set()
-                .ofMaxSize(TurningKeys.MAX_KEYS)
+                .ofMaxSize(RotatingKeys.MAX_KEYS)
                 .map(set -> set.stream().sorted().toList());
     }
 
@@ -112,10 +112,10 @@ class TurningKeysTest {
 
     @Test
     void onlyRemovedKeysAreWiped() {
-        TurningKeys keys = holding(2, 1);
+        RotatingKeys keys = holding(2, 1);
         KeyRing.Key old = keys.keys().get(1);
         KeyRing.Key kept = keys.keys().getFirst();
-        keys.turn(List.of(key(3), key(2)));
+        keys.rotate(List.of(key(3), key(2)));
         assertThat(old.getEncoded()).isNull();
         assertThat(kept.getEncoded()).isEqualTo(key(2));
         keys.close();
@@ -125,7 +125,7 @@ class TurningKeysTest {
 
     @Test
     void removedKeyFallsBackToThePrimaryKey() {
-        TurningKeys keys = holding(1);
+        RotatingKeys keys = holding(1);
         KeyRing.Key gone = keys.keys().getFirst();
         keys.close();
         byte[] packet = new PacketCodec("", keys, false, new Random(1))
@@ -136,7 +136,7 @@ class TurningKeysTest {
 
     @Test
     void countsMessagesEncryptedWithTheNewestKey() {
-        TurningKeys keys = holding(2, 1);
+        RotatingKeys keys = holding(2, 1);
         var codec = new PacketCodec("", keys, false, new Random(1));
         List<byte[]> message = List.of(MessageCodec.encode(new Message.Nack(1)));
         for (int i = 0; i < 3; i++) {
@@ -146,17 +146,17 @@ class TurningKeysTest {
         }
         assertThat(keys.sealedByNewest()).isEqualTo(3);
         assertThat(keys.primary().sealed()).isEqualTo(3);
-        keys.turn(List.of(key(3)));
+        keys.rotate(List.of(key(3)));
         assertThat(keys.sealedByNewest()).isZero();
     }
 
     @Test
     void rejectsTooManyOrInvalidKeys() {
-        TurningKeys keys = holding();
+        RotatingKeys keys = holding();
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> keys.turn(Collections.nCopies(9, key(1))))
+                .isThrownBy(() -> keys.rotate(Collections.nCopies(9, key(1))))
                 .withMessage("too many rotating keys (9): the maximum is 8");
-        assertThatIllegalArgumentException().isThrownBy(() -> keys.turn(List.of(new byte[15])));
+        assertThatIllegalArgumentException().isThrownBy(() -> keys.rotate(List.of(new byte[15])));
         assertThat(keys.keys()).hasSize(1);
     }
 
@@ -167,22 +167,23 @@ class TurningKeysTest {
 
     @Test
     void aWipedKeyIsRefusedAndThePreviousKeysStay() {
-        TurningKeys keys = holding(1);
-        assertThatIllegalArgumentException().isThrownBy(() -> keys.turn(List.of(key(2), key(0))));
+        RotatingKeys keys = holding(1);
+        assertThatIllegalArgumentException().isThrownBy(() -> keys.rotate(List.of(key(2), key(0))));
         assertThat(keys.keys().getFirst().getEncoded()).isEqualTo(key(1));
     }
 
     @Test
     void acceptsNoKeysAfterClose() {
-        TurningKeys keys = holding(1);
+        RotatingKeys keys = holding(1);
         keys.close();
         keys.close();
-        assertThatIllegalStateException().isThrownBy(() -> keys.turn(List.of(key(2))));
+        assertThatIllegalStateException().isThrownBy(() -> keys.rotate(List.of(key(2))));
         assertThat(keys.sealedByNewest()).isZero();
     }
 
     @Test
     void printsOnlyFingerprints() {
-        assertThat(holding(1)).hasToString("TurningKeys[" + fingerprint(1) + "] and KeyRing[" + fingerprint(100) + "]");
+        assertThat(holding(1))
+                .hasToString("RotatingKeys[" + fingerprint(1) + "] and KeyRing[" + fingerprint(100) + "]");
     }
 }

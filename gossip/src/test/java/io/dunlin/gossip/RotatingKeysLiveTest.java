@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(120)
 @Tag("slow")
-class TurningKeysLiveTest {
+class RotatingKeysLiveTest {
     private static final int ROTATIONS = 5;
     private static final byte[] RING_KEY = key(100);
 
