@@ -2,6 +2,7 @@ package io.dunlin.overlay;
 
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -24,7 +25,7 @@ final class NameResolver {
         if (found.isEmpty()) {
             String problem = "no running endpoint or service in network "
                     + network.spec().name() + " has this name";
-            throw endpoint.socketHost().unknownHost(name, problem);
+            throw SocketStack.of(endpoint.socketHost()).unknownHost(name, problem);
         }
         var addresses = new ArrayList<InetAddress>();
         for (IpAddress each : found) {

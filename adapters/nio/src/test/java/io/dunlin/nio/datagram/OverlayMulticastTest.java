@@ -15,6 +15,7 @@ import com.sun.management.ThreadMXBean;
 import io.dunlin.nio.EndpointPair;
 import io.dunlin.nio.OverlaySelectorProvider;
 import io.dunlin.node.NetworkOptions;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -58,7 +59,8 @@ class OverlayMulticastTest {
     void start() throws IOException {
         pair = new EndpointPair("127.0.206.4", NetworkOptions.DEFAULT.multicast());
         // Without this, the datagrams of these tests would take the host's default route.
-        assertThat(pair.first().socketHost().udpSockets().hasMulticast()).isTrue();
+        assertThat(SocketStack.of(pair.first().socketHost()).udpSockets().hasMulticast())
+                .isTrue();
         first = OverlaySelectorProvider.of(pair.first().socketHost(), HOST_ACCESS);
         second = OverlaySelectorProvider.of(pair.second().socketHost(), HOST_ACCESS.withWildcardOnHost(false));
     }
