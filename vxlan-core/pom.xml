@@ -48,9 +48,6 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- Tests are compiled on the class path, as they are run, because some read management beans that
-                   the module does not require. -->
-              <useModulePath>false</useModulePath>
               <!-- The tests use the packet builders of testkit. That module depends on this one, so it cannot be a
                    dependency, and its sources are compiled with the tests instead. -->
               <compileSourceRoots>
