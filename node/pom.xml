@@ -48,6 +48,10 @@
       <artifactId>tcp</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+    </dependency>
+    <dependency>
       <!-- The reference for the differential test of the PROXY protocol. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-haproxy</artifactId>

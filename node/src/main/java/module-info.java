@@ -10,6 +10,7 @@ module io.dunlin.node {
     requires transitive io.dunlin.vxlan;
     requires jdk.jfr;
     requires jdk.net;
+    requires org.pcollections;
     requires static com.google.errorprone.annotations;
     requires static transitive org.jspecify;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.Row;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.PendingRebuild;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.state.identity.Identities;
 import io.dunlin.node.state.identity.Identity;
@@ -89,8 +90,10 @@ class IdentitiesPropertyTest {
     /** The parts of a node that derive routes and identities. */
     private static final class Node implements GossipedPeers.Addresses {
         private final RejectionLog refusals = new RejectionLog("me");
+        private final ErrorLog errors = new ErrorLog("me");
+        private final PendingRebuild rebuild = new PendingRebuild("routes and names", errors, () -> 0);
         private final KnownServices services =
-                new KnownServices("me", () -> 0, refusals, new ErrorLog("me"), () -> {}, () -> {});
+                new KnownServices("me", () -> 0, refusals, errors, rebuild, () -> {}, () -> {});
         private final GossipedPeers peers =
                 new GossipedPeers("me", new PeerVteps(SELF, SELF, 4789, 4789, refusals), refusals, services);
         private final Identities identities = new Identities();
@@ -174,7 +177,6 @@ class IdentitiesPropertyTest {
         void publish() {
             identities.publish(peers);
             routes = routes.with(peers::writeRoutes);
-            peers.clearChanges();
         }
 
         @Nullable

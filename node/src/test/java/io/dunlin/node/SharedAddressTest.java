@@ -7,17 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
-import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipsec.rotation.RotationConfig;
 import io.dunlin.node.NodeConfig.SocketKind;
-import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.vxlan.io.linux.internal.Linux;
 import io.dunlin.vxlan.packet.DropReason;
-import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -357,23 +353,6 @@ class SharedAddressTest {
         assertThat(observer.peers().find("a").orElseThrow().path().vtep()).hasToString("127.0.45.3");
         assertThat(observer.peers().freePort("a")).hasValue(a.dataPathPort());
         assertThat(a.gossipAddress().orElseThrow().toString()).startsWith("127.0.45.3:46");
-    }
-
-    @Test
-    void aNodeOnAFreePortReportsMembersOfAnOlderVersion() throws IOException {
-        OverlayNode node = start(config("a", SHARED), PortPolicy.FREE);
-        var config =
-                GossipConfig.named("old").listen(OTHER).profile(Profile.local()).tables(TableLimits.DEFAULT);
-        try (Gossip old =
-                Gossip.start(config.join(node.gossipAddress().orElseThrow().toString()))) {
-            var record = new NodeRecord(4789, List.of(IpAddress.parse(OTHER)), 1);
-            old.tables().table(NodeRecord.TABLE).put("old", record.encode()).join();
-            await(() -> node.health().problems().toString().contains("node old, detail=cannot reach this node"));
-            old.leave(Duration.ofSeconds(1)).join();
-        }
-        await(
-                () -> node.health().problems().toString(),
-                () -> node.health().problems().isEmpty());
     }
 
     @Test

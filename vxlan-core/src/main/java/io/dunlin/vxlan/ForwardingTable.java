@@ -5,6 +5,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -111,6 +112,15 @@ public final class ForwardingTable {
     public Route.@Nullable Remote vtep(int vni, long high, long low) {
         Vtep found = vteps.get(vni, high, low);
         return found == null ? null : found.shared();
+    }
+
+    /**
+     * Passes each route of a network to the action, in no particular order.
+     *
+     * @since 0.8.0
+     */
+    public void forEachRoute(Vni vni, BiConsumer<IpAddress, Route> action) {
+        routes.forEachIn(vni.value(), action);
     }
 
     /** Returns the number of routes in all networks. */

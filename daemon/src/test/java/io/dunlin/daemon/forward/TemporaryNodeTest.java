@@ -297,21 +297,4 @@ class TemporaryNodeTest {
                     .isEqualTo(DATA_PATH_PORT);
         }
     }
-
-    @Test
-    void reportsAMemberThatCannotReachItsFreePort() throws Exception {
-        start(NetworkSpec.named("backend"));
-        GossipConfig beside = gossip("laptop", CLUSTER_ADDRESS, 1).join(CLUSTER_ADDRESS);
-        try (TemporaryNode laptop = TemporaryNode.join(beside, NO_PROXY, null, lines::add);
-                Gossip _ = startReleasedMember(CLUSTER_ADDRESS)) {
-            Thread.ofVirtual().start(() -> {
-                try {
-                    laptop.forward("0", "web:80", false, (_, _) -> {}, lines::add);
-                } catch (IOException e) {
-                    lines.add("failed");
-                }
-            });
-            await(lines::toString, () -> lines.toString().contains("node old: cannot reach this node"));
-        }
-    }
 }

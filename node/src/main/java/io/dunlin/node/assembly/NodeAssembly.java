@@ -16,6 +16,7 @@ import io.dunlin.node.Problem;
 import io.dunlin.node.RefusedException;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.Limits;
+import io.dunlin.node.background.PendingRebuild;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.background.Supervision;
 import io.dunlin.node.diagnosis.AddressProblems;
@@ -151,6 +152,7 @@ public final class NodeAssembly {
     private final Devices devices;
     private final HostLoops hostLoops;
     private final ReplyPathQueries replyPaths;
+    private final DerivedState derived;
     private final NodeCluster cluster;
     private final BiPredicate<Vni, IpAddress> hasOtherNetworks;
 
@@ -195,7 +197,7 @@ public final class NodeAssembly {
             throw new IllegalArgumentException(refusal);
         });
         this.bufferBudget = bufferBudget;
-        this.lock = new NodeLock(name, nanoClock, this::publish);
+        this.lock = new NodeLock(name, nanoClock, this::endChange);
         this.shutdown = new ShutdownSequence(name);
         this.membership = new NodeMembership(name, lock, managers);
         Supervisor supervisor = env.supervisor();
@@ -210,8 +212,9 @@ public final class NodeAssembly {
             var identityUpdates = new Identities();
             this.identityUpdates = identityUpdates;
             this.identities = identityUpdates::snapshot;
-            this.services =
-                    new KnownServices(name, nanoClock, rejections, errors, this::sweepFlows, this::updateHealthChecks);
+            var rebuild = new PendingRebuild("routes and names", errors, nanoClock);
+            this.services = new KnownServices(
+                    name, nanoClock, rejections, errors, rebuild, this::sweepFlows, this::updateHealthChecks);
             services.watchOwnEndpoints(identityUpdates);
             services.suspected()
                     .setGracePeriod(() ->
@@ -245,7 +248,7 @@ public final class NodeAssembly {
                 vteps.identifyByName();
             }
             this.peers = new GossipedPeers(name, vteps, rejections, services);
-            this.routes = new NodeRoutes(table, peers, identityUpdates, services, standIns, dataPaths);
+            this.routes = new NodeRoutes(table, peers, identityUpdates, services, standIns, dataPaths, rebuild);
             services.onHandover(this::handOver);
             var captures = new Captures(dataPaths.all(), nanoClock, env.wallClock());
             this.devices = new Devices(platform, dataPaths.all(), config.offloads(), captures, owner);
@@ -332,15 +335,17 @@ public final class NodeAssembly {
                     traversal::problems,
                     multicast::problems,
                     this::storeProblems,
+                    this::rebuildProblems,
                     () -> Supervision.problems(supervisor),
                     new DeviceProblems(networks, nanoClock),
                     new AddressProblems(lock, membership, networks));
 
             // The cluster starts last, because its threads use all other parts.
-            var updates = new GossipUpdates(
-                    lock, shutdown, networks, traversal, multicast.directory(), peers, services, identityUpdates);
+            var parts = new DerivedState.Parts(
+                    networks, traversal, multicast.directory(), peers, services, identityUpdates, routes);
+            this.derived = new DerivedState(lock, shutdown, rebuild, parts, this::publish);
             this.cluster = new NodeCluster(
-                    env, membership, shutdown, options, ENTROPY.get(), traversal, prober, queries, updates);
+                    env, membership, shutdown, options, ENTROPY.get(), traversal, prober, queries, derived);
             cluster.start(
                     new NodeLostPeersAdapter(env, lock, membership, peers, services, networks, sockets, traversal),
                     new NodeKeyAdapter(lock, membership, peers, encryption, traversal::renewKey),
@@ -518,7 +523,15 @@ public final class NodeAssembly {
                 .toList();
     }
 
-    // The next four methods let a part call another that is created after it.
+    // The next methods let a part call another that is created after it.
+
+    private void endChange() {
+        derived.publish();
+    }
+
+    private List<Problem> rebuildProblems() {
+        return cluster.rebuildProblems();
+    }
 
     private void sweepFlows() {
         dataPaths.sweep();

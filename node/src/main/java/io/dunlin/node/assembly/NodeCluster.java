@@ -1,6 +1,7 @@
 package io.dunlin.node.assembly;
 
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
@@ -11,7 +12,9 @@ import io.dunlin.links.routing.RoutingOptions;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.PortPolicy;
+import io.dunlin.node.Problem;
 import io.dunlin.node.background.Agent;
+import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.managers.CheckedGossip;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.managers.SignsOfLife;
@@ -29,6 +32,7 @@ import io.dunlin.node.state.addresses.MemberAddresses;
 import io.dunlin.node.state.keys.ClusterKeys;
 import io.dunlin.node.state.keys.KeyWarmUp;
 import io.dunlin.node.state.peers.ClusterMember;
+import io.dunlin.node.state.peers.LatestRows;
 import io.dunlin.node.state.peers.LostPeers;
 import io.dunlin.node.state.peers.NameProbe;
 import io.dunlin.node.state.queries.PeerQueries;
@@ -41,7 +45,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,13 +63,19 @@ final class NodeCluster {
     private final NodeTraversal traversal;
     private final PathProber prober;
     private final PeerQueries queries;
-    private final GossipUpdates updates;
+    private final DerivedState derived;
     private final @Nullable Managers managers;
     private final Agent<List<ClusterMember.Update>> lostPeersThread;
     private final AtomicBoolean isGraceCheckScheduled = new AtomicBoolean();
 
     /** The address allocator. Assigned once during startup; the gossip thread may still see null. */
     private volatile @Nullable GossipedAddresses addresses;
+
+    /** The allocation check of a swarm node. Assigned once during startup. */
+    private volatile @Nullable CheckedGossip checked;
+
+    /** Whether the current batch has been recorded, and must not be when it is repeated. Confined to its thread. */
+    private boolean isBatchRecorded;
 
     NodeCluster(
             NodeEnvironment env,
@@ -76,7 +86,7 @@ final class NodeCluster {
             NodeTraversal traversal,
             PathProber prober,
             PeerQueries queries,
-            GossipUpdates updates) {
+            DerivedState derived) {
         this.env = env;
         this.membership = membership;
         this.shutdown = shutdown;
@@ -85,7 +95,7 @@ final class NodeCluster {
         this.traversal = traversal;
         this.prober = prober;
         this.queries = queries;
-        this.updates = updates;
+        this.derived = derived;
         this.managers = membership.managers().orElse(null);
         this.lostPeersThread = new Agent<>(
                 "lost peers",
@@ -106,6 +116,7 @@ final class NodeCluster {
                 env.underlayMtu());
         GossipConfig gossip = config.gossip();
         if (gossip == null) {
+            derived.start(env, () -> {});
             startAddresses(config, AddressCluster.STANDALONE);
             return;
         }
@@ -115,14 +126,21 @@ final class NodeCluster {
         shutdown.add(Component.PATHS, traversal::stop);
         var lostPeers =
                 new LostPeers(env.name(), forLostPeers, ports::probe, env.nanoClock(), lostPeersThread::schedule);
+        derived.start(env, () -> {
+            scheduleGraceCheck(Duration.ZERO, lostPeers);
+            membership.onNodesChanged();
+        });
         RoutingOptions routing = traversal.start(gossip);
+        if (managers != null) {
+            startAllocationCheck(managers, lostPeers);
+        }
         NodeRecord self = traversal.record();
         ClusterMember member = ClusterMember.start(
                 (complete, listener) -> startGossip(complete, listener, routing),
                 KeyPolicy.withListenAddress(gossip, env.dataPath()),
                 self,
                 new NodeRecordSigner(membership.newAuthenticator()),
-                withAllocationCheck(batch -> learn(batch, lostPeers)).andThen(lostPeers::learn),
+                batch -> dispatch(batch, lostPeers),
                 this::onMessage,
                 env.supervisor(),
                 env.limits());
@@ -177,24 +195,41 @@ final class NodeCluster {
         }
     }
 
-    /**
-     * Wraps the gossip update callback with an allocation check. In a swarm, only announcements that match the
-     * managers' address allocations reach the callback.
-     */
-    private Consumer<List<ClusterMember.Update>> withAllocationCheck(Consumer<List<ClusterMember.Update>> onUpdates) {
-        if (managers == null) {
-            return onUpdates;
-        }
-        CheckedGossip checked = CheckedGossip.start(
-                env.name(),
-                managers,
-                onUpdates,
-                allocations -> updates.allocate(allocations, managers::allocations),
-                updates::reject,
-                env.nanoClock(),
-                env.errors());
-        shutdown.add(Component.ALLOCATION_CHECK, checked::stop);
-        return checked::learn;
+    /** In a swarm, only the announcements that match the managers' allocations reach the node. */
+    private void startAllocationCheck(Managers managers, LostPeers lostPeers) {
+        var node = new CheckedGossip.Node() {
+            @Override
+            public void allocate(Allocations allocations) {
+                derived.allocate(allocations, managers::allocations);
+            }
+
+            @Override
+            public void learn(List<ClusterMember.Update> batch) {
+                NodeCluster.this.learn(batch, lostPeers);
+            }
+
+            @Override
+            public void replace(LatestRows rows) {
+                derived.replace(rows);
+            }
+
+            @Override
+            public void reject(String owner, String reason) {
+                derived.reject(owner, reason);
+            }
+        };
+        CheckedGossip started = CheckedGossip.start(env.name(), managers, node, env.nanoClock(), env.errors());
+        shutdown.add(Component.ALLOCATION_CHECK, started::stop);
+        checked = started;
+    }
+
+    /** Returns a problem for each rebuild that is pending after a failure. */
+    List<Problem> rebuildProblems() {
+        CheckedGossip check = checked;
+        return check == null
+                ? derived.problems()
+                : Stream.concat(derived.problems().stream(), check.problems().stream())
+                        .toList();
     }
 
     private void startAddresses(NodeConfig config, AddressCluster others) throws IOException {
@@ -236,18 +271,44 @@ final class NodeCluster {
         }
     }
 
-    private void learn(List<ClusterMember.Update> batch, LostPeers lostPeers) {
-        updates.learn(batch);
-        if (batch.stream().anyMatch(NodeCluster::isFailure)) {
-            scheduleGraceCheck(Duration.ZERO, lostPeers);
-        }
-        for (ClusterMember.Update update : batch) {
-            if (update instanceof ClusterMember.Update.Changed(var change)
-                    && change.row().table().equals(NodeRecord.TABLE)) {
-                membership.onNodesChanged();
-                return;
+    /** Passes on a batch of gossip updates. {@link LostPeers} needs each removal, so a rebuild cannot replace its part. */
+    private void dispatch(List<ClusterMember.Update> batch, LostPeers lostPeers) {
+        if (!isBatchRecorded) {
+            CheckedGossip check = checked;
+            if (check == null) {
+                learn(batch, lostPeers);
+            } else {
+                check.learn(batch);
             }
+            isBatchRecorded = true;
         }
+        try {
+            lostPeers.learn(batch);
+        } catch (RuntimeException e) {
+            if (Supervisor.isOutOfMemory(e)) {
+                throw e;
+            }
+            env.errors().record("cannot watch lost peers", e); // A bug would recur, and block all later updates.
+        }
+        isBatchRecorded = false;
+    }
+
+    private void learn(List<ClusterMember.Update> batch, LostPeers lostPeers) {
+        derived.learn(batch);
+        try {
+            if (batch.stream().anyMatch(NodeCluster::isFailure)) {
+                scheduleGraceCheck(Duration.ZERO, lostPeers);
+            }
+            if (batch.stream().anyMatch(NodeCluster::changesNode)) {
+                membership.onNodesChanged();
+            }
+        } catch (Throwable e) {
+            derived.invalidate(e);
+        }
+    }
+
+    private static boolean changesNode(ClusterMember.Update update) {
+        return update instanceof ClusterMember.Update.Changed && update.table().equals(NodeRecord.TABLE);
     }
 
     private static boolean isFailure(ClusterMember.Update update) {
@@ -279,7 +340,7 @@ final class NodeCluster {
         isGraceCheckScheduled.set(false);
         SignsOfLife signs = membership.signsOfLife();
         signs.replace(lostPeers.mayBeAlive());
-        updates.expireGracePeriods(signs::mayBeAlive)
+        derived.expireGracePeriods(signs::mayBeAlive)
                 .ifPresentOrElse(next -> scheduleGraceCheck(next, lostPeers), signs::clear);
     }
 

@@ -20,10 +20,20 @@ public final class RejectionLog {
 
     private final String self;
     private final Map<ClusterStats.Refusal, Long> counts = new EnumMap<>(ClusterStats.Refusal.class);
-    private final LogOnce warned = new LogOnce();
+    private final LogOnce warned;
 
     public RejectionLog(String self) {
+        this(self, new LogOnce());
+    }
+
+    private RejectionLog(String self, LogOnce warned) {
         this.self = self;
+        this.warned = warned;
+    }
+
+    /** Returns a log for rows that are read again. It adds nothing to these counts, and logs only what this log has not. */
+    public RejectionLog forReplay() {
+        return new RejectionLog(self, warned);
     }
 
     /**

@@ -27,7 +27,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Reports the health problems that a node can detect locally, whether or not it belongs to a swarm. */
 public record NodeProblems(
@@ -129,16 +128,10 @@ public record NodeProblems(
         return Optional.of(new Problem(Problem.NODE, subject, detail));
     }
 
-    /** Returns the peers that cannot reach this node because its data path listens on a free port. */
+    /** Returns the static remotes that cannot reach this node because its data path listens on a free port. */
     private List<Problem> ofFreePort() {
-        String cause = "cannot reach this node, whose data path is on port " + dataPathPort + " instead of "
-                + env.config().port() + ": ";
-        Stream<Problem> members = peers.outdated().stream()
-                .map(name -> new Problem(
-                        Problem.NODE, "node " + name, cause + "upgrade that node, or give this node its own address"));
-        List<Problem> remotes =
-                ofStaticRemotes(cause + "static remotes do not learn ports, so give this node its own address");
-        return Stream.concat(members, remotes.stream()).toList();
+        return ofStaticRemotes("cannot reach this node, whose data path is on port " + dataPathPort + " instead of "
+                + env.config().port() + ": static remotes do not learn ports, so give this node its own address");
     }
 
     private Optional<Problem> remoteWithoutKeys(AttachedNetwork network) {

@@ -1,6 +1,5 @@
 package io.dunlin.node.managers;
 
-import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.RowChange.Cause;
@@ -22,7 +21,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,17 +56,7 @@ final class AllocationFilter {
      */
     private final Map<RowId, Long> unreported = new LinkedHashMap<>();
 
-    /**
-     * The updates for the node. Each is added before the entry changes, and stays until the node has had the memory to apply
-     * it, because the filter reports a change only once.
-     */
-    private final List<Update> passed = new ArrayList<>();
-
-    private final Consumer<List<Update>> node;
     private Allocations allocations;
-
-    /** Whether {@link #update} has been interrupted, so that any entry may be outdated. */
-    private boolean isUpdating;
 
     /** The rows of one node in one table. */
     private record Source(String table, String owner) {}
@@ -108,22 +96,25 @@ final class AllocationFilter {
      */
     private record Entry(Row row, Verdict verdict, boolean isHeld) {}
 
-    AllocationFilter(String self, Allocations allocations, NodeRecordSigner signatures, Consumer<List<Update>> node) {
-        this.node = node;
+    AllocationFilter(String self, Allocations allocations, NodeRecordSigner signatures) {
         this.self = self;
         this.signatures = signatures;
         this.allocations = allocations;
     }
 
-    /** Gives the node the updates in a gossip batch that are consistent with the managers' allocations. */
-    void filter(List<Update> batch, long nowNanos) {
-        deliver();
+    /** Returns the updates in a gossip batch that are consistent with the managers' allocations. */
+    List<Update> filter(List<Update> batch, long nowNanos) {
+        var passed = new ArrayList<Update>(batch.size());
         for (Update update : batch) {
             switch (update) {
                 case Update.Changed(RowChange change) when !isChecked(change.row()) -> passed.add(update);
-                case Update.Changed(RowChange.Removed(Row row, Cause cause)) -> remove(row, cause);
+                case Update.Changed(RowChange.Removed(Row row, Cause cause)) -> {
+                    Entry before = remove(RowId.of(row), cause);
+                    Row admitted = before == null ? null : before.verdict().admitted();
+                    passed.add(admitted == null ? update : new Update.Changed(new RowChange.Removed(admitted, cause)));
+                }
                 case Update.Changed(RowChange change) ->
-                    put(new Entry(change.row(), check(change.row()), false), nowNanos);
+                    put(new Entry(change.row(), check(change.row()), false), nowNanos, passed);
                 case Update.OwnerExpired(String table, String owner) -> {
                     rows.computeIfPresent(new Source(table, owner), (_, entries) -> {
                         entries.values().removeIf(Entry::isHeld);
@@ -133,47 +124,30 @@ final class AllocationFilter {
                 }
             }
         }
-        deliver();
-    }
-
-    private void deliver() {
-        try {
-            if (!passed.isEmpty()) {
-                node.accept(List.copyOf(passed));
-            }
-        } catch (RuntimeException | Error e) {
-            if (!Supervisor.isOutOfMemory(e)) {
-                passed.clear(); // A bug would recur, and block all later updates.
-            }
-            throw e;
-        }
-        passed.clear();
+        return passed;
     }
 
     /**
-     * Replaces the managers' allocations and rechecks the affected announcements. The node gets the newly accepted
-     * announcements, and loses the newly rejected ones.
+     * Replaces the managers' allocations and rechecks the affected announcements. Returns updates that add the newly accepted
+     * announcements and remove the newly rejected ones.
      */
-    void update(Allocations latest, long nowNanos) {
-        deliver();
+    List<Update> update(Allocations latest, long nowNanos) {
         List<Entry> affected = affectedBy(latest);
         allocations = latest;
-        isUpdating = true;
-        var additions = new ArrayList<Entry>();
+        var changes = new ArrayList<Update>();
+        var additions = new ArrayList<Update>();
         for (Entry entry : affected) {
-            var checked = new Entry(entry.row(), check(entry.row()), entry.isHeld());
-            if (!checked.verdict().equals(entry.verdict())) {
-                if (checked.verdict().admitted() == null) {
-                    put(checked, nowNanos);
-                } else {
-                    additions.add(checked);
-                }
+            Verdict verdict = check(entry.row());
+            if (!verdict.equals(entry.verdict())) {
+                put(
+                        new Entry(entry.row(), verdict, entry.isHeld()),
+                        nowNanos,
+                        verdict.admitted() == null ? changes : additions);
             }
         }
-        // Removals precede additions, so that an address that has moved between nodes is not counted as a conflict.
-        additions.forEach(entry -> put(entry, nowNanos));
-        isUpdating = false;
-        deliver();
+        // apply removals before additions, so that an address that moved between nodes is not counted as a conflict
+        changes.addAll(additions);
+        return changes;
     }
 
     private List<Entry> affectedBy(Allocations latest) {
@@ -187,13 +161,12 @@ final class AllocationFilter {
             } else if (source.table().equals(ServiceRecord.TABLE)) {
                 for (Entry entry : entries.values()) {
                     ServiceName service = entry.verdict().service();
-                    if (service != null
-                            && (isUpdating || !latest.agreesOnService(allocations, service.vni(), service.name()))) {
+                    if (service != null && !latest.agreesOnService(allocations, service.vni(), service.name())) {
                         affected.add(entry);
                     }
                 }
-            } else if (isUpdating || !latest.agreesOnEndpoints(allocations, source.owner())) {
-                boolean retainsGrants = !isUpdating && latest.retainsGrants(allocations, source.owner());
+            } else if (!latest.agreesOnEndpoints(allocations, source.owner())) {
+                boolean retainsGrants = latest.retainsGrants(allocations, source.owner());
                 for (Entry entry : entries.values()) {
                     if (!retainsGrants || entry.verdict().admitted() == null) {
                         affected.add(entry);
@@ -233,13 +206,19 @@ final class AllocationFilter {
         return !row.owner().equals(self) && CHECKED_TABLES.contains(row.table());
     }
 
-    private void put(Entry entry, long nowNanos) {
+    private void put(Entry entry, long nowNanos, List<Update> changes) {
         RowId id = RowId.of(entry.row());
-        Entry before = rowsOf(id).get(id.key());
+        Entry before = rowsOf(id).put(id.key(), entry);
         Verdict verdict = entry.verdict();
+        if (verdict.rejection().isEmpty() || entry.isHeld()) {
+            unreported.remove(id);
+        } else if (before == null
+                || before.isHeld()
+                || !before.verdict().rejection().equals(verdict.rejection())) {
+            unreported.putIfAbsent(id, nowNanos);
+        }
         Row admitted = verdict.admitted();
         Row replaced = before == null ? null : before.verdict().admitted();
-        var changes = new ArrayList<Update>();
         if (replaced != null && (admitted == null || !admitted.key().equals(replaced.key()))) {
             changes.add(new Update.Changed(new RowChange.Removed(replaced, Cause.REMOVED)));
         }
@@ -249,32 +228,18 @@ final class AllocationFilter {
                 changes.add(new Update.Changed(new RowChange.Removed(admitted, Cause.OWNER_FAILED)));
             }
         }
-        passed.addAll(changes);
-        rowsOf(id).put(id.key(), entry);
-        if (verdict.rejection().isEmpty() || entry.isHeld()) {
-            unreported.remove(id);
-        } else if (before == null
-                || before.isHeld()
-                || !before.verdict().rejection().equals(verdict.rejection())) {
-            unreported.putIfAbsent(id, nowNanos);
-        }
     }
 
-    private void remove(Row row, Cause cause) {
-        RowId id = RowId.of(row);
+    private @Nullable Entry remove(RowId id, Cause cause) {
         unreported.remove(id);
         Map<String, Entry> entries = rowsOf(id);
-        Entry before = entries.get(id.key());
-        Row admitted = before == null ? null : before.verdict().admitted();
-        passed.add(new Update.Changed(new RowChange.Removed(admitted == null ? row : admitted, cause)));
+        Entry before = entries.remove(id.key());
         if (before != null && cause == Cause.OWNER_FAILED) {
             entries.put(id.key(), new Entry(before.row(), before.verdict(), true));
-            return;
-        }
-        entries.remove(id.key());
-        if (entries.isEmpty()) {
+        } else if (entries.isEmpty()) {
             rows.remove(id.source());
         }
+        return before;
     }
 
     /**

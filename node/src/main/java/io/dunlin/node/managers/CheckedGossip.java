@@ -2,19 +2,21 @@ package io.dunlin.node.managers;
 
 import io.dunlin.common.threads.Flag;
 import io.dunlin.common.threads.Loop;
+import io.dunlin.node.Problem;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.PendingRebuild;
 import io.dunlin.node.state.peers.ClusterMember.Update;
+import io.dunlin.node.state.peers.LatestRows;
 import io.dunlin.node.state.records.NodeRecordSigner;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
  * Runs an {@link AllocationFilter} between gossip and the node. A dedicated thread applies new allocations, because the
- * thread that receives them from the managers must not block on the node's lock.
+ * thread that receives them from the managers must not block on the node's lock. After any failure, that thread fills a new
+ * filter from the latest rows, and replaces the node's rows with those that pass.
  *
  * <p>Thread-safe. Updates are delivered while this object's monitor is held, which keeps them in order. The node never
  * acquires that monitor.
@@ -22,37 +24,48 @@ import java.util.function.LongSupplier;
 public final class CheckedGossip {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
 
+    /** The receiver of the filter's results. */
+    public interface Node {
+        /** Receives new allocations, before the updates that they have admitted. */
+        void allocate(Allocations allocations);
+
+        /** Receives the accepted gossip updates. */
+        void learn(List<Update> batch);
+
+        /** Receives all accepted rows, which replace the earlier ones. */
+        void replace(LatestRows rows);
+
+        /** Receives the announcing node and the reason for a rejected announcement. */
+        void reject(String owner, String reason);
+    }
+
+    private final String self;
     private final Managers managers;
-    private final Consumer<Allocations> onAllocations;
-    private final BiConsumer<String, String> onRejected;
+    private final Node node;
     private final LongSupplier nanoClock;
-    private final AllocationFilter filter;
-    private final Flag wakeup = new Flag();
+    private final NodeRecordSigner signatures;
+    private final PendingRebuild pending;
     private final AtomicBoolean isUpdated = new AtomicBoolean();
     private final Runnable unwatch;
     private final Loop loop;
 
-    /** Whether a step has failed to apply new allocations, so that the next must repeat that. Confined to the loop. */
-    private boolean isApplying;
+    // Guarded by this.
+    private LatestRows rows = LatestRows.EMPTY;
+    private AllocationFilter filter;
 
-    private CheckedGossip(
-            String self,
-            Managers managers,
-            Consumer<List<Update>> node,
-            Consumer<Allocations> onAllocations,
-            BiConsumer<String, String> onRejected,
-            LongSupplier nanoClock,
-            ErrorLog errors) {
+    private CheckedGossip(String self, Managers managers, Node node, LongSupplier nanoClock, ErrorLog errors) {
+        this.self = self;
         this.managers = managers;
-        this.onAllocations = onAllocations;
-        this.onRejected = onRejected;
+        this.node = node;
         this.nanoClock = nanoClock;
+        this.signatures = new NodeRecordSigner(managers.authenticator());
+        this.pending = new PendingRebuild("allocation checks", errors, nanoClock);
         Allocations stored = managers.allocations();
-        this.filter = new AllocationFilter(self, stored, new NodeRecordSigner(managers.authenticator()), node);
-        onAllocations.accept(stored);
+        this.filter = new AllocationFilter(self, stored, signatures);
+        node.allocate(stored);
         this.unwatch = managers.watchAllocations(() -> {
             isUpdated.set(true);
-            wakeup.set();
+            pending.wakeup().set();
         });
         this.loop = errors.supervisor().loop("dunlin-allocation-check-" + self, Loop.OnFailure.RESTART, this::step);
     }
@@ -62,56 +75,80 @@ public final class CheckedGossip {
      * restart.
      *
      * @param self the node's name
-     * @param node receives the accepted gossip updates
-     * @param onAllocations receives the allocations before the updates that they have admitted
-     * @param onRejected receives the announcing node and the reason for each rejected announcement
      */
     public static CheckedGossip start(
-            String self,
-            Managers managers,
-            Consumer<List<Update>> node,
-            Consumer<Allocations> onAllocations,
-            BiConsumer<String, String> onRejected,
-            LongSupplier nanoClock,
-            ErrorLog errors) {
-        var checked = new CheckedGossip(self, managers, node, onAllocations, onRejected, nanoClock, errors);
+            String self, Managers managers, Node node, LongSupplier nanoClock, ErrorLog errors) {
+        var checked = new CheckedGossip(self, managers, node, nanoClock, errors);
         checked.loop.start();
         return checked;
     }
 
-    /** Filters a batch of gossip updates, and delivers the accepted updates to the node. */
+    /**
+     * Filters a batch of gossip updates, and delivers the accepted updates to the node. It throws only if it has not
+     * recorded the batch, which must be repeated.
+     */
     public synchronized void learn(List<Update> batch) {
-        boolean hadUnreported = filter.hasUnreported();
+        rows = rows.with(batch);
+        if (pending.isStale()) {
+            return;
+        }
         try {
-            filter.filter(batch, nanoClock.getAsLong());
-        } finally {
+            boolean hadUnreported = filter.hasUnreported();
+            deliver(filter.filter(batch, nanoClock.getAsLong()));
             if (!hadUnreported && filter.hasUnreported()) {
-                wakeup.set();
+                pending.wakeup().set();
             }
+        } catch (Throwable e) {
+            pending.onFailure(e);
         }
     }
 
-    private synchronized boolean hasUnreported() {
-        return filter.hasUnreported();
+    private void deliver(List<Update> changes) {
+        if (!changes.isEmpty()) {
+            node.learn(changes);
+        }
     }
 
     private boolean step() throws InterruptedException {
-        if (!isApplying) {
-            wakeup.awaitAndClear(hasUnreported() ? REPORT_INTERVAL.toNanos() : Long.MAX_VALUE);
-        }
+        pending.wakeup().awaitAndClear(pauseNanos());
         recheck();
         return true;
     }
 
-    private synchronized void recheck() {
-        isApplying |= isUpdated.getAndSet(false);
-        if (isApplying) {
-            Allocations latest = managers.allocations();
-            onAllocations.accept(latest);
-            filter.update(latest, nanoClock.getAsLong());
-            isApplying = false;
+    private synchronized long pauseNanos() {
+        if (pending.isStale()) {
+            return PendingRebuild.RETRY_INTERVAL.toNanos();
         }
-        filter.report(nanoClock.getAsLong(), onRejected);
+        return filter.hasUnreported() ? REPORT_INTERVAL.toNanos() : Flag.FOREVER;
+    }
+
+    /** Applies new allocations, rebuilds the filter if it has failed, and reports the overdue rejections. */
+    synchronized void recheck() {
+        try {
+            if (isUpdated.getAndSet(false) || pending.isStale()) {
+                Allocations latest = managers.allocations();
+                node.allocate(latest);
+                if (pending.isStale()) {
+                    rebuild(latest);
+                } else {
+                    deliver(filter.update(latest, nanoClock.getAsLong()));
+                }
+            }
+            filter.report(nanoClock.getAsLong(), node::reject);
+            pending.onPublished();
+        } catch (Throwable e) {
+            pending.onFailure(e);
+        }
+    }
+
+    private void rebuild(Allocations latest) {
+        filter = new AllocationFilter(self, latest, signatures);
+        node.replace(LatestRows.EMPTY.with(filter.filter(rows.replay(), nanoClock.getAsLong())));
+        pending.onRebuilt();
+    }
+
+    public List<Problem> problems() {
+        return pending.problems();
     }
 
     /** Stops the thread without waiting for it. Idempotent. */

@@ -91,13 +91,6 @@ public record PeerStatuses(
         }
     }
 
-    /** Returns the members whose version cannot reach this node on its free port. */
-    public List<String> outdated() {
-        synchronized (lock) {
-            return peers.vteps().outdated();
-        }
-    }
-
     public Optional<ClusterStats> stats() {
         return membership.member().map(ClusterMember::members).map(members -> {
             synchronized (lock) {

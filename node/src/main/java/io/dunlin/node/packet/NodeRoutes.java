@@ -1,5 +1,6 @@
 package io.dunlin.node.packet;
 
+import io.dunlin.node.background.PendingRebuild;
 import io.dunlin.node.packet.path.StandIns;
 import io.dunlin.node.packet.workers.RouteReaders;
 import io.dunlin.node.state.identity.Identities;
@@ -33,6 +34,7 @@ public final class NodeRoutes {
     private final KnownServices services;
     private final StandIns standIns;
     private final RouteReaders workers;
+    private final PendingRebuild rebuild;
     private final List<Consumer<ForwardingTable.Edit>> pending = new ArrayList<>();
     private boolean hasSuspended;
 
@@ -47,7 +49,9 @@ public final class NodeRoutes {
             Identities identities,
             KnownServices services,
             StandIns standIns,
-            RouteReaders workers) {
+            RouteReaders workers,
+            PendingRebuild rebuild) {
+        this.rebuild = rebuild;
         this.table = table;
         this.peers = peers;
         this.identities = identities;
@@ -72,10 +76,25 @@ public final class NodeRoutes {
         workers.awaitBatches();
     }
 
+    /** Makes the next {@link #publish} check each published route against the gossiped endpoints. */
+    public void reviewAll() {
+        peers.review(table.getPlain());
+    }
+
     /**
-     * Publishes the current routes, so that the data path uses them for its next batch. The caller must hold the lock.
+     * Publishes the current routes, so that the data path uses them for its next batch. While a rebuild is pending, only the
+     * queued edits are published, because a device can be closed only when no route leads to it.
      */
     public void publish() {
+        if (!rebuild.isStale()) {
+            rebuild.guard(this::publishAll);
+        } else if (!pending.isEmpty()) {
+            identities.publishOwn();
+            write(_ -> {});
+        }
+    }
+
+    private void publishAll() {
         services.settleHolders();
         if (hasSuspended) {
             services.publishPending();
@@ -84,14 +103,16 @@ public final class NodeRoutes {
         }
         peers.vteps().publish(standIns::replace);
         identities.publish(peers); // before the routes, so that no packet arrives from an endpoint without identity
-        if (pending.isEmpty() && !peers.hasChanges()) {
-            return;
+        if (!pending.isEmpty() || peers.hasChanges()) {
+            write(peers::writeRoutes);
         }
+    }
+
+    private void write(Consumer<ForwardingTable.Edit> gossiped) {
         table.setRelease(table.getPlain().with(edit -> {
             pending.forEach(each -> each.accept(edit));
-            peers.writeRoutes(edit);
+            gossiped.accept(edit);
         }));
-        peers.clearChanges();
         pending.clear();
         workers.onRoutesChanged();
     }

@@ -40,9 +40,6 @@ public final class NodeLock {
     @GuardedBy("this")
     private int changeDepth;
 
-    @GuardedBy("this")
-    private boolean isDeferred;
-
     /**
      * The threads to unpark at the next change. {@code Object.wait} would pin a carrier on Java 21, and a latch loses its
      * timeout if the heap is full.
@@ -77,17 +74,9 @@ public final class NodeLock {
         return change;
     }
 
-    /** Lets the current modification end without publishing it, because it is half done and will be repeated. */
-    @GuardedBy("this")
-    public void deferPublication() {
-        isDeferred = true;
-    }
-
     private synchronized void endChange() {
         changeDepth--;
-        if (isDeferred) {
-            isDeferred = false;
-        } else if (changeDepth == 0) {
+        if (changeDepth == 0) {
             publish.run();
             waiters.forEach(LockSupport::unpark);
         }

@@ -12,6 +12,8 @@ import java.util.Map;
 public final class ShutdownSequence {
     /** The components of a node, in shutdown order. */
     public enum Component {
+        /** The rebuilds of derived state, which use most other components. */
+        REBUILDS,
         /** The path prober, which uses gossip and the workers. */
         PROBES,
         /** The checks of lost peers, which use gossip and the socket stacks. */

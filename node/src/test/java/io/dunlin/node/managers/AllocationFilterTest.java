@@ -7,6 +7,7 @@ import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.PendingRebuild;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.ClusterMember.Update;
@@ -19,8 +20,6 @@ import io.dunlin.node.state.records.NodeRecordSigner;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRole;
 import io.dunlin.node.state.services.KnownServices;
-import io.dunlin.shortages.FailingAllocations;
-import io.dunlin.shortages.HeapShortage;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
@@ -31,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests which announcements the allocation filter lets into a node's peer table. */
 class AllocationFilterTest {
@@ -40,18 +38,19 @@ class AllocationFilterTest {
     private static final IpAddress ADDRESS = IpAddress.parse("10.0.0.2");
     private static final long GRACE = AllocationFilter.GRACE_PERIOD.toNanos();
 
+    private final ErrorLog errors = new ErrorLog("me");
+    private final PendingRebuild rebuild = new PendingRebuild("routes and names", errors, () -> 0);
     private final RejectionLog refusals = new RejectionLog("me");
     private final GossipedPeers peers = new GossipedPeers(
             "me",
             new PeerVteps(SELF, SELF, 4789, 4789, refusals),
             refusals,
-            new KnownServices("me", () -> 0, refusals, new ErrorLog("me"), () -> {}, () -> {}));
+            new KnownServices("me", () -> 0, refusals, errors, rebuild, () -> {}, () -> {}));
     private final Set<String> listed = new HashSet<>();
     private final AllocationFilter filter = new AllocationFilter(
             "me",
             new Allocated(Map.of(), Set.of()),
-            new NodeRecordSigner(new DigestAuthenticator("me", listed::contains)),
-            this::learn);
+            new NodeRecordSigner(new DigestAuthenticator("me", listed::contains)));
     private final List<String> reported = new ArrayList<>();
     private long now;
 
@@ -93,20 +92,15 @@ class AllocationFilterTest {
     }
 
     private void hear(RowChange change) {
-        filter.filter(List.of(new Update.Changed(change)), now);
+        learn(filter.filter(List.of(new Update.Changed(change)), now));
     }
 
     private void allocateTo(String node, String... served) {
-        filter.update(new Allocated(Map.of(ADDRESS, node), Set.of(served)), now);
+        learn(filter.update(new Allocated(Map.of(ADDRESS, node), Set.of(served)), now));
     }
 
     private void learn(List<Update> batch) {
-        for (Update news : batch) {
-            switch (news) {
-                case Update.Changed(var change) -> peers.apply(change);
-                case Update.OwnerExpired(var table, var owner) -> peers.discardRetained(table, owner);
-            }
-        }
+        batch.forEach(peers::apply);
     }
 
     private List<Claim> known() {
@@ -210,7 +204,7 @@ class AllocationFilterTest {
         allocateTo("b");
         assertThat(known()).isEmpty();
 
-        filter.filter(List.of(new Update.OwnerExpired(EndpointRecord.TABLE, "a")), now);
+        learn(filter.filter(List.of(new Update.OwnerExpired(EndpointRecord.TABLE, "a")), now));
         allocateTo("a");
         advance(GRACE);
         assertThat(known()).isEmpty();
@@ -245,24 +239,5 @@ class AllocationFilterTest {
         hear(new RowChange.Added(claim("a", ADDRESS)));
         hear(new RowChange.Removed(claim("a", ADDRESS), Cause.REMOVED));
         assertThat(known()).isEmpty();
-    }
-
-    @Test
-    @ExtendWith(FailingAllocations.class)
-    void aRevocationReachesTheNodeAfterAShortageOfMemory() throws Exception {
-        twoPeers();
-        var empty = new Allocated(Map.of(), Set.of());
-        HeapShortage.atEachAllocation(shortage -> {
-            shortage.retry(() -> hear(new RowChange.Added(claim("a", ADDRESS))));
-            shortage.retry(() -> allocateTo("a"));
-            assertThat(known()).extracting(Claim::owner).containsExactly("a");
-
-            shortage.retry(() -> hear(new RowChange.Added(claim("a", IpAddress.parse("10.0.0.3")))));
-            assertThat(known()).isEmpty();
-
-            hear(new RowChange.Added(claim("a", ADDRESS)));
-            shortage.retry(() -> filter.update(empty, now));
-            assertThat(known()).isEmpty();
-        });
     }
 }

@@ -12,10 +12,11 @@ public final class HeapShortage {
     private static final ThreadLocal<@Nullable HeapShortage> CURRENT = new ThreadLocal<>();
 
     private final IntPredicate fails;
+    private @Nullable Throwable chosen;
     private int allocations;
 
     /** A JVM whose heap stays full also throws the same instance again and again. */
-    private @Nullable OutOfMemoryError error;
+    private @Nullable Throwable error;
 
     /** Code that may allocate. */
     @FunctionalInterface
@@ -31,6 +32,21 @@ public final class HeapShortage {
 
     private HeapShortage(IntPredicate fails) {
         this.fails = fails;
+    }
+
+    /**
+     * Returns a shortage that throws an {@code OutOfMemoryError}, or a {@code RuntimeException} that stands for a bug.
+     *
+     * @param fails selects the allocations, which are counted from 0
+     */
+    public static HeapShortage of(IntPredicate fails, Throwable failure) {
+        var shortage = new HeapShortage(fails);
+        shortage.chosen = failure;
+        return shortage;
+    }
+
+    public boolean hasStruck() {
+        return error != null;
     }
 
     /**
@@ -108,8 +124,12 @@ public final class HeapShortage {
             allocations++;
         } else if (!isInitializingClass()) {
             allocations++;
-            error = error == null ? new OutOfMemoryError("simulated by the test") : error;
-            throw error;
+            chosen = chosen == null ? new OutOfMemoryError("simulated by the test") : chosen;
+            error = chosen;
+            if (error instanceof RuntimeException bug) {
+                throw bug;
+            }
+            throw (OutOfMemoryError) error;
         }
     }
 

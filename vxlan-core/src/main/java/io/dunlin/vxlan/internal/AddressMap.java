@@ -1,7 +1,9 @@
 package io.dunlin.vxlan.internal;
 
+import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +95,18 @@ public final class AddressMap<V> {
         }
     }
 
+    /** Passes each entry of one scope to the action, in no particular order. */
+    @SuppressWarnings("unchecked") // values are only stored through an Edit<V>
+    public void forEachIn(int scope, BiConsumer<IpAddress, ? super V> action) {
+        Page last = null;
+        for (Page page : directory) {
+            if (page != last) {
+                page.forEachIn(scope, (address, value) -> action.accept(address, (V) value));
+            }
+            last = page;
+        }
+    }
+
     private static int directoryIndex(long hash, int depth) {
         return (int) (hash >>> 1 >>> (63 - depth)); // two shifts, because Java treats a shift by 64 as a shift by 0
     }
@@ -147,6 +161,17 @@ public final class AddressMap<V> {
 
         int slots() {
             return keys.length / WIDTH;
+        }
+
+        void forEachIn(int scope, BiConsumer<IpAddress, Object> action) {
+            for (int slot = 0; slot < slots(); slot++) {
+                int key = slot * WIDTH;
+                long present = (int) keys[key + SCOPE] == scope ? keys[key + PRESENT] : 0;
+                for (int index = first(slot); present != 0; present &= present - 1) {
+                    long low = keys[key + LOW] << BLOCK_BITS | Long.numberOfTrailingZeros(present);
+                    action.accept(new IpAddress(keys[key + HIGH], low), Objects.requireNonNull(values[index++]));
+                }
+            }
         }
 
         boolean isFull() {

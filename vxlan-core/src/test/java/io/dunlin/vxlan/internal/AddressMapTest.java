@@ -59,6 +59,11 @@ class AddressMapTest {
         var values = new ArrayList<Integer>();
         map.forEach(values::add);
         assertThat(values).containsExactlyInAnyOrderElementsOf(model.values());
+        var entries = new HashMap<Key, Integer>();
+        for (int scope : new int[] {0, 1, 2}) {
+            map.forEachIn(scope, (address, value) -> entries.put(new Key(scope, address.high(), address.low()), value));
+        }
+        assertThat(entries).isEqualTo(model);
     }
 
     /**

@@ -286,7 +286,6 @@ public final class LocalBackends {
             policies.guard(endpoint);
         }
         membership.member().ifPresent(member -> member.announce(name, after));
-        known.detached(env.name(), name, before);
         known.attached(env.name(), name, after);
     }
 

@@ -1,7 +1,6 @@
 package io.dunlin.node.network.services;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.Row;
 import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.AccessPolicy;
@@ -96,7 +95,7 @@ public final class ServicePolicies {
     @GuardedBy("lock")
     private long openedAtNanos;
 
-    /** Whether a change has run out of memory, so that the guards may lag behind the policies. */
+    /** Whether a change has failed, so that the guards may lag behind the policies. */
     @GuardedBy("lock")
     private boolean wasInterrupted;
 
@@ -223,7 +222,7 @@ public final class ServicePolicies {
                     guardAll();
                 }
             } catch (RuntimeException | Error e) {
-                wasInterrupted |= Supervisor.isOutOfMemory(e);
+                wasInterrupted = true;
                 throw e;
             }
         }
@@ -324,10 +323,8 @@ public final class ServicePolicies {
             try {
                 learn(rows, seniority);
             } catch (RuntimeException | Error e) {
-                if (Supervisor.isOutOfMemory(e)) {
-                    wasInterrupted = true;
-                    learnedRows = null;
-                }
+                wasInterrupted = true;
+                learnedRows = null;
                 throw e;
             }
         }

@@ -6,6 +6,7 @@ import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.Vni;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -93,7 +94,19 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
         network(vni).setLabels(service, labels);
     }
 
-    /** Publishes the pending changes. Must be called before {@link GossipedPeers#clearChanges}. */
+    /** Replaces the local and static endpoints, and makes the next {@link #publish} check each published identity. */
+    public void rebuild(Collection<Claim> own) {
+        networks.forEach((vni, network) -> network.rebuild(own, table.copyOf(vni)));
+    }
+
+    /** Publishes only the identities of the local and static endpoints, while the gossiped ones await a rebuild. */
+    public void publishOwn() {
+        AddressMap.Edit<Identity> edit = table.edit();
+        networks.values().forEach(network -> network.writeOwn(edit, admissions));
+        table = new IdentityTable(edit.commit());
+    }
+
+    /** Publishes the pending changes. Must be called before {@link GossipedPeers#writeRoutes}. */
     public void publish(GossipedPeers peers) {
         peers.forEachChange((vni, address) -> {
             NetworkIdentities network = networks.get(vni);
@@ -110,7 +123,6 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
             if (isModified) {
                 table = new IdentityTable(edit.commit());
             }
-            networks.values().forEach(NetworkIdentities::clearChanges);
         }
     }
 

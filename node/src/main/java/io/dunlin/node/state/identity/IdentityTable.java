@@ -9,6 +9,8 @@ import java.lang.invoke.VarHandle;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteOrder;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,12 @@ public final class IdentityTable {
         AddressMap.Edit<Identity> edit = edit();
         edit.put(vni.value(), address.high(), address.low(), identity);
         return new IdentityTable(edit.commit());
+    }
+
+    Map<IpAddress, Identity> copyOf(Vni vni) {
+        var copy = new HashMap<IpAddress, Identity>();
+        identities.forEachIn(vni.value(), copy::put);
+        return copy;
     }
 
     AddressMap.Edit<Identity> edit() {

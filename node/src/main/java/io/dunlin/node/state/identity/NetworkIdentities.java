@@ -11,6 +11,7 @@ import io.dunlin.node.state.records.RowKey;
 import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,12 +30,12 @@ final class NetworkIdentities {
     private NetworkSpec network;
 
     /** The local and static endpoints, which take precedence over gossiped ones. */
-    private final Map<IpAddress, Claim> own = new HashMap<>();
+    private Map<IpAddress, Claim> own = new HashMap<>();
 
     private final Map<String, LabelSet> labelsByService = new HashMap<>();
 
-    /** This network's part of the table, which cannot be iterated by network. */
-    private final Map<IpAddress, Identity> published = new HashMap<>();
+    /** This network's part of the table. */
+    private Map<IpAddress, Identity> published = new HashMap<>();
 
     // These two sets are replaced instead of cleared, because a HashSet keeps the capacity of its largest burst.
     private Set<IpAddress> changed = new HashSet<>();
@@ -49,6 +50,19 @@ final class NetworkIdentities {
 
     void redefine(NetworkSpec spec) {
         network = spec;
+        allChanged();
+    }
+
+    void rebuild(Collection<Claim> ownOfAllNetworks, Map<IpAddress, Identity> inTable) {
+        var byAddress = new HashMap<IpAddress, Claim>();
+        for (Claim claim : ownOfAllNetworks) {
+            if (claim.endpoint().vni().equals(vni)) {
+                claim.endpoint().addresses().forEach(address -> byAddress.put(address, claim));
+            }
+        }
+        own = byAddress;
+        published = inTable;
+        ownChanged();
         allChanged();
     }
 
@@ -104,26 +118,24 @@ final class NetworkIdentities {
         for (IpAddress address : changed) {
             Claim claim = claimant(address, peers);
             Identity identity = claim == null ? null : identityOf(claim, own.containsKey(address), admissions);
-            isModified |= replace(table, address, identity);
+            if (!Objects.equals(identity, published.get(address))) {
+                put(table, address, identity);
+                isModified = true;
+            }
         }
+        changed = new HashSet<>();
         return isModified;
     }
 
-    /** Forgets the changes, once the table that {@link #write} has edited is published. */
-    void clearChanges() {
-        changed = new HashSet<>();
+    void writeOwn(AddressMap.Edit<Identity> table, Admissions admissions) {
+        own.forEach((address, claim) -> put(table, address, identityOf(claim, true, admissions)));
     }
 
     void removeAll(AddressMap.Edit<Identity> table) {
         published.keySet().forEach(address -> table.remove(vni.value(), address.high(), address.low()));
     }
 
-    private boolean replace(AddressMap.Edit<Identity> table, IpAddress address, @Nullable Identity identity) {
-        // The two differ after an edit that has run out of memory before its commit.
-        if (Objects.equals(identity, published.get(address))
-                && Objects.equals(identity, table.get(vni.value(), address.high(), address.low()))) {
-            return false;
-        }
+    private void put(AddressMap.Edit<Identity> table, IpAddress address, @Nullable Identity identity) {
         if (identity == null) {
             published.remove(address);
             table.remove(vni.value(), address.high(), address.low());
@@ -131,7 +143,6 @@ final class NetworkIdentities {
             published.put(address, identity);
             table.put(vni.value(), address.high(), address.low(), identity);
         }
-        return true;
     }
 
     /** Returns the endpoint that the address is routed to, or null if there is none. */

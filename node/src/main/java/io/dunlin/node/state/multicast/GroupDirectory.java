@@ -68,6 +68,21 @@ public final class GroupDirectory implements RowConsumer {
         return table;
     }
 
+    /** Returns a directory without networks, which only collects rows for {@link #adopt}. */
+    public GroupDirectory emptyCopy() {
+        return new GroupDirectory(self, rejections.forReplay(), announcer);
+    }
+
+    /** Takes over the rows of a copy, and updates the table. */
+    public synchronized void adopt(GroupDirectory copy, Function<String, @Nullable IpAddress> vtepOf) {
+        copy.remote.resolve(vtepOf);
+        remote.adopt(copy.remote);
+        for (Vni vni : networks.keySet()) {
+            table.forEachGroup(vni, changed::add);
+            publishAll(vni);
+        }
+    }
+
     /** Enables multicast in a network. */
     public synchronized void open(Vni vni) {
         networks.put(vni, new HashMap<>());

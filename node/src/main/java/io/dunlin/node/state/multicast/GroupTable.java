@@ -1,8 +1,10 @@
 package io.dunlin.node.state.multicast;
 
+import io.dunlin.node.state.records.GroupRecord;
 import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -40,6 +42,10 @@ public final class GroupTable {
     /** Returns the endpoint that sends through a device queue, or null if that device may not send to groups. */
     public @Nullable GroupMember sender(PacketDevice queue) {
         return senders.get(queue);
+    }
+
+    void forEachGroup(Vni vni, Consumer<GroupRecord> action) {
+        groups.forEachIn(vni.value(), (address, _) -> action.accept(new GroupRecord(vni, address)));
     }
 
     void addSender(GroupMember member) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * because the data path to it may still work. The limits of the gossip tables bound the size. Not thread-safe.
  */
 final class RemoteGroups {
-    private final Map<String, Node> nodes = new HashMap<>();
-    private final Map<GroupRecord, Set<Node>> byGroup = new HashMap<>();
+    private Map<String, Node> nodes = new HashMap<>();
+    private Map<GroupRecord, Set<Node>> byGroup = new HashMap<>();
     private final Consumer<GroupRecord> onChanged;
 
     private static final class Node {
@@ -37,6 +37,11 @@ final class RemoteGroups {
         this.onChanged = onChanged;
     }
 
+    void adopt(RemoteGroups copy) {
+        nodes = copy.nodes;
+        byGroup = copy.byGroup;
+    }
+
     void add(String owner, GroupRecord group) {
         Node node = nodes.computeIfAbsent(owner, _ -> new Node());
         node.groups.put(group.key(), group);
@@ -47,17 +52,16 @@ final class RemoteGroups {
 
     void remove(String owner, String key) {
         Node node = nodes.get(owner);
-        GroupRecord group = node == null ? null : node.groups.get(key);
+        GroupRecord group = node == null ? null : node.groups.remove(key);
         if (node == null || group == null) {
             return;
         }
-        onChanged.accept(group);
-        byGroup.computeIfPresent(group, (_, members) -> members.remove(node) && members.isEmpty() ? null : members);
         node.retained.remove(key);
-        node.groups.remove(key);
+        byGroup.computeIfPresent(group, (_, members) -> members.remove(node) && members.isEmpty() ? null : members);
         if (node.groups.isEmpty()) {
             nodes.remove(owner);
         }
+        onChanged.accept(group);
     }
 
     /** Keeps a row of a failed node until {@link #discardRetained} is called, or the node announces it again. */
@@ -80,8 +84,8 @@ final class RemoteGroups {
         nodes.forEach((name, node) -> {
             IpAddress vtep = vtepOf.apply(name);
             if (!Objects.equals(vtep, node.vtep)) {
-                node.groups.values().forEach(onChanged);
                 node.vtep = vtep;
+                node.groups.values().forEach(onChanged);
             }
         });
     }

@@ -22,12 +22,11 @@ final class AddressClaims {
     @Nullable
     Claim add(IpAddress address, Claim claim) {
         TreeSet<Claim> claimants = claims.computeIfAbsent(claim.endpoint().vni(), _ -> new HashMap<>())
-                .compute(address, (_, known) -> {
-                    TreeSet<Claim> all = known == null ? new TreeSet<>(Claim.BEST_FIRST) : known;
-                    all.add(claim); // The index must never have an empty set.
-                    return all;
-                });
-        return claimants.stream().filter(claim::conflictsWith).findFirst().orElse(null);
+                .computeIfAbsent(address, _ -> new TreeSet<>(Claim.BEST_FIRST));
+        Claim conflicting =
+                claimants.stream().filter(claim::conflictsWith).findFirst().orElse(null);
+        claimants.add(claim);
+        return conflicting;
     }
 
     void remove(IpAddress address, Claim claim) {

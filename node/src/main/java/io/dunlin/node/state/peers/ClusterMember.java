@@ -86,8 +86,8 @@ public final class ClusterMember implements AutoCloseable {
     private final OwnRows ownRows;
 
     /**
-     * The updates that the dispatcher is delivering. They stay here if it runs out of memory, and are delivered again,
-     * because gossip reports each change only once.
+     * The updates that the dispatcher is delivering. They stay here if that fails, and are delivered again, because gossip
+     * reports each change only once.
      */
     private final List<Update> batch = new ArrayList<>(MAX_BATCH);
 
@@ -105,7 +105,14 @@ public final class ClusterMember implements AutoCloseable {
 
     /** A change to the gossip tables, queued for delivery to the node. */
     public sealed interface Update {
-        record Changed(RowChange change) implements Update {}
+        String table();
+
+        record Changed(RowChange change) implements Update {
+            @Override
+            public String table() {
+                return change.row().table();
+            }
+        }
 
         record OwnerExpired(String table, String owner) implements Update {}
     }
@@ -142,7 +149,7 @@ public final class ClusterMember implements AutoCloseable {
      * Starts the member and announces the node.
      *
      * @param starter starts gossip on the platform's transport
-     * @param learn receives updates in batches, on a thread that may block
+     * @param learn receives updates in batches, on a thread that may block. If it throws, it gets the same batch again
      * @param messages receives user messages on the gossip thread, and must not block
      * @throws IOException if the gossip port cannot be bound. Unreachable seeds are not an error; they are retried
      *     indefinitely
@@ -204,7 +211,7 @@ public final class ClusterMember implements AutoCloseable {
             awaitCurrentMessage();
         }
         renewSignature();
-        deliver(learn);
+        learn.accept(batch);
         undelivered.addAndGet(-batch.size());
         batch.clear();
         return true;
@@ -225,25 +232,6 @@ public final class ClusterMember implements AutoCloseable {
             nodes.remove("").get(SYNCHRONIZE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException | IllegalStateException e) {
             LOG.debug("node {}: gossip is busy or has stopped", gossip.config().name(), e);
-        }
-    }
-
-    /**
-     * Delivers a batch of gossip updates. A batch that fails with a bug is dropped, because the dispatcher would otherwise
-     * repeat it forever, and the node would receive no further updates.
-     */
-    private void deliver(Consumer<List<Update>> learn) {
-        try {
-            learn.accept(batch);
-        } catch (RuntimeException | Error e) {
-            if (Supervisor.isOutOfMemory(e)) {
-                throw e; // The dispatcher restarts with the same batch.
-            }
-            LOG.error(
-                    "node {}: failed to apply {} updates from other nodes",
-                    gossip.config().name(),
-                    batch.size(),
-                    e);
         }
     }
 

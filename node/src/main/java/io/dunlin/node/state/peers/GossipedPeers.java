@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,13 +48,14 @@ public final class GossipedPeers implements RowConsumer {
     private final PeerVteps vteps;
     private final EndpointWatcher watcher;
 
-    private final Map<String, Peer> peers = new HashMap<>();
-    private final AddressClaims claims = new AddressClaims();
+    private Map<String, Peer> peers = new HashMap<>();
+    private AddressClaims claims = new AddressClaims();
     private final Map<Vni, Addresses> networks = new HashMap<>();
     private final Set<NetworkAddress> changed = new LinkedHashSet<>();
-    private final LogOnce warned = new LogOnce();
+    private LogOnce warned = new LogOnce();
     private final RejectionLog rejections;
     private final MembershipLog membershipLog;
+    private BiConsumer<MembershipLog.Event, String> onMembership;
     private @Nullable Set<String> changedNodes;
     private long conflicts;
 
@@ -104,7 +106,36 @@ public final class GossipedPeers implements RowConsumer {
         this.watcher = watcher;
         this.localName = localName;
         this.membershipLog = new MembershipLog(localName);
+        this.onMembership = membershipLog::add;
         this.vteps = vteps;
+    }
+
+    /** Returns a view of the same networks without rows, which reports no membership changes. */
+    public GossipedPeers emptyCopy(EndpointWatcher watcher) {
+        var copy = new GossipedPeers(localName, vteps.emptyCopy(), rejections.forReplay(), watcher);
+        copy.networks.putAll(networks);
+        copy.warned = warned;
+        copy.onMembership = (_, _) -> {};
+        return copy;
+    }
+
+    /** Takes over the contents of an {@link #emptyCopy} that has been filled, and marks all of them as changed. */
+    public void adopt(GossipedPeers copy) {
+        changed.addAll(copy.changed);
+        if (changedNodes != null) {
+            changedNodes.addAll(peers.keySet());
+            changedNodes.addAll(copy.peers.keySet());
+        }
+        peers = copy.peers;
+        claims = copy.claims;
+        vteps.adopt(copy.vteps);
+    }
+
+    /** Marks each address as changed that has a route in the table, so that those without a claim lose it. */
+    public void review(ForwardingTable table) {
+        for (Vni vni : networks.keySet()) {
+            table.forEachRoute(vni, (address, _) -> changed.add(new NetworkAddress(vni, address)));
+        }
     }
 
     // Changes from the gossip tables.
@@ -125,7 +156,8 @@ public final class GossipedPeers implements RowConsumer {
                 peer.generation = row.generation();
                 setVtep(peer, vteps.announced(row));
                 if (peer.vtep != null && (wasHeld || !wasKnown)) {
-                    membershipLog.add(wasHeld ? MembershipLog.Event.RETURNED : MembershipLog.Event.JOINED, row.owner());
+                    onMembership.accept(
+                            wasHeld ? MembershipLog.Event.RETURNED : MembershipLog.Event.JOINED, row.owner());
                 }
             } else {
                 rejections.reject(
@@ -151,7 +183,7 @@ public final class GossipedPeers implements RowConsumer {
             replace(peer, row.key(), hasFailed && before != null ? before.retained() : null);
         } else if (row.key().equals(row.owner())) {
             peer.hasFailed = hasFailed;
-            membershipLog.add(hasFailed ? MembershipLog.Event.FAILED : MembershipLog.Event.LEFT, row.owner());
+            onMembership.accept(hasFailed ? MembershipLog.Event.FAILED : MembershipLog.Event.LEFT, row.owner());
             if (hasFailed) {
                 vteps.failed(row.owner());
             } else {
@@ -253,18 +285,17 @@ public final class GossipedPeers implements RowConsumer {
         if (peer.vtep != null) {
             peer.endpoints.values().forEach(this::withdraw);
         }
+        peer.vtep = vtep;
         if (vtep != null) {
             peer.endpoints.values().forEach(this::enter);
         }
-        peer.vtep = vtep; // This comes last, so that an interrupted call is repeated in full.
     }
 
     private void replace(Peer peer, String key, @Nullable Claim claim) {
-        Claim before = peer.endpoints.get(key);
+        Claim before = peer.endpoints.replace(key, claim);
         if (peer.vtep != null && before != null) {
             withdraw(before);
         }
-        peer.endpoints.replace(key, claim);
         if (peer.vtep != null && claim != null) {
             enter(claim);
         }
@@ -321,8 +352,7 @@ public final class GossipedPeers implements RowConsumer {
     }
 
     /**
-     * Unregisters a network that this node is leaving. The caller must first write any pending route changes to the
-     * forwarding table.
+     * Unregisters a network that this node is leaving.
      *
      * @return a forwarding table edit that removes the network's gossiped routes
      */
@@ -330,7 +360,11 @@ public final class GossipedPeers implements RowConsumer {
         Addresses network = networks.remove(vni);
         List<IpAddress> routed = network == null
                 ? List.of()
-                : claims.of(vni).keySet().stream()
+                : Stream.concat(
+                                claims.of(vni).keySet().stream(),
+                                changed.stream()
+                                        .filter(each -> each.vni().equals(vni))
+                                        .map(NetworkAddress::address))
                         .filter(address -> network.admits(address) && !network.isTaken(address))
                         .toList();
         return table -> routed.forEach(address -> table.removeRoute(vni, address));
@@ -381,7 +415,7 @@ public final class GossipedPeers implements RowConsumer {
         return !changed.isEmpty();
     }
 
-    /** Passes each address whose route may have changed since {@link #clearChanges} to the action. */
+    /** Passes each address whose route may have changed since {@link #writeRoutes} to the action. */
     public void forEachChange(BiConsumer<Vni, IpAddress> action) {
         changed.forEach(each -> action.accept(each.vni(), each.address()));
     }
@@ -396,12 +430,7 @@ public final class GossipedPeers implements RowConsumer {
         return network != null && network.admits(address) && !network.isTaken(address);
     }
 
-    /** Forgets the changes, once the table that {@link #writeRoutes} has edited is published. */
-    public void clearChanges() {
-        changed.clear();
-    }
-
-    /** Writes the routes that have changed since {@link #clearChanges}. */
+    /** Writes the routes that have changed since the previous call. */
     public void writeRoutes(ForwardingTable.Edit table) {
         for (NetworkAddress networkAddress : changed) {
             if (!isRoutedByGossip(networkAddress.vni(), networkAddress.address())) {
@@ -414,6 +443,7 @@ public final class GossipedPeers implements RowConsumer {
                 table.putRoute(networkAddress.vni(), networkAddress.address(), route);
             }
         }
+        changed.clear();
     }
 
     private Route.@Nullable Remote route(NetworkAddress networkAddress) {

@@ -3,18 +3,17 @@ package io.dunlin.node.state.peers;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints that one node has announced. They are indexed by network, because metrics and health checks read
+ * The endpoints that one node has announced. They are counted as they change, because metrics and health checks read
  * the counts under the node's lock. Not thread-safe.
  */
 final class PeerClaims {
     private final Map<String, Claim> byKey = new HashMap<>();
-    private final Map<Vni, Set<String>> keysByNetwork = new HashMap<>();
+    private final Map<Vni, Integer> counts = new HashMap<>();
 
     @Nullable
     Claim get(String key) {
@@ -29,29 +28,25 @@ final class PeerClaims {
         return byKey.isEmpty();
     }
 
-    /** Sets the claim of a row, or removes it if it is null. */
-    void replace(String key, @Nullable Claim claim) {
-        Claim before = byKey.get(key);
+    /** Sets the claim of a row, or removes it if it is null, and returns the previous one. */
+    @Nullable
+    Claim replace(String key, @Nullable Claim claim) {
+        Claim before = claim == null ? byKey.remove(key) : byKey.put(key, claim);
+        if (claim != null) {
+            counts.merge(claim.endpoint().vni(), 1, Integer::sum);
+        }
         if (before != null) {
-            keysByNetwork.computeIfPresent(
-                    before.endpoint().vni(), (_, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys);
+            counts.computeIfPresent(before.endpoint().vni(), (_, count) -> count == 1 ? null : count - 1);
         }
-        if (claim == null) {
-            byKey.remove(key);
-        } else {
-            byKey.put(key, claim);
-            keysByNetwork
-                    .computeIfAbsent(claim.endpoint().vni(), _ -> new HashSet<>())
-                    .add(key);
-        }
+        return before;
     }
 
     int countIn(Vni network) {
-        return keysByNetwork.getOrDefault(network, Set.of()).size();
+        return counts.getOrDefault(network, 0);
     }
 
     int countIn(Set<Vni> networks) {
-        return keysByNetwork.keySet().stream()
+        return counts.keySet().stream()
                 .filter(networks::contains)
                 .mapToInt(this::countIn)
                 .sum();

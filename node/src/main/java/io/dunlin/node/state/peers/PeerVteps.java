@@ -16,8 +16,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -49,17 +47,16 @@ public final class PeerVteps {
     private final IpAddress dataPath;
     private final IpAddress reachedAt;
     private final int clusterPort;
-    private final boolean isOnFreePort;
+    private final int ownPort;
     private final RejectionLog rejections;
 
     /** The peers that have both a stand-in address and a usable underlay address, by name. */
-    private final Map<String, Listener> listeners = new HashMap<>();
+    private Map<String, Listener> listeners = new HashMap<>();
 
-    private final Set<String> outdated = new TreeSet<>();
     private boolean hasChanged;
 
     /** The peers that support paths, by name. */
-    private final Map<String, AnnouncedPeer> withPaths = new HashMap<>();
+    private Map<String, AnnouncedPeer> withPaths = new HashMap<>();
 
     private final UpgradedVteps upgraded = new UpgradedVteps();
 
@@ -82,8 +79,26 @@ public final class PeerVteps {
         this.dataPath = dataPath;
         this.reachedAt = reachedAt;
         this.clusterPort = clusterPort;
-        this.isOnFreePort = ownPort != clusterPort;
+        this.ownPort = ownPort;
         this.rejections = rejections;
+    }
+
+    /** Returns an instance with the same settings that knows no peers. */
+    PeerVteps emptyCopy() {
+        var copy = new PeerVteps(dataPath, reachedAt, clusterPort, ownPort, rejections.forReplay());
+        copy.supportsPaths = supportsPaths;
+        copy.identifiesByName = identifiesByName;
+        copy.isOutboundOnly = isOutboundOnly;
+        return copy;
+    }
+
+    /** Takes over the peers of a copy. */
+    void adopt(PeerVteps copy) {
+        listeners = copy.listeners;
+        withPaths = copy.withPaths;
+        upgraded.adopt(copy.upgraded);
+        hasChanged = true;
+        havePathsChanged = true;
     }
 
     /**
@@ -211,23 +226,13 @@ public final class PeerVteps {
                             + PortSearch.LAST_FREE_PORT);
             return false;
         }
-        if (isOnFreePort && !node.reachesFreePorts()) {
-            // Send nothing to such a peer. It would attribute the packets to the node that has the cluster's port on
-            // this host, and send its replies there.
-            outdated.add(owner);
-            rejections.reject(
-                    ClusterStats.Refusal.PORT,
-                    owner,
-                    "its version can only reach nodes on port " + clusterPort + ", and this node uses a free port");
-            return false;
-        }
         return true;
     }
 
     private boolean isUsable(IpAddress vtep, boolean isPeerOnFreePort) {
         boolean isOwn = vtep.equals(dataPath) || vtep.equals(reachedAt);
         return vtep.isIpv4() == dataPath.isIpv4()
-                && (!isOwn || !isOutboundOnly.getAsBoolean() && (isOnFreePort || isPeerOnFreePort))
+                && (!isOwn || !isOutboundOnly.getAsBoolean() && (ownPort != clusterPort || isPeerOnFreePort))
                 && isUnicast(vtep)
                 && hasSameScope(vtep);
     }
@@ -244,7 +249,6 @@ public final class PeerVteps {
 
     /** Records that a peer has failed. It keeps its port until another peer announces that port. */
     void failed(String owner) {
-        outdated.remove(owner);
         havePathsChanged |= withPaths.computeIfPresent(owner, (_, peer) -> peer.failed()) != null;
         Listener before = listeners.get(owner);
         if (before != null) {
@@ -264,7 +268,6 @@ public final class PeerVteps {
     }
 
     private void forgetAddresses(String owner) {
-        outdated.remove(owner);
         hasChanged |= listeners.remove(owner) != null;
         havePathsChanged |= withPaths.remove(owner) != null;
     }
@@ -277,8 +280,8 @@ public final class PeerVteps {
     /** Passes on the peers that support paths, if they have changed since the last call. */
     public void publishPaths(Consumer<List<AnnouncedPeer>> listener) {
         if (havePathsChanged) {
-            listener.accept(List.copyOf(withPaths.values()));
             havePathsChanged = false;
+            listener.accept(List.copyOf(withPaths.values()));
         }
     }
 
@@ -297,11 +300,6 @@ public final class PeerVteps {
         return listener == null || listener.address().getPort() == clusterPort ? null : listener.address();
     }
 
-    /** Returns the live members that cannot reach this node, because their version does not support free ports. */
-    public List<String> outdated() {
-        return List.copyOf(outdated);
-    }
-
     /**
      * Passes the listener of each stand-in address to the data path, in order of precedence, if they have changed since
      * the last call. Port 0 stands for the cluster's port. A peer that loses that port to another stays listed, so that a
@@ -311,6 +309,7 @@ public final class PeerVteps {
         if (!hasChanged) {
             return;
         }
+        hasChanged = false;
         var taken = new HashSet<InetSocketAddress>();
         var standIns = new LinkedHashMap<IpAddress, InetSocketAddress>();
         listeners.values().stream().sorted(PRECEDENCE).forEach(listener -> {
@@ -322,6 +321,5 @@ public final class PeerVteps {
             }
         });
         dataPath.accept(standIns);
-        hasChanged = false;
     }
 }

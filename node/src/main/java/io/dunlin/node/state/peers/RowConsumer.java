@@ -26,6 +26,13 @@ public interface RowConsumer {
     /** Discards the rows of a gossip table that were retained after the given node failed. */
     void discardRetained(String table, String owner);
 
+    default void apply(ClusterMember.Update update) {
+        switch (update) {
+            case ClusterMember.Update.Changed(var change) -> apply(change);
+            case ClusterMember.Update.OwnerExpired(var table, var owner) -> discardRetained(table, owner);
+        }
+    }
+
     /** Dispatches a change in a gossip table to {@link #put} or {@link #remove}. */
     default void apply(RowChange change) {
         if (change.row().owner().equals(self())) {

@@ -27,6 +27,10 @@ final class UpgradedVteps implements VxlanDecap.EncryptingVteps {
         vteps = edit.commit();
     }
 
+    void adopt(UpgradedVteps copy) {
+        vteps = copy.vteps;
+    }
+
     @Override
     public boolean contains(long high, long low) {
         return vteps.get(0, high, low) != null;

@@ -71,6 +71,21 @@ public final class AddressHolders {
         this.definitions = definitions;
     }
 
+    /**
+     * Takes over the claims of a copy, and forgets the virtual IPs, which the caller must update. The holders stay, so the
+     * next {@link #settle} finds the addresses that have passed to another.
+     */
+    void adopt(AddressHolders copy) {
+        entries.forEach((key, entry) -> {
+            if (!vacant.contains(key) && !copy.entries.containsKey(key)) {
+                entry.claims = List.of();
+                changed.add(key);
+            }
+        });
+        copy.entries.forEach((key, entry) -> markChanged(key.vni(), key.address()).claims = entry.claims);
+        virtualIps.clear();
+    }
+
     /** Adds or removes an endpoint's claim to its addresses. */
     void update(Claim claim, boolean isPresent) {
         if (claim.owner().isEmpty()) {
@@ -110,9 +125,8 @@ public final class AddressHolders {
     /** Applies the updates, and returns the addresses that have passed to another holder since {@link #clearHandovers}. */
     List<NetworkAddress> settle() {
         while (!changed.isEmpty()) {
-            NetworkAddress address = changed.getFirst();
+            NetworkAddress address = changed.removeFirst();
             settle(address, Objects.requireNonNull(entries.get(address)));
-            changed.remove(address);
         }
         while (vacant.size() > MAX_VACANT) {
             entries.remove(vacant.removeFirst());

@@ -75,8 +75,10 @@ final class DirectoryChanges {
     }
 
     void applyTo(ServiceDirectory.Edit edit) {
+        // Removals come first, or an endpoint would take along the PTR record of a service with its name and address.
+        removeEndpoints(edit);
         putServices(edit);
-        putEndpoints(edit);
+        named.values().stream().filter(Objects::nonNull).forEach(edit::putEndpoint);
         endpointAliases.forEach((name, addresses) -> edit.putEndpointAlias(name.vni(), name.lowerCase(), addresses));
         qualifiedOnly.forEach((name, isSet) -> edit.setQualifiedOnly(name.vni(), name.lowerCase(), isSet));
     }
@@ -117,15 +119,12 @@ final class DirectoryChanges {
                 service.backends());
     }
 
-    private void putEndpoints(ServiceDirectory.Edit edit) {
-        named.forEach((name, endpoint) -> {
+    private void removeEndpoints(ServiceDirectory.Edit edit) {
+        for (NameInNetwork name : named.keySet()) {
             NamedEndpoint before = current.endpoint(name.vni().value(), name.lowerCase());
             if (before != null) {
                 edit.removeEndpoint(name.vni(), before.name());
             }
-            if (endpoint != null) {
-                edit.putEndpoint(endpoint);
-            }
-        });
+        }
     }
 }

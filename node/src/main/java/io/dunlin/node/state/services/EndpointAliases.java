@@ -51,8 +51,8 @@ final class EndpointAliases {
         stale.addAll(byEndpoint.getOrDefault(endpoint, Set.of()));
     }
 
-    /** Returns the aliases that may have changed since {@link #clearChanges}, each with its current addresses. */
-    Map<NameInNetwork, List<IpAddress>> changes(
+    /** Returns the aliases that may have changed since the last call, each with its current addresses. */
+    Map<NameInNetwork, List<IpAddress>> takeChanges(
             Function<NameInNetwork, List<IpAddress>> addressesOfEndpoint, Predicate<NameInNetwork> isLive) {
         var changes = new HashMap<NameInNetwork, List<IpAddress>>();
         for (NameInNetwork alias : stale) {
@@ -66,10 +66,7 @@ final class EndpointAliases {
                             .limit(Service.MAX_BACKENDS)
                             .toList());
         }
-        return changes;
-    }
-
-    void clearChanges() {
         stale.clear();
+        return changes;
     }
 }

@@ -44,9 +44,9 @@ final class EndpointClaims {
 
     private final AddressHolders holders;
     private final GracePeriods grace;
-    private final Map<NameInNetwork, TreeSet<Claim>> byName = new HashMap<>();
-    private final Map<NameInNetwork, TreeSet<Claim>> byService = new HashMap<>();
-    private final Map<Drained, Drain> drains = new HashMap<>();
+    private Map<NameInNetwork, TreeSet<Claim>> byName = new HashMap<>();
+    private Map<NameInNetwork, TreeSet<Claim>> byService = new HashMap<>();
+    private Map<Drained, Drain> drains = new HashMap<>();
     private final Map<Drained, NameInNetwork> removedWhileDraining = new HashMap<>();
 
     private record Drained(String owner, String key) {}
@@ -56,6 +56,18 @@ final class EndpointClaims {
     EndpointClaims(AddressHolders holders, GracePeriods grace) {
         this.grace = grace;
         this.holders = holders;
+    }
+
+    /** Takes over the endpoints of a copy. A backend that was already draining keeps its deadline. */
+    void adopt(EndpointClaims copy) {
+        copy.drains.replaceAll((backend, drain) -> {
+            Drain before = drains.get(backend);
+            return before != null && before.role().equals(drain.role()) ? before : drain;
+        });
+        byName = copy.byName;
+        byService = copy.byService;
+        drains = copy.drains;
+        removedWhileDraining.clear();
     }
 
     static NameInNetwork nameOf(Claim claim) {

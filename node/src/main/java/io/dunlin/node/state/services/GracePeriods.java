@@ -5,8 +5,10 @@ import io.dunlin.node.state.peers.Claim;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -18,13 +20,31 @@ final class GracePeriods {
     private static final Duration MAX_GAP = Duration.ofSeconds(5);
 
     /** When the grace period of each suspected endpoint last began, by node. */
-    private final Map<String, Map<Claim, Long>> suspected = new HashMap<>();
+    private Map<String, Map<Claim, Long>> suspected = new HashMap<>();
+
+    /** The retained endpoints that are no longer suspected, and that a rebuild must not revive. */
+    private Set<Claim> givenUp = new HashSet<>();
 
     private Supplier<Duration> length = NodeOptions.DEFAULT::gracePeriod;
     private long checkedAt;
 
     void setLength(Supplier<Duration> source) {
         length = source;
+    }
+
+    /** Takes over the endpoints of a copy. Those that were known keep their timers, or stay given up. */
+    void adopt(GracePeriods copy) {
+        for (Claim claim : givenUp) {
+            if (copy.isSuspected(claim)) {
+                copy.giveUp(claim);
+            }
+        }
+        for (Map<Claim, Long> claims : copy.suspected.values()) {
+            claims.replaceAll((claim, now) -> isSuspected(claim) ? Long.valueOf(since(claim)) : now);
+        }
+        checkedAt = isEmpty() ? copy.checkedAt : checkedAt;
+        suspected = copy.suspected;
+        givenUp = copy.givenUp;
     }
 
     void start(Claim retained, long nowNanos) {
@@ -34,7 +54,18 @@ final class GracePeriods {
         suspected.computeIfAbsent(retained.owner(), _ -> new HashMap<>()).put(retained, nowNanos);
     }
 
+    void giveUp(Claim claim) {
+        givenUp.add(claim);
+        stopTimer(claim);
+    }
+
+    /** Forgets an endpoint that has been withdrawn or replaced. */
     void end(Claim claim) {
+        givenUp.remove(claim);
+        stopTimer(claim);
+    }
+
+    private void stopTimer(Claim claim) {
         suspected.computeIfPresent(claim.owner(), (_, claims) -> {
             claims.remove(claim);
             return claims.isEmpty() ? null : claims;

@@ -72,6 +72,11 @@ public final class Isolation {
         ingresses = edit.commit();
     }
 
+    /** Takes over the ingress endpoints of a copy. */
+    void adoptIngresses(Isolation copy) {
+        ingresses = copy.ingresses;
+    }
+
     /** Returns whether the network's packets must be filtered. */
     public boolean covers(int vni) {
         for (int each : vnis) {

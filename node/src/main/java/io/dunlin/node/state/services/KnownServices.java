@@ -2,7 +2,6 @@ package io.dunlin.node.state.services;
 
 import io.dunlin.common.log.LogOnce;
 import io.dunlin.common.log.PrintableLog;
-import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.Row;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.NamedEndpoint;
@@ -15,6 +14,7 @@ import io.dunlin.node.ClusterStats;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.PendingRebuild;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.state.peers.Claim;
@@ -28,6 +28,7 @@ import io.dunlin.node.state.services.ServiceDefinitions.Announcement;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -48,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #publishAndNotify} also notifies the watchers. Because watchers may call back into the node,
  * {@code publishAndNotify} must be the last action under the lock. Guarded by the node's lock, except that any thread
  * may read the snapshots.
+ *
+ * <p>A modification that fails leaves the indexes in any state. Nothing is published from them then, until they have
+ * {@linkplain #adopt adopted} the contents of a copy.
  */
 public final class KnownServices implements RowConsumer, GossipedPeers.EndpointWatcher {
     private static final PrintableLog LOG = PrintableLog.of(KnownServices.class);
@@ -71,6 +75,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
 
     private final ServedNetworks served = new ServedNetworks();
     private final Isolation isolation = new Isolation();
+    private final ErrorLog errors;
+    private final PendingRebuild rebuild;
     private final Runnable onPublished;
     private final Runnable onChanged;
     private final ServiceWatches watches;
@@ -84,15 +90,18 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final Map<Vni, GossipedPeers.Addresses> networks = new HashMap<>();
     private final GracePeriods grace = new GracePeriods();
     private final EndpointClaims endpoints = new EndpointClaims(holders, grace);
-    private final EndpointAliases endpointAliases = new EndpointAliases();
+    private EndpointAliases endpointAliases = new EndpointAliases();
     private final List<GossipedPeers.EndpointWatcher> ownEndpointWatchers = new ArrayList<>();
     private final LogOnce warned = new LogOnce();
     private final Set<NameInNetwork> changedServices = new LinkedHashSet<>();
     private final Set<NameInNetwork> changedEndpoints = new LinkedHashSet<>();
     private BiConsumer<Vni, Set<IpAddress>> onHandover = (_, _) -> {};
 
-    /** Whether services have changed since {@link #onChanged} last ran. It stays set if that runs out of memory. */
-    private boolean isOnChangedDue;
+    // The local input of a rebuild. The maps are indexed by row key.
+    private final Map<String, Claim> ownEndpoints = new HashMap<>();
+    private final Map<String, ServiceRecord> ownServices = new HashMap<>();
+    private Allocations allocations = Allocations.UNCHECKED;
+    private Allocations publishedAllocations = Allocations.UNCHECKED;
 
     /**
      * Creates an empty service registry.
@@ -105,9 +114,12 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
             LongSupplier nanoClock,
             RejectionLog refusals,
             ErrorLog errors,
+            PendingRebuild rebuild,
             Runnable onPublished,
             Runnable onChanged) {
         this.refusals = refusals;
+        this.errors = errors;
+        this.rebuild = rebuild;
         this.onPublished = onPublished;
         this.onChanged = onChanged;
         this.watches = new ServiceWatches(errors);
@@ -116,7 +128,37 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         this.nanoClock = nanoClock;
         this.table = new AtomicReference<>(ServiceTable.empty(self));
         this.directory = new AtomicReference<>(ServiceDirectory.of(table.getPlain()));
-        this.suspected = new SuspectedEndpoints(grace, endpoints, table, nanoClock, this::markChanged);
+        this.suspected = new SuspectedEndpoints(grace, endpoints, table, nanoClock, this::giveUp);
+    }
+
+    /** Returns a registry with only this node's networks, endpoints and services, which collects rows for {@link #adopt}. */
+    public KnownServices localCopy() {
+        var copy = new KnownServices(self, nanoClock, refusals.forReplay(), errors, rebuild, () -> {}, () -> {});
+        copy.networks.putAll(networks);
+        ownServices.forEach(copy::announce);
+        ownEndpoints.values().forEach(copy::attach);
+        copy.setEndpointAliases(publishedAllocations); // This marks the published aliases that have since been revoked.
+        copy.setEndpointAliases(allocations);
+        return copy;
+    }
+
+    /** Takes over the contents of a {@link #localCopy}, and marks all of them, and all that is published, as changed. */
+    public void adopt(KnownServices copy) {
+        definitions.adopt(copy.definitions);
+        endpoints.adopt(copy.endpoints);
+        grace.adopt(copy.grace);
+        holders.adopt(copy.holders);
+        isolation.adoptIngresses(copy.isolation);
+        peerNames.adopt(copy.peerNames);
+        endpointAliases = copy.endpointAliases;
+
+        changedServices.addAll(copy.changedServices);
+        changedEndpoints.addAll(copy.changedEndpoints);
+        table.getPlain().forEachService(each -> changedServices.add(NameInNetwork.of(each.network(), each.name())));
+        table.getPlain().forEachEndpoint(each -> changedEndpoints.add(NameInNetwork.of(each.network(), each.name())));
+        // The failure may have kept these two from running for the last publication.
+        onPublished.run();
+        onChanged.run();
     }
 
     /**
@@ -177,11 +219,13 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
      * published by the next {@link #publishAndNotify}.
      */
     public void opened(Vni vni, ZoneSpec zone, GossipedPeers.Addresses addresses) {
-        networks.put(vni, addresses);
-        publish(directory.getPlain().with(edit -> edit.putZone(vni, zone)));
-        definitions.review(vni, changedServices);
-        changedEndpoints.addAll(endpoints.namesIn(vni));
-        definitions.allIn(vni).forEach(announcement -> validate(announcement, addresses));
+        rebuild.guard(() -> {
+            networks.put(vni, addresses);
+            publish(directory.getPlain().with(edit -> edit.putZone(vni, zone)));
+            definitions.review(vni, changedServices);
+            changedEndpoints.addAll(endpoints.namesIn(vni));
+            definitions.allIn(vni).forEach(announcement -> validate(announcement, addresses));
+        });
     }
 
     /**
@@ -189,9 +233,11 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
      * are removed by the next {@link #publishAndNotify}.
      */
     public void closed(Vni vni) {
-        networks.remove(vni);
-        changedServices.addAll(definitions.namesIn(vni));
-        changedEndpoints.addAll(endpoints.namesIn(vni));
+        rebuild.guard(() -> {
+            networks.remove(vni);
+            changedServices.addAll(definitions.namesIn(vni));
+            changedEndpoints.addAll(endpoints.namesIn(vni));
+        });
         watches.closeNetwork(vni);
         publishPending();
         publish(directory.getPlain().with(edit -> edit.removeZone(vni)));
@@ -261,8 +307,11 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
 
     /** Records a service that this node announces, or removes it if the record is null. */
     public void announce(String key, @Nullable ServiceRecord record) {
-        peerNames.setLocalService(key, record != null);
-        definitions.put(self, key, record == null ? null : new Announcement(record, self, false), changedServices);
+        rebuild.guard(() -> {
+            ownServices.compute(key, (_, _) -> record);
+            peerNames.setLocalService(key, record != null);
+            definitions.put(self, key, record == null ? null : new Announcement(record, self, false), changedServices);
+        });
     }
 
     @Override
@@ -342,23 +391,49 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     }
 
     /** Replaces the aliases of endpoints with those that the managers have granted. */
-    public void setEndpointAliases(Allocations allocations) {
-        endpointAliases.update(allocations);
+    public void setEndpointAliases(Allocations latest) {
+        rebuild.guard(() -> {
+            allocations = latest;
+            endpointAliases.update(latest);
+        });
     }
 
-    /** Adds a local or statically configured endpoint. */
+    /** Adds a local or statically configured endpoint, or replaces its record. */
     public void attached(String owner, String name, EndpointRecord endpoint) {
-        var claim = new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint);
-        peerNames.setLocalEndpoint(endpoint.vni(), name, true);
+        rebuild.guard(() -> attach(ownClaim(owner, name, endpoint)));
+    }
+
+    private void attach(Claim claim) {
+        Claim before = ownEndpoints.put(claim.key(), claim);
+        if (before != null) {
+            leave(before);
+        }
+        peerNames.setLocalEndpoint(claim.endpoint().vni(), RowKey.name(claim.key()), true);
         entered(claim);
         ownEndpointWatchers.forEach(watcher -> watcher.entered(claim));
     }
 
     public void detached(String owner, String name, EndpointRecord endpoint) {
-        var claim = new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint);
-        peerNames.setLocalEndpoint(endpoint.vni(), name, false);
-        left(claim);
-        ownEndpointWatchers.forEach(watcher -> watcher.left(claim));
+        rebuild.guard(() -> {
+            Claim claim = ownClaim(owner, name, endpoint);
+            ownEndpoints.remove(claim.key());
+            peerNames.setLocalEndpoint(endpoint.vni(), name, false);
+            leave(claim);
+        });
+    }
+
+    private void leave(Claim own) {
+        left(own);
+        ownEndpointWatchers.forEach(watcher -> watcher.left(own));
+    }
+
+    private static Claim ownClaim(String owner, String name, EndpointRecord endpoint) {
+        return new Claim(false, LOCAL_GENERATION, owner, RowKey.of(endpoint.vni(), name), endpoint);
+    }
+
+    /** Returns a view of the local and statically configured endpoints of all networks. */
+    public Collection<Claim> ownEndpoints() {
+        return ownEndpoints.values();
     }
 
     @Override
@@ -391,6 +466,13 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         return suspected;
     }
 
+    private void giveUp(Claim claim) {
+        rebuild.guard(() -> {
+            grace.giveUp(claim);
+            markChanged(claim);
+        });
+    }
+
     // Publishing.
 
     /**
@@ -404,26 +486,17 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
 
     /** Publishes the pending changes atomically. Watchers are notified by the next {@link #publishAndNotify}. */
     public void publishPending() {
-        boolean isTouched = true;
-        while (isTouched) {
-            settleHolders();
-            isOnChangedDue |= !changedServices.isEmpty();
-            publishChanges();
-            isTouched = isOnChangedDue;
-            if (isTouched) {
-                runOnChanged();
+        rebuild.guard(() -> {
+            boolean isTouched = true;
+            while (isTouched && !rebuild.isStale()) {
+                settleHolders();
+                isTouched = !changedServices.isEmpty();
+                publishChanges();
+                if (isTouched) {
+                    onChanged.run();
+                }
             }
-        }
-    }
-
-    private void runOnChanged() {
-        isOnChangedDue = false; // The action may publish again.
-        try {
-            onChanged.run();
-        } catch (RuntimeException | Error e) {
-            isOnChangedDue |= Supervisor.isOutOfMemory(e);
-            throw e;
-        }
+        });
     }
 
     /** Reports the addresses that the pending changes give to another holder, and marks the names that this affects. */
@@ -464,31 +537,21 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
                 warnIfShared(name);
             }
         }
-        changes.setQualifiedOnly(peerNames.changes());
-        changes.setEndpointAliases(endpointAliases.changes(changes::addressesOf, endpoints::isLive));
+        changes.setQualifiedOnly(peerNames.takeChanges());
+        changes.setEndpointAliases(endpointAliases.takeChanges(changes::addressesOf, endpoints::isLive));
+        changedServices.clear();
+        changedEndpoints.clear();
         endpoints.expireDrainDeadlines();
         Set<NameInNetwork> services = changes.services();
         services.forEach(name -> served.add(name.vni().value()));
         watches.changed(services);
-        try {
-            if (!changes.isEmpty()) {
-                publish(directory.getPlain().with(changes::applyTo));
-            }
-        } catch (RuntimeException e) {
-            clearChanges(); // Unlike a shortage of memory, a bug would recur and block all later changes.
-            throw e;
+        if (!changes.isEmpty()) {
+            publish(directory.getPlain().with(changes::applyTo));
         }
-        clearChanges();
+        publishedAllocations = allocations;
         if (!services.isEmpty()) {
             onPublished.run();
         }
-    }
-
-    private void clearChanges() {
-        changedServices.clear();
-        changedEndpoints.clear();
-        peerNames.clearChanges();
-        endpointAliases.clearChanges();
     }
 
     /**

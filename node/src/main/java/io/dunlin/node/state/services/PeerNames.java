@@ -11,11 +11,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps peers from replacing external names. A name that {@linkplain LegalName#mayBeExternal may be external} resolves
@@ -40,18 +42,18 @@ final class PeerNames {
 
     // These collections are indexed by the row key in lower case.
     private final NavigableMap<String, Entry> candidates = new TreeMap<>();
-    private final NavigableSet<String> localServices = new TreeSet<>();
-    private final Map<String, Set<String>> localEndpoints = new HashMap<>();
+    private NavigableSet<String> localServices = new TreeSet<>();
+    private Map<String, Set<String>> localEndpoints = new HashMap<>();
     private final Set<String> stale = new HashSet<>();
-
-    private final Map<NameInNetwork, Boolean> changes = new HashMap<>();
 
     /** A name that is in use and may be external. */
     private static final class Entry {
         private final NameInNetwork name;
         private boolean isService;
         private boolean isEndpoint;
-        private boolean isQualifiedOnly;
+
+        /** The status that has last been reported, or null if none has. */
+        private @Nullable Boolean isQualifiedOnly;
 
         Entry(NameInNetwork name) {
             this.name = name;
@@ -60,6 +62,13 @@ final class PeerNames {
 
     PeerNames(String self) {
         this.self = self;
+    }
+
+    /** Takes over the local names of a copy, and forgets the others, which the caller must set again. */
+    void adopt(PeerNames copy) {
+        localServices = copy.localServices;
+        localEndpoints = copy.localEndpoints;
+        candidates.clear();
     }
 
     /** Records whether this node defines the service with the given row key. */
@@ -100,26 +109,25 @@ final class PeerNames {
         return candidates.computeIfAbsent(key, _ -> new Entry(name));
     }
 
-    /** Returns the names whose status has changed since {@link #clearChanges}, each with whether it needs the network's name. */
-    Map<NameInNetwork, Boolean> changes() {
+    /** Returns the names whose status has changed since the last call, each with whether it now needs the network's name. */
+    Map<NameInNetwork, Boolean> takeChanges() {
+        var changes = new HashMap<NameInNetwork, Boolean>();
         for (String key : stale) {
             candidates.computeIfPresent(key, (_, entry) -> {
                 boolean exists = entry.isService || entry.isEndpoint;
                 boolean isQualifiedOnly = exists && !isLocal(key) && !isTaskOfLocalService(entry.name);
-                if (isQualifiedOnly != entry.isQualifiedOnly || changes.containsKey(entry.name)) {
+                if (!Objects.equals(isQualifiedOnly, entry.isQualifiedOnly)) {
                     changes.put(entry.name, isQualifiedOnly);
                     entry.isQualifiedOnly = isQualifiedOnly;
-                    warnIfQualifiedOnly(entry);
+                    if (isQualifiedOnly) {
+                        warn(entry);
+                    }
                 }
                 return exists ? entry : null;
             });
         }
         stale.clear();
         return changes;
-    }
-
-    void clearChanges() {
-        changes.clear();
     }
 
     private boolean isLocal(String key) {
@@ -142,9 +150,9 @@ final class PeerNames {
     }
 
     /** A task is not reported, because it can be announced before the managers have sent its service. */
-    private void warnIfQualifiedOnly(Entry entry) {
+    private void warn(Entry entry) {
         String name = entry.name.lowerCase();
-        if (entry.isQualifiedOnly && !TASK.matcher(name).matches() && warned.isNew(name)) {
+        if (!TASK.matcher(name).matches() && warned.isNew(name)) {
             LOG.warn(
                     "node {}: a peer in VNI {} uses the name {}, which could be an external name: it resolves only with the network's name appended",
                     self,

@@ -45,10 +45,10 @@ public final class ServiceDefinitions {
 
     private record Vip(Vni vni, IpAddress address) {}
 
-    private final Map<Row, Announcement> rows = new HashMap<>();
-    private final Map<NameInNetwork, TreeSet<Announcement>> byName = new HashMap<>();
-    private final Map<Vip, TreeSet<Announcement>> byVip = new HashMap<>();
-    private final Set<NameInNetwork> contested = new HashSet<>();
+    private Map<Row, Announcement> rows = new HashMap<>();
+    private Map<NameInNetwork, TreeSet<Announcement>> byName = new HashMap<>();
+    private Map<Vip, TreeSet<Announcement>> byVip = new HashMap<>();
+    private Set<NameInNetwork> contested = new HashSet<>();
     private final Predicate<ServiceRecord> isUsable;
     private final BiPredicate<Vni, IpAddress> hasLiveEndpoint;
 
@@ -56,6 +56,13 @@ public final class ServiceDefinitions {
     ServiceDefinitions(Predicate<ServiceRecord> isUsable, BiPredicate<Vni, IpAddress> hasLiveEndpoint) {
         this.hasLiveEndpoint = hasLiveEndpoint;
         this.isUsable = isUsable;
+    }
+
+    void adopt(ServiceDefinitions copy) {
+        rows = copy.rows;
+        byName = copy.byName;
+        byVip = copy.byVip;
+        contested = copy.contested;
     }
 
     /** Tests the definitions of a network again, because this node has attached to it. */
@@ -71,19 +78,14 @@ public final class ServiceDefinitions {
      */
     void put(String announcer, String key, @Nullable Announcement announcement, Set<NameInNetwork> touched) {
         var row = new Row(announcer, key);
-        Announcement before = rows.get(row);
+        Announcement before = announcement == null ? rows.remove(row) : rows.put(row, announcement);
         if (before != null) {
             touch(before.name(), touched);
             vipsOf(before).forEach(vip -> remove(byVip, vip, before));
             remove(byName, before.name(), before);
             updateContested(before.name());
         }
-        if (announcement == null) {
-            rows.remove(row);
-            return;
-        }
-        rows.put(row, announcement);
-        if (isUsable.test(announcement.record())) {
+        if (announcement != null && isUsable.test(announcement.record())) {
             add(byName, announcement.name(), announcement);
             vipsOf(announcement).forEach(vip -> add(byVip, vip, announcement));
             touch(announcement.name(), touched);
@@ -151,11 +153,7 @@ public final class ServiceDefinitions {
 
     @SuppressWarnings("NonApiType") // Type arguments must match those of the indexes.
     private static <K> void add(Map<K, TreeSet<Announcement>> all, K key, Announcement announcement) {
-        all.compute(key, (_, known) -> {
-            TreeSet<Announcement> of = known == null ? new TreeSet<>(Announcement.BEST_FIRST) : known;
-            of.add(announcement); // An index must never have an empty set.
-            return of;
-        });
+        all.computeIfAbsent(key, _ -> new TreeSet<>(Announcement.BEST_FIRST)).add(announcement);
     }
 
     private static <K, S extends Set<Announcement>> void remove(Map<K, S> all, K key, Announcement announcement) {

@@ -34,7 +34,7 @@ public final class ServiceWatches {
     private final List<Watch> closing = new ArrayList<>();
 
     /**
-     * The service whose notification has run out of memory. It is repeated only once, so that a watcher that cannot start a
+     * The service whose notification has failed. It is repeated only once, so that a watcher that cannot start a
      * thread does not hold up the node.
      */
     private @Nullable NameInNetwork interrupted;
@@ -146,8 +146,10 @@ public final class ServiceWatches {
     private void notifyWatchers(NameInNetwork service, Function<NameInNetwork, Optional<ServiceStatus>> status) {
         for (Watch watch : watches) {
             if (watch.vni.equals(service.vni())) {
+                Optional<ServiceStatus> current = status.apply(service);
+                Runnable call = () -> watch.watcher.changed(service.lowerCase(), current);
                 try {
-                    NodeClosing.runWatcher(() -> watch.watcher.changed(service.lowerCase(), status.apply(service)));
+                    NodeClosing.runWatcher(call);
                 } catch (Throwable e) { // Other JVM languages throw undeclared checked exceptions.
                     if (e instanceof OutOfMemoryError shortage) {
                         throw shortage;

@@ -24,19 +24,19 @@ public final class SuspectedEndpoints {
     private final EndpointClaims endpoints;
     private final AtomicReference<ServiceTable> table;
     private final LongSupplier nanoClock;
-    private final Consumer<Claim> onChanged;
+    private final Consumer<Claim> onGivenUp;
 
     SuspectedEndpoints(
             GracePeriods grace,
             EndpointClaims endpoints,
             AtomicReference<ServiceTable> table,
             LongSupplier nanoClock,
-            Consumer<Claim> onChanged) {
+            Consumer<Claim> onGivenUp) {
         this.grace = grace;
         this.endpoints = endpoints;
         this.table = table;
         this.nanoClock = nanoClock;
-        this.onChanged = onChanged;
+        this.onGivenUp = onGivenUp;
     }
 
     /** Sets the source of the grace period. */
@@ -56,18 +56,13 @@ public final class SuspectedEndpoints {
                 || EndpointClaims.servicesOf(claim).stream()
                         .anyMatch(service -> !isServed.computeIfAbsent(service, endpoints::isServed))
                 || isHeardSince(claim.owner(), claim.endpoint(), since);
-        grace.check(nanoClock.getAsLong(), mustKeep).forEach(this::giveUp);
+        grace.check(nanoClock.getAsLong(), mustKeep).forEach(onGivenUp);
         return grace.isEmpty() ? Optional.empty() : Optional.of(GracePeriods.CHECK_INTERVAL);
     }
 
     /** Gives up an endpoint at once, because its process is known to have ended. */
     public void giveUp(String node, EndpointRecord endpoint) {
-        find(node, endpoint).forEach(this::giveUp);
-    }
-
-    private void giveUp(Claim claim) {
-        grace.end(claim);
-        onChanged.accept(claim);
+        find(node, endpoint).forEach(onGivenUp);
     }
 
     public boolean contains(String node, EndpointRecord endpoint) {

@@ -8,6 +8,7 @@ import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.node.ClusterListener;
 import io.dunlin.node.PeerEndpoint;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.PendingRebuild;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.peers.PeerVteps;
@@ -36,12 +37,14 @@ class ClusterViewTest {
     private static final Map<Vni, String> ATTACHED = Map.of(VNI, "net");
     private static final IpAddress SELF = IpAddress.parse("192.0.2.1");
 
+    private final ErrorLog errors = new ErrorLog("me");
+    private final PendingRebuild rebuild = new PendingRebuild("routes and names", errors, () -> 0);
     private final RejectionLog rejections = new RejectionLog("me");
     private final GossipedPeers peers = new GossipedPeers(
             "me",
             new PeerVteps(SELF, SELF, 4789, 4789, rejections),
             rejections,
-            new KnownServices("me", () -> 0, rejections, new ErrorLog("me"), () -> {}, () -> {}));
+            new KnownServices("me", () -> 0, rejections, errors, rebuild, () -> {}, () -> {}));
     private final ClusterView view = new ClusterView(peers);
     private final List<Mirror> mirrors = new ArrayList<>();
     private Map<Vni, String> networks = ATTACHED;

@@ -15,11 +15,11 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class ClusterMemberTest {
@@ -38,10 +38,9 @@ class ClusterMemberTest {
 
     /** A member is also notified of its own rows, starting with the node row. */
     @Test
-    void keepsProcessingAfterAFailedBatch() throws IOException, InterruptedException {
-        var wrong = new CountDownLatch(1);
-        var poison = new AtomicReference<ClusterMember.Update>();
-        var heard = new CountDownLatch(1);
+    void aBatchThatFailsIsDeliveredAgain() throws IOException, InterruptedException {
+        var batches = new LinkedBlockingQueue<List<ClusterMember.Update>>();
+        var hasFailed = new AtomicBoolean();
         var config = GossipConfig.named("n").listen("127.0.0.1:0").profile(Profile.local());
         var self = new NodeRecord(4789, List.of(IpAddress.parse("127.0.0.1")));
         try (var member = ClusterMember.start(
@@ -50,21 +49,18 @@ class ClusterMemberTest {
                 self,
                 new NodeRecordSigner(PeerAuthenticator.NONE),
                 batch -> {
-                    if (wrong.getCount() > 0) {
-                        poison.set(batch.getFirst());
+                    batches.add(List.copyOf(batch));
+                    if (!hasFailed.getAndSet(true)) {
+                        throw new IllegalStateException("simulated bug");
                     }
-                    if (batch.contains(poison.get())) {
-                        wrong.countDown();
-                        throw new IllegalStateException("a batch that goes wrong");
-                    }
-                    heard.countDown();
                 },
                 message -> {},
                 Supervisor.standalone(),
                 Limits.unreported())) {
-            assertThat(wrong.await(30, TimeUnit.SECONDS)).isTrue();
+            List<ClusterMember.Update> failed = batches.poll(30, TimeUnit.SECONDS);
+            assertThat(batches.poll(30, TimeUnit.SECONDS)).isNotEmpty().isEqualTo(failed);
             member.announce("web", new EndpointRecord(new Vni(4096), 0, List.of(ADDRESS)));
-            assertThat(heard.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(batches.poll(30, TimeUnit.SECONDS)).isNotEmpty().isNotEqualTo(failed);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.gossip.RowChange.Removed;
 import io.dunlin.gossip.RowChange.Updated;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.PendingRebuild;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.NodeRecord;
@@ -43,6 +44,8 @@ class GossipedPeersPropertyTest {
     private static final List<String> NAMES = List.of("x", "y");
     private static final List<Integer> VNIS = List.of(7, 8);
 
+    private final ErrorLog errors = new ErrorLog("me");
+    private final PendingRebuild rebuild = new PendingRebuild("routes and names", errors, () -> 0);
     /** The latest version of a row; {@code held} is true if its owner has failed. */
     private record Seen(Row row, boolean held) {}
 
@@ -51,7 +54,7 @@ class GossipedPeersPropertyTest {
             "me",
             new PeerVteps(IpAddress.parse("192.0.2.1"), IpAddress.parse("192.0.2.1"), 4789, 4789, refusals),
             refusals,
-            new KnownServices("me", () -> 0, new RejectionLog("me"), new ErrorLog("me"), () -> {}, () -> {}));
+            new KnownServices("me", () -> 0, new RejectionLog("me"), errors, rebuild, () -> {}, () -> {}));
     private ForwardingTable table = ForwardingTable.empty();
 
     private final Map<String, Seen> rows = new LinkedHashMap<>();
@@ -64,7 +67,6 @@ class GossipedPeersPropertyTest {
             run.step(random);
             if (random.nextInt(3) == 0) {
                 run.table = run.table.with(run.peers::writeRoutes);
-                run.peers.clearChanges();
                 run.check();
             }
         }
@@ -180,7 +182,6 @@ class GossipedPeersPropertyTest {
         } else {
             open.remove(vni);
             table = table.with(peers::writeRoutes);
-            peers.clearChanges();
             table = table.with(edit -> {
                 peers.closed(new Vni(vni)).accept(edit);
                 taken.forEach(each -> edit.removeRoute(new Vni(vni), each));

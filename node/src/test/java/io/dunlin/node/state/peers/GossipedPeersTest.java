@@ -10,6 +10,7 @@ import io.dunlin.gossip.RowChange.Updated;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.PendingRebuild;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.state.peers.MembershipLog.Event;
 import io.dunlin.node.state.records.EndpointRecord;
@@ -38,12 +39,14 @@ class GossipedPeersTest {
     private static final int PORT = 4789;
     private static final Cidr SUBNET = Cidr.parse("10.0.0.0/24");
 
+    private final ErrorLog errors = new ErrorLog("me");
+    private final PendingRebuild rebuild = new PendingRebuild("routes and names", errors, () -> 0);
     private final RejectionLog refusals = new RejectionLog("me");
     private GossipedPeers peers = new GossipedPeers(
             "me",
             new PeerVteps(IpAddress.parse("192.0.2.1"), IpAddress.parse("192.0.2.1"), PORT, PORT, refusals),
             refusals,
-            new KnownServices("me", () -> 0, new RejectionLog("me"), new ErrorLog("me"), () -> {}, () -> {}));
+            new KnownServices("me", () -> 0, new RejectionLog("me"), errors, rebuild, () -> {}, () -> {}));
     private ForwardingTable table = ForwardingTable.empty();
     private final Set<IpAddress> taken = new HashSet<>();
 
@@ -80,7 +83,6 @@ class GossipedPeersTest {
 
     private @Nullable Route route(String address) {
         table = table.with(peers::writeRoutes);
-        peers.clearChanges();
         IpAddress parsed = IpAddress.parse(address);
         return table.route(VNI.value(), parsed.high(), parsed.low());
     }
@@ -256,7 +258,7 @@ class GossipedPeersTest {
                 "me",
                 new PeerVteps(IpAddress.parse("127.0.0.1"), IpAddress.parse("127.0.0.1"), PORT, PORT, refusals),
                 refusals,
-                new KnownServices("me", () -> 0, new RejectionLog("me"), new ErrorLog("me"), () -> {}, () -> {}));
+                new KnownServices("me", () -> 0, new RejectionLog("me"), errors, rebuild, () -> {}, () -> {}));
         open();
         added(node("a", PORT, "127.0.0.2"), endpoint("a", 1, "web", "10.0.0.2"));
         added(node("b", PORT, "192.0.2.2"), endpoint("b", 1, "db", "10.0.0.3"));

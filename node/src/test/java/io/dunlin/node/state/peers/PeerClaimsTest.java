@@ -20,9 +20,10 @@ class PeerClaimsTest {
             String key = "row" + random.nextInt(8);
             var endpoint =
                     new EndpointRecord(new Vni(4096 + random.nextInt(3)), 0, List.of(IpAddress.parse("10.0.0.2")));
+            Claim before = claims.get(key);
             Claim next = random.nextBoolean() ? new Claim(false, 1, "peer", key, endpoint) : null;
 
-            claims.replace(key, next);
+            assertThat(claims.replace(key, next)).isSameAs(before);
             assertThat(claims.get(key)).isSameAs(next);
             assertThat(claims.values())
                     .filteredOn(claim -> joined.contains(claim.endpoint().vni()))

@@ -99,17 +99,6 @@ class PeerVtepsTest {
     }
 
     @Test
-    void aNodeOnAFreePortHasNoVtepForAReleasedNode() {
-        Row released = row("a", 1, new NodeRecord(PORT, List.of(HOST), 1));
-
-        assertThat(ordinary.announced(released)).isEqualTo(HOST);
-        assertThat(onFreePort.announced(released)).isNull();
-        assertThat(onFreePort.outdated()).containsExactly("a");
-        assertThat(onFreePort.announced(row("a", 2, HOST, PORT))).isEqualTo(HOST);
-        assertThat(onFreePort.outdated()).isEmpty();
-    }
-
-    @Test
     void aFreePortOutsideTheRangeIsRejected() {
         for (int port : new int[] {45_999, 47_000, 49_152}) {
             assertThat(ordinary.announced(row("a", 1, HOST, port))).isNull();

@@ -12,6 +12,7 @@ import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.PendingRebuild;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.GossipedPeers;
@@ -51,6 +52,8 @@ class KnownServicesPropertyTest {
     private static final List<String> NAMES = List.of("web", "api", "db");
     private static final List<String> ENDPOINTS = List.of("e1", "e2", "e3");
 
+    private final ErrorLog errors = new ErrorLog("me");
+    private final PendingRebuild rebuild = new PendingRebuild("routes and names", errors, () -> 0);
     /** The latest version of a row; {@code held} is true if its owner has failed. */
     private record Seen(Row row, ServiceRecord record, boolean held) {}
 
@@ -58,7 +61,7 @@ class KnownServicesPropertyTest {
     private record Expected(List<IpAddress> vips, List<String> backends) {}
 
     private final KnownServices services =
-            new KnownServices("me", () -> 0, new RejectionLog("me"), new ErrorLog("me"), () -> {}, () -> {});
+            new KnownServices("me", () -> 0, new RejectionLog("me"), errors, rebuild, () -> {}, () -> {});
     private final Map<String, Seen> rows = new LinkedHashMap<>();
     private final Map<String, Claim> endpoints = new TreeMap<>(); // keyed by the unique endpoint name
     private final Map<String, Expected> told = new TreeMap<>();

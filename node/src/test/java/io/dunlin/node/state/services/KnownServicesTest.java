@@ -14,6 +14,7 @@ import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.PendingRebuild;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.GossipedPeers;
@@ -41,10 +42,12 @@ class KnownServicesTest {
     private static final Cidr SUBNET = Cidr.parse("10.0.0.0/24");
     private static final Duration SECOND = Duration.ofSeconds(1);
 
+    private final ErrorLog errors = new ErrorLog("me");
+    private final PendingRebuild rebuild = new PendingRebuild("routes and names", errors, () -> 0);
     private long now;
     private final RejectionLog refusals = new RejectionLog("me");
     private final KnownServices services =
-            new KnownServices("me", () -> now, refusals, new ErrorLog("me"), () -> {}, () -> {});
+            new KnownServices("me", () -> now, refusals, errors, rebuild, () -> {}, () -> {});
 
     @BeforeEach
     void open() {
@@ -95,6 +98,50 @@ class KnownServicesTest {
         return Objects.requireNonNull(service("web")).backends().stream()
                 .map(Backend::name)
                 .toList();
+    }
+
+    private void rebuildWith(ServiceRecord service, Claim... endpoints) {
+        KnownServices copy = services.localCopy();
+        copy.apply(new Added(row("a", service)));
+        List.of(endpoints).forEach(copy::entered);
+        services.adopt(copy);
+    }
+
+    @Test
+    void aRebuildKeepsDrainDeadlinesAndGracePeriodsAndRevivesNoEndpoint() {
+        ServiceRecord web = record("web", "10.0.0.5", "a", 1);
+        Claim draining =
+                claim("a", "web.1", "10.0.0.11", ServiceRole.of("web", 1).draining(Duration.ofHours(1)));
+        Claim suspected = backend("b", "web.2", "10.0.0.12").retained();
+        Claim givenUp = backend("c", "web.3", "10.0.0.13").retained();
+        announces("a", web);
+        List.of(draining, suspected, givenUp).forEach(services::entered);
+        services.suspected().giveUp("c", givenUp.endpoint());
+        Service before = service("web");
+
+        now += SECOND.toNanos();
+        rebuildWith(web, draining, suspected, givenUp);
+
+        assertThat(service("web")).isNotNull().isSameAs(before);
+        assertThat(services.suspected().contains("b", suspected.endpoint())).isTrue();
+        assertThat(services.suspected().contains("c", givenUp.endpoint())).isFalse();
+    }
+
+    @Test
+    void aRebuildReportsTheHandoverThatWasMissed() {
+        var handedOver = new ArrayList<IpAddress>();
+        services.onHandover((_, addresses) -> handedOver.addAll(addresses));
+        ServiceRecord web = record("web", "10.0.0.5", "a", 1);
+        Claim staying = backend("a", "web.1", "10.0.0.11");
+        announces("a", web);
+        services.entered(staying);
+        services.entered(backend("b", "web.2", "10.0.0.12"));
+        services.publishAndNotify();
+
+        rebuildWith(web, staying, claim("c", "db", "10.0.0.12", null));
+
+        assertThat(namesOfBackends()).containsExactly("web.1");
+        assertThat(handedOver).containsExactly(IpAddress.parse("10.0.0.12"));
     }
 
     @Test

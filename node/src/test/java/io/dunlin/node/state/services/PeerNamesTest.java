@@ -9,6 +9,7 @@ import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.PendingRebuild;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.GossipedPeers;
@@ -33,8 +34,10 @@ class PeerNamesTest {
     private static final String EXTERNAL = "Billing.example.com";
     private static final IpAddress PEER = IpAddress.parse("10.0.0.11");
 
+    private final ErrorLog errors = new ErrorLog("me");
+    private final PendingRebuild rebuild = new PendingRebuild("routes and names", errors, () -> 0);
     private final KnownServices services =
-            new KnownServices("me", () -> 0, new RejectionLog("me"), new ErrorLog("me"), () -> {}, () -> {});
+            new KnownServices("me", () -> 0, new RejectionLog("me"), errors, rebuild, () -> {}, () -> {});
 
     @BeforeEach
     void open() {

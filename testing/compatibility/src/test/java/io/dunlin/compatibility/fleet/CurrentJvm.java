@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 
 /** A JVM that finds its cluster, chooses addresses and resolves conflicts with the current code. */
 final class CurrentJvm extends SimulatedJvm implements RouteReaders, AddressMoves.Ledger {
-    private final NodeRoutes routes = new NodeRoutes(table, peers, identities, services, new StandIns(), this);
+    private final NodeRoutes routes = new NodeRoutes(table, peers, identities, services, new StandIns(), this, rebuild);
     private final AddressConflicts conflicts =
             new AddressConflicts(services.holders(), services.definitions(), VNI, List.of(subnet), this);
     private final AddressMoves moves = new AddressMoves(name, conflicts, this);

@@ -11,6 +11,7 @@ import io.dunlin.node.Callers;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.background.PendingRebuild;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.state.addresses.HolderNames;
 import io.dunlin.node.state.identity.Identities;
@@ -61,6 +62,7 @@ abstract class SimulatedJvm implements GossipedPeers.Addresses {
     final Cidr subnet;
     final SimulatedHost host;
     final SimulatedGossip gossip;
+    final PendingRebuild rebuild;
     final KnownServices services;
     final GossipedPeers peers;
     final GossipedPolicies policies;
@@ -88,7 +90,9 @@ abstract class SimulatedJvm implements GossipedPeers.Addresses {
         this.host = settings.host();
         this.gossip = new SimulatedGossip(name, host, host, settings.random(), settings.isInSwarm());
         var rejections = new RejectionLog(name);
-        this.services = new KnownServices(name, host::nanoTime, rejections, new ErrorLog(name), () -> {}, () -> {});
+        var errors = new ErrorLog(name);
+        this.rebuild = new PendingRebuild("routes and names", errors, host::nanoTime);
+        this.services = new KnownServices(name, host::nanoTime, rejections, errors, rebuild, () -> {}, () -> {});
         this.peers = new GossipedPeers(
                 name, new PeerVteps(host.address, host.address, PORT, PORT, rejections), rejections, services);
         this.policies = new GossipedPolicies(
