@@ -1,5 +1,6 @@
 package io.dunlin.cli;
 
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.config.EngineApiSetting;
 import io.dunlin.daemon.config.ListenAddress;
@@ -390,7 +391,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
         }
         NamesConfig inFile = plan.node().names();
         UpstreamConfig upstream = inFile.upstream() == null ? UpstreamConfig.of(List.of()) : inFile.upstream();
-        return plan.names(inFile.upstream(withDnsServers(upstream)));
+        return plan.with(NodeSettings.NAMES, inFile.upstream(withDnsServers(upstream)));
     }
 
     private UpstreamConfig withDnsServers(UpstreamConfig upstream) {
@@ -407,7 +408,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
         PoolsConfig inFile = plan.node().pools();
         IpamConfig given = pools.config();
         try {
-            return plan.pools(inFile.ranges(new IpamConfig(
+            return plan.with(NodeSettings.POOLS, inFile.ranges(new IpamConfig(
                     given.pools(),
                     inFile.ranges().exclusions(),
                     inFile.ranges().policy(),

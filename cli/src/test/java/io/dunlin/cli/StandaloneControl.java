@@ -29,15 +29,7 @@ final class StandaloneControl {
     static ControlServer serve(
             OverlayNode node, ReconcileLoop loop, boolean mayRevealKeys, Optional<SwarmControl> swarm, Path socket)
             throws IOException {
-        var plan = new NodePlan(
-                "node.yaml:1: ",
-                Map.of(),
-                node.config(),
-                NodeOptions.DEFAULT,
-                Optional.empty(),
-                SecurityAssociations.NONE,
-                List.of(),
-                List.of());
+        var plan = new NodePlan("node.yaml:1: ", Map.of(), node.config().settings(), Optional.empty(), SecurityAssociations.NONE, List.of(), List.of(), Optional.empty());
         var reload = FileReload.of(node, plan, () -> plan, loop, _ -> {});
         return ControlServer.start(
                 Supervisor.standalone(), Routes.forNode(node, reload, mayRevealKeys, JoinPolicy.STATIC, swarm), socket);

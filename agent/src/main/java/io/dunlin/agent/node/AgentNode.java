@@ -152,7 +152,7 @@ public final class AgentNode {
                 plan.map(each -> new ConfiguredNode(
                         options.config().orElseThrow(),
                         each.location(),
-                        each.node().settings().with(each.options().settings()),
+                        each.values(),
                         Optional.ofNullable(each.settings().get("gossip.keyFile"))
                                 .map(options.config().orElseThrow()::resolveSibling),
                         !each.associations().equals(SecurityAssociations.NONE))),
@@ -187,15 +187,7 @@ public final class AgentNode {
     /** Returns the file's configuration, or else the same for the options. It has at least the JVM's network. */
     private static NodePlan plan(Optional<ConfigFile> file, Settings setup, DesiredNetwork own) {
         NodePlan plan = file.map(ConfigFile::plan)
-                .orElseGet(() -> new NodePlan(
-                        "",
-                        Map.of(),
-                        NodeConfig.of(setup),
-                        NodeOptions.of(setup),
-                        Optional.empty(),
-                        SecurityAssociations.NONE,
-                        List.of(),
-                        List.of()));
+                .orElseGet(() -> NodePlan.of(Map.of(), setup));
         return plan.networks().isEmpty() ? plan.networks(List.of(own)) : plan;
     }
 

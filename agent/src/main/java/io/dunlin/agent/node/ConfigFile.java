@@ -1,5 +1,6 @@
 package io.dunlin.agent.node;
 
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.options.AgentOptions;
 import io.dunlin.common.host.JdkModule;
@@ -35,7 +36,7 @@ record ConfigFile(NodePlan plan, Optional<String> network, EndpointSpec endpoint
         NodePlan plan = MonitoringPorts.blockConfigured(NodeFile.readShared(path, defaultName));
         if (options.statusPort().isPresent()) {
             int port = options.statusPort().get().port();
-            plan = plan.options(plan.options().gateway(plan.options().gateway().closeHostPort(port)));
+            plan = plan.with(NodeSettings.GATEWAY, plan.options().gateway().closeHostPort(port));
         }
         plan.warnings().forEach(Console::warn);
         if (plan.docker().isPresent()) {

@@ -169,9 +169,7 @@ public final class NodeFile {
                 defaultName.isPresent() && !top.has("node") ? defaultName.get() : top.name("node", "node", "host1");
         var path = top.mapping("dataPath", "{address: 192.168.39.1}");
         Settings settings = settings(top, path, name);
-        var node = NodeConfig.of(settings);
-        var options = NodeOptions.of(settings);
-        var _ = BadInput.validated(path.location(), () -> Optional.ofNullable(options.reachedAt(node)));
+        var _ = BadInput.validated(path.location(), () -> Optional.ofNullable(NodeOptions.of(settings).reachedAt(NodeConfig.of(settings))));
         var networks = top
                 .mappings(
                         "networks",
@@ -204,8 +202,7 @@ public final class NodeFile {
         return new NodePlan(
                 top.location(),
                 document.settings("networks"),
-                node,
-                options,
+                settings,
                 control,
                 associations,
                 networks,

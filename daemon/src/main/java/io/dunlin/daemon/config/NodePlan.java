@@ -1,5 +1,6 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.node.settings.Setting;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.NamesConfig;
@@ -21,6 +22,7 @@ import java.util.Optional;
  *
  * @param settings all settings except the networks, keyed by dotted path such as {@code dataPath.port}; changing any of
  *     them requires a restart
+ * @param values the settings of the node itself
  * @param associations the static security associations; the code that runs the node wipes their keys on shutdown
  * @param control the path of the control socket, if configured
  * @param warnings warnings for the user that do not prevent the node from starting, one line each
@@ -29,30 +31,29 @@ import java.util.Optional;
 public record NodePlan(
         String location,
         Map<String, String> settings,
-        NodeConfig node,
-        NodeOptions options,
+        Settings values,
         Optional<Path> control,
         SecurityAssociations associations,
         List<DesiredNetwork> networks,
         List<String> warnings,
         Optional<Path> docker) {
-    /** Creates the configuration of a node that is not a Docker network driver. */
-    public NodePlan(
-            String location,
-            Map<String, String> settings,
-            NodeConfig node,
-            NodeOptions options,
-            Optional<Path> control,
-            SecurityAssociations associations,
-            List<DesiredNetwork> networks,
-            List<String> warnings) {
-        this(location, settings, node, options, control, associations, networks, warnings, Optional.empty());
-    }
-
     public NodePlan {
         settings = Map.copyOf(settings);
         warnings = List.copyOf(warnings);
         networks = List.copyOf(networks);
+    }
+
+    /** Returns the plan of a node that has neither a file nor networks. */
+    public static NodePlan of(Map<String, String> settings, Settings values) {
+        return new NodePlan("", settings, values, Optional.empty(), SecurityAssociations.NONE, List.of(), List.of(), Optional.empty());
+    }
+
+    public NodeConfig node() {
+        return NodeConfig.of(values);
+    }
+
+    public NodeOptions options() {
+        return NodeOptions.of(values);
     }
 
     /**
@@ -85,38 +86,20 @@ public record NodePlan(
 
     /** Returns a copy in which the given node settings replace those of the file. */
     public NodePlan with(Settings overrides) {
-        Settings all = node.settings().with(options.settings()).with(overrides);
-        return new NodePlan(
-                location,
-                settings,
-                NodeConfig.of(all),
-                NodeOptions.of(all),
-                control,
-                associations,
-                networks,
-                warnings,
-                docker);
+        return new NodePlan(location, settings, values.with(overrides), control, associations, networks, warnings, docker);
     }
 
-    public NodePlan pools(PoolsConfig pools) {
-        return with(Settings.NONE.with(NodeSettings.POOLS, pools));
-    }
-
-    public NodePlan options(NodeOptions options) {
-        return new NodePlan(location, settings, node, options, control, associations, networks, warnings, docker);
-    }
-
-    public NodePlan names(NamesConfig names) {
-        return with(Settings.NONE.with(NodeSettings.NAMES, names));
+    public <T> NodePlan with(Setting<T> setting, T value) {
+        return with(Settings.NONE.with(setting, value));
     }
 
     /** Returns a copy that enables the network driver for the Docker daemon with the given runtime directory. */
     public NodePlan docker(Path run) {
         return new NodePlan(
-                location, settings, node, options, control, associations, networks, warnings, Optional.of(run));
+                location, settings, values, control, associations, networks, warnings, Optional.of(run));
     }
 
     public NodePlan networks(List<DesiredNetwork> networks) {
-        return new NodePlan(location, settings, node, options, control, associations, networks, warnings, docker);
+        return new NodePlan(location, settings, values, control, associations, networks, warnings, docker);
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.docker;
 
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.swarm.ClusterMode;
@@ -39,7 +40,7 @@ public record DockerDaemon(Path directory) implements Integration {
             return plan;
         }
         Files.createDirectories(directory);
-        return plan.pools(pools.stateFile(directory.resolve(GRANTS)));
+        return plan.with(NodeSettings.POOLS, pools.stateFile(directory.resolve(GRANTS)));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.lifecycle;
 
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.config.NodePlan;
@@ -81,7 +82,7 @@ public final class MonitoringPorts implements AutoCloseable {
                 rules = rules.closeHostPort(address.getPort());
             }
         }
-        return plan.options(plan.options().gateway(rules));
+        return plan.with(NodeSettings.GATEWAY, rules);
     }
 
     /** Like {@link #blockForWorkloads}, for a node that starts before the ports of its configuration are opened. */
@@ -92,7 +93,7 @@ public final class MonitoringPorts implements AutoCloseable {
                 rules = rules.closeHostPort(address.get().port());
             }
         }
-        return plan.options(plan.options().gateway(rules));
+        return plan.with(NodeSettings.GATEWAY, rules);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.lifecycle;
 
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlSocket;
@@ -215,7 +216,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
 
     /** The file is named after the node, because nodes outside a swarm may share a state directory. */
     private NodePlan storePolicies(NodePlan plan) {
-        return plan.options(plan.options().policyFile(directory.resolve(name + ".policies")));
+        return plan.with(NodeSettings.POLICY_FILE, directory.resolve(name + ".policies"));
     }
 
     private NodePlan blockForWorkloads(NodePlan plan) {

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.swarm;
 
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.NodeConfig;
@@ -20,12 +21,7 @@ public final class SwarmPlan {
 
     /** Returns a configuration with only a name, to which options can be applied before the host is in a swarm. */
     public static NodePlan blank(String name) {
-        return plan(Map.of(), NodeConfig.named(name), NodeOptions.DEFAULT);
-    }
-
-    private static NodePlan plan(Map<String, String> given, NodeConfig node, NodeOptions options) {
-        return new NodePlan(
-                "", given, node, options, Optional.empty(), SecurityAssociations.NONE, List.of(), List.of());
+        return NodePlan.of(Map.of(), NodeConfig.named(name).settings());
     }
 
     /**
@@ -48,9 +44,9 @@ public final class SwarmPlan {
     private static NodePlan of(String name, SwarmMode node, String dataPathSetting, IpAddress address) {
         int given = node.addresses().dataPathPort();
         int port = given != 0 ? given : node.membership().dataPathPort();
-        return plan(
-                Map.of("dataPath.address", dataPathSetting),
-                NodeConfig.named(name).dataPath(address.toString()).port(port),
-                NodeOptions.DEFAULT.ports(given != 0 ? PortPolicy.FIXED : PortPolicy.PREFERRED));
+        return NodePlan.of(
+                        Map.of("dataPath.address", dataPathSetting),
+                        NodeConfig.named(name).dataPath(address.toString()).port(port).settings())
+                .with(NodeSettings.PORTS, given != 0 ? PortPolicy.FIXED : PortPolicy.PREFERRED);
     }
 }

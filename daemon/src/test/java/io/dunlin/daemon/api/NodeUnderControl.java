@@ -65,15 +65,7 @@ public class NodeUnderControl {
     }
 
     private static NodePlan plan(NodeConfig config) {
-        return new NodePlan(
-                "node.yaml:1: ",
-                Map.of(),
-                config,
-                NodeOptions.DEFAULT,
-                Optional.empty(),
-                SecurityAssociations.NONE,
-                List.of(),
-                List.of());
+        return new NodePlan("node.yaml:1: ", Map.of(), config.settings(), Optional.empty(), SecurityAssociations.NONE, List.of(), List.of(), Optional.empty());
     }
 
     /** Returns the routes of a standalone node whose configuration has no networks. */

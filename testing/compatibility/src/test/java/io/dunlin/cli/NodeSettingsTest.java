@@ -128,7 +128,7 @@ class NodeSettingsTest {
     @ParameterizedTest
     @MethodSource("inYaml")
     void theFileHasAKey(Setting<?> setting) {
-        assertArrives(setting, example(setting), settingsOf(NodeFile.parse("f", yaml(setting, setting.example()))));
+        assertArrives(setting, example(setting), NodeFile.parse("f", yaml(setting, setting.example())).values());
         assertThatThrownBy(() -> NodeFile.parse("f", yaml(setting, '"' + INVALID + '"')))
                 .isInstanceOf(BadInput.class)
                 .hasMessageMatching("f:\\d+: " + setting.yaml() + ": .*");
@@ -151,10 +151,6 @@ class NodeSettingsTest {
                         .collect(Collectors.joining()))
                 .append('\n'));
         return file.toString();
-    }
-
-    private static Settings settingsOf(NodePlan plan) {
-        return plan.node().settings().with(plan.options().settings());
     }
 
     @ParameterizedTest
@@ -193,7 +189,7 @@ class NodeSettingsTest {
         Path file = Files.writeString(directory.resolve("node.yaml"), yaml(NodeSettings.NAME, "a"));
         var run = new RunCommand();
         new CommandLine(run).parseArgs("--config=" + file, flag);
-        return settingsOf(run.plan(InterfaceAddress::require));
+        return run.plan(InterfaceAddress::require).values();
     }
 
     @Test

@@ -98,15 +98,7 @@ final class ExampleNode implements AutoCloseable {
     }
 
     private static RouteTable requests(OverlayNode node) {
-        var plan = new NodePlan(
-                "",
-                Map.of(),
-                node.config(),
-                NodeOptions.DEFAULT,
-                Optional.empty(),
-                SecurityAssociations.NONE,
-                List.of(),
-                List.of());
+        var plan = NodePlan.of(Map.of(), node.config().settings());
 
         return Routes.forNode(
                 node,
