@@ -13,8 +13,8 @@ import java.util.List;
  * Resolves the paths in a configuration file. Relative paths are resolved against the directory of that file, so they
  * do not depend on where the node is started.
  *
- * <p>Version 0.1.0 resolved relative paths against the working directory. For compatibility, files in the working
- * directory are still found, with a warning that says where to move them.
+ * <p>A state file in the working directory is also found, with a warning that says where to move it, so that a node
+ * never loses stored data.
  */
 final class PathResolver {
     private final String nodeFile;
@@ -44,16 +44,13 @@ final class PathResolver {
         return configDirectory.resolve(path);
     }
 
-    /** Resolves the path of an existing file that the user provides. */
-    Path inputFile(String path) {
-        Path preferred = configDirectory.resolve(path);
-        Path legacy = workingDirectory.resolve(path);
-        return Files.exists(preferred) || !Files.exists(legacy) ? preferred : useLegacyPath(path, legacy, preferred);
-    }
-
     /** Resolves the path of a key file, and records a warning if an unexpected user owns it. */
     Path secret(String path) {
-        Path file = inputFile(path);
+        Path file = configDirectory.resolve(path);
+        if (!Files.exists(file) && Files.exists(workingDirectory.resolve(path))) {
+            throw new BadInput("key file " + file + " does not exist: move it there from the working directory"
+                    + " (upgrade step \"Move key files\")");
+        }
         SecretFileReader.warning(file).ifPresent(warnings::add);
         return file;
     }

@@ -1,6 +1,7 @@
 package io.dunlin.daemon.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,31 +36,30 @@ class NamedFilesTest {
     void relativePathsResolveAgainstTheConfigurationFile() {
         var files = files();
         assertThat(files.generatedFile("s.sock")).isEqualTo(etc.resolve("s.sock"));
-        assertThat(files.inputFile("keys/a")).isEqualTo(etc.resolve("keys/a"));
+        assertThat(files.secret("keys/a")).isEqualTo(etc.resolve("keys/a"));
         assertThat(files.stateFile("pools")).isEqualTo(etc.resolve("pools"));
         assertThat(files.stateFile("/var/lib/pools")).isEqualTo(Path.of("/var/lib/pools"));
         assertThat(files.warnings()).isEmpty();
     }
 
     @Test
-    void filesInTheWorkingDirectoryAreStillFound() throws IOException {
+    void onlyStateFilesAreFoundInTheWorkingDirectory() throws IOException {
         Files.createFile(home.resolve("keys"));
         Files.createFile(home.resolve("pools"));
         var files = files();
 
-        assertThat(files.inputFile("keys")).isEqualTo(home.resolve("keys"));
+        assertThatThrownBy(() -> files.secret("keys"))
+                .hasMessageStartingWith("key file " + etc.resolve("keys") + " does not exist")
+                .hasMessageEndingWith("(upgrade step \"Move key files\")");
         assertThat(files.stateFile("pools")).isEqualTo(home.resolve("pools"));
         assertThat(files.warnings())
                 .containsExactly(
-                        "node.yaml: \"keys\" resolved to " + home.resolve("keys")
-                                + ", in the working directory. Move it to " + etc.resolve("keys")
-                                + ": relative paths are resolved against the directory of the configuration file",
                         "node.yaml: \"pools\" resolved to " + home.resolve("pools")
                                 + ", in the working directory. Move it to " + etc.resolve("pools")
                                 + ": relative paths are resolved against the directory of the configuration file");
 
         Files.createFile(etc.resolve("keys"));
-        assertThat(files().inputFile("keys")).isEqualTo(etc.resolve("keys"));
+        assertThat(files().secret("keys")).isEqualTo(etc.resolve("keys"));
     }
 
     @Test
