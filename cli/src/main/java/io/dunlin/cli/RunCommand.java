@@ -1,6 +1,5 @@
 package io.dunlin.cli;
 
-import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.config.EngineApiSetting;
 import io.dunlin.daemon.config.ListenAddress;
@@ -25,6 +24,7 @@ import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.NamesConfig;
 import io.dunlin.node.PoolsConfig;
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.HostName;
 import io.dunlin.overlay.input.OneLine;
@@ -408,11 +408,13 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
         PoolsConfig inFile = plan.node().pools();
         IpamConfig given = pools.config();
         try {
-            return plan.with(NodeSettings.POOLS, inFile.ranges(new IpamConfig(
-                    given.pools(),
-                    inFile.ranges().exclusions(),
-                    inFile.ranges().policy(),
-                    inFile.ranges().quarantine())));
+            return plan.with(
+                    NodeSettings.POOLS,
+                    inFile.ranges(new IpamConfig(
+                            given.pools(),
+                            inFile.ranges().exclusions(),
+                            inFile.ranges().policy(),
+                            inFile.ranges().quarantine())));
         } catch (IllegalArgumentException e) {
             throw new BadInput(e.getMessage() == null ? "invalid address pools" : e.getMessage(), e);
         }

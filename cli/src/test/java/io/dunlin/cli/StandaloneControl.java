@@ -7,7 +7,6 @@ import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.ipsec.internal.SecurityAssociations;
-import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
@@ -29,7 +28,15 @@ final class StandaloneControl {
     static ControlServer serve(
             OverlayNode node, ReconcileLoop loop, boolean mayRevealKeys, Optional<SwarmControl> swarm, Path socket)
             throws IOException {
-        var plan = new NodePlan("node.yaml:1: ", Map.of(), node.config().settings(), Optional.empty(), SecurityAssociations.NONE, List.of(), List.of(), Optional.empty());
+        var plan = new NodePlan(
+                "node.yaml:1: ",
+                Map.of(),
+                node.config().settings(),
+                Optional.empty(),
+                SecurityAssociations.NONE,
+                List.of(),
+                List.of(),
+                Optional.empty());
         var reload = FileReload.of(node, plan, () -> plan, loop, _ -> {});
         return ControlServer.start(
                 Supervisor.standalone(), Routes.forNode(node, reload, mayRevealKeys, JoinPolicy.STATIC, swarm), socket);

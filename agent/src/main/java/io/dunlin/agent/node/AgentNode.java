@@ -18,8 +18,6 @@ import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
-import io.dunlin.node.NodeConfig;
-import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
@@ -186,8 +184,7 @@ public final class AgentNode {
 
     /** Returns the file's configuration, or else the same for the options. It has at least the JVM's network. */
     private static NodePlan plan(Optional<ConfigFile> file, Settings setup, DesiredNetwork own) {
-        NodePlan plan = file.map(ConfigFile::plan)
-                .orElseGet(() -> NodePlan.of(Map.of(), setup));
+        NodePlan plan = file.map(ConfigFile::plan).orElseGet(() -> NodePlan.of(Map.of(), setup));
         return plan.networks().isEmpty() ? plan.networks(List.of(own)) : plan;
     }
 

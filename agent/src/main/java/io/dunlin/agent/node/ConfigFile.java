@@ -1,6 +1,5 @@
 package io.dunlin.agent.node;
 
-import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.agent.log.Console;
 import io.dunlin.agent.options.AgentOptions;
 import io.dunlin.common.host.JdkModule;
@@ -9,6 +8,7 @@ import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.lifecycle.MonitoringPorts;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.overlay.input.BadInput;
 import java.nio.file.Path;
 import java.util.List;

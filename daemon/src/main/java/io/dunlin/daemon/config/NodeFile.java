@@ -169,7 +169,9 @@ public final class NodeFile {
                 defaultName.isPresent() && !top.has("node") ? defaultName.get() : top.name("node", "node", "host1");
         var path = top.mapping("dataPath", "{address: 192.168.39.1}");
         Settings settings = settings(top, path, name);
-        var _ = BadInput.validated(path.location(), () -> Optional.ofNullable(NodeOptions.of(settings).reachedAt(NodeConfig.of(settings))));
+        var _ = BadInput.validated(
+                path.location(),
+                () -> Optional.ofNullable(NodeOptions.of(settings).reachedAt(NodeConfig.of(settings))));
         var networks = top
                 .mappings(
                         "networks",

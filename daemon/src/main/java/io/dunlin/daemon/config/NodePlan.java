@@ -1,14 +1,11 @@
 package io.dunlin.daemon.config;
 
-import io.dunlin.node.settings.Setting;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.internal.SecurityAssociations;
-import io.dunlin.node.NamesConfig;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
-import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.reconcile.DesiredNetwork;
-import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Setting;
 import io.dunlin.node.settings.Settings;
 import io.dunlin.node.settings.ValueType;
 import io.dunlin.overlay.input.InterfaceAddress;
@@ -45,7 +42,15 @@ public record NodePlan(
 
     /** Returns the plan of a node that has neither a file nor networks. */
     public static NodePlan of(Map<String, String> settings, Settings values) {
-        return new NodePlan("", settings, values, Optional.empty(), SecurityAssociations.NONE, List.of(), List.of(), Optional.empty());
+        return new NodePlan(
+                "",
+                settings,
+                values,
+                Optional.empty(),
+                SecurityAssociations.NONE,
+                List.of(),
+                List.of(),
+                Optional.empty());
     }
 
     public NodeConfig node() {
@@ -86,7 +91,8 @@ public record NodePlan(
 
     /** Returns a copy in which the given node settings replace those of the file. */
     public NodePlan with(Settings overrides) {
-        return new NodePlan(location, settings, values.with(overrides), control, associations, networks, warnings, docker);
+        return new NodePlan(
+                location, settings, values.with(overrides), control, associations, networks, warnings, docker);
     }
 
     public <T> NodePlan with(Setting<T> setting, T value) {
@@ -95,8 +101,7 @@ public record NodePlan(
 
     /** Returns a copy that enables the network driver for the Docker daemon with the given runtime directory. */
     public NodePlan docker(Path run) {
-        return new NodePlan(
-                location, settings, values, control, associations, networks, warnings, Optional.of(run));
+        return new NodePlan(location, settings, values, control, associations, networks, warnings, Optional.of(run));
     }
 
     public NodePlan networks(List<DesiredNetwork> networks) {

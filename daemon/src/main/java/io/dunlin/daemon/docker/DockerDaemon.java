@@ -1,6 +1,5 @@
 package io.dunlin.daemon.docker;
 
-import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.swarm.ClusterMode;
@@ -10,6 +9,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.NetworkReconciler;
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.runners.containers.DockerDriver;

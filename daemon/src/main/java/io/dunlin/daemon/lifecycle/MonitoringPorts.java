@@ -1,6 +1,5 @@
 package io.dunlin.daemon.lifecycle;
 
-import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.config.NodePlan;
@@ -10,6 +9,7 @@ import io.dunlin.daemon.web.PageSite;
 import io.dunlin.daemon.web.WebServer;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.GatewayRules;
+import io.dunlin.node.settings.NodeSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.lifecycle;
 
-import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlSocket;
@@ -18,6 +17,7 @@ import io.dunlin.node.LinkOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.node.background.Supervision;
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;

@@ -1,14 +1,11 @@
 package io.dunlin.daemon.swarm;
 
-import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.daemon.config.NodePlan;
-import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.NodeConfig;
-import io.dunlin.node.NodeOptions;
 import io.dunlin.node.PortPolicy;
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.overlay.input.InterfaceAddress;
 import io.dunlin.vxlan.wire.IpAddress;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -46,7 +43,10 @@ public final class SwarmPlan {
         int port = given != 0 ? given : node.membership().dataPathPort();
         return NodePlan.of(
                         Map.of("dataPath.address", dataPathSetting),
-                        NodeConfig.named(name).dataPath(address.toString()).port(port).settings())
+                        NodeConfig.named(name)
+                                .dataPath(address.toString())
+                                .port(port)
+                                .settings())
                 .with(NodeSettings.PORTS, given != 0 ? PortPolicy.FIXED : PortPolicy.PREFERRED);
     }
 }

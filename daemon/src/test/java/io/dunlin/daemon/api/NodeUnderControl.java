@@ -9,7 +9,6 @@ import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.NodeConfig;
-import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
@@ -65,7 +64,15 @@ public class NodeUnderControl {
     }
 
     private static NodePlan plan(NodeConfig config) {
-        return new NodePlan("node.yaml:1: ", Map.of(), config.settings(), Optional.empty(), SecurityAssociations.NONE, List.of(), List.of(), Optional.empty());
+        return new NodePlan(
+                "node.yaml:1: ",
+                Map.of(),
+                config.settings(),
+                Optional.empty(),
+                SecurityAssociations.NONE,
+                List.of(),
+                List.of(),
+                Optional.empty());
     }
 
     /** Returns the routes of a standalone node whose configuration has no networks. */

@@ -53,10 +53,9 @@ class NamedFilesTest {
                 .hasMessageEndingWith("(upgrade step \"Move key files\")");
         assertThat(files.stateFile("pools")).isEqualTo(home.resolve("pools"));
         assertThat(files.warnings())
-                .containsExactly(
-                        "node.yaml: \"pools\" resolved to " + home.resolve("pools")
-                                + ", in the working directory. Move it to " + etc.resolve("pools")
-                                + ": relative paths are resolved against the directory of the configuration file");
+                .containsExactly("node.yaml: \"pools\" resolved to " + home.resolve("pools")
+                        + ", in the working directory. Move it to " + etc.resolve("pools")
+                        + ": relative paths are resolved against the directory of the configuration file");
 
         Files.createFile(etc.resolve("keys"));
         assertThat(files().secret("keys")).isEqualTo(etc.resolve("keys"));

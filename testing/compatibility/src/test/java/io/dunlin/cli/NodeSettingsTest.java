@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.daemon.config.NodeFile;
-import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.KeysConfig;
@@ -128,7 +127,10 @@ class NodeSettingsTest {
     @ParameterizedTest
     @MethodSource("inYaml")
     void theFileHasAKey(Setting<?> setting) {
-        assertArrives(setting, example(setting), NodeFile.parse("f", yaml(setting, setting.example())).values());
+        assertArrives(
+                setting,
+                example(setting),
+                NodeFile.parse("f", yaml(setting, setting.example())).values());
         assertThatThrownBy(() -> NodeFile.parse("f", yaml(setting, '"' + INVALID + '"')))
                 .isInstanceOf(BadInput.class)
                 .hasMessageMatching("f:\\d+: " + setting.yaml() + ": .*");
