@@ -46,20 +46,17 @@ class RecordedOperationsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"level-5", "level-7", "level-8", "swarm-4", "swarm-5", "swarm-6", "swarm-7", "swarm-8"})
+    @ValueSource(strings = {"level-9", "level-10", "swarm-4", "swarm-5", "swarm-6", "swarm-7", "swarm-8"})
     void randomChangesStoreTheRecordedEntries(String origin) throws IOException {
         var scenario = new Scenario("changes-" + origin, origin);
         for (int i = 0; i < OPERATIONS; i++) {
-            if (i == OPERATIONS / 2) {
-                scenario.manager.upgradeNodes();
-            }
             scenario.user.act();
         }
         scenario.transcript.assertMatchesRecording();
     }
 
     @ParameterizedTest
-    @CsvSource({"1, level-5", "2, level-7", "3, level-8", "4, level-8", "5, level-8", "6, swarm-6", "7, swarm-8"})
+    @CsvSource({"1, level-9", "2, level-9", "3, level-9", "4, level-10", "5, level-10", "6, swarm-6", "7, swarm-8"})
     void theSchedulerCommitsTheRecordedPlans(int seed, String origin) throws IOException {
         var scenario = new Scenario("plans-" + seed, origin);
         for (int i = 0; i < SCHEDULED_OPERATIONS; i++) {
@@ -72,9 +69,9 @@ class RecordedOperationsTest {
 
     /** An update that names a revision is rolled back as a whole, and any other only in its task specification. */
     @ParameterizedTest
-    @CsvSource({"level-5, false", "level-8, false", "level-8, true"})
-    void automaticRollbacksRestoreWhatIsRecorded(String origin, boolean namesRevision) throws IOException {
-        var scenario = new Scenario("rollback-" + origin + (namesRevision ? "-whole" : "-tasks"), origin);
+    @ValueSource(booleans = {false, true})
+    void automaticRollbacksRestoreWhatIsRecorded(boolean namesRevision) throws IOException {
+        var scenario = new Scenario(namesRevision ? "rollback-whole" : "rollback-tasks", "level-9");
         Swarm swarm = scenario.user.swarm;
         UpdatePolicy policy = UpdatePolicy.DEFAULT.failureAction(UpdatePolicy.FailureAction.ROLLBACK);
         for (Replicas replicas : List.of(Replicas.of(3), Replicas.onEveryNode())) {
@@ -107,10 +104,9 @@ class RecordedOperationsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
     void foreignSettingsAreTreatedAsRecorded(int part) throws IOException {
-        var scenario = new Scenario("foreign-" + part, "level-8");
+        var scenario = new Scenario("foreign-" + part, "level-9");
         RecordingUser user = scenario.user;
         Swarm swarm = user.swarm;
-        var _ = scenario.manager.raiseLevel(8);
         user.step(
                 "create",
                 () -> swarm.createService(
@@ -162,6 +158,8 @@ class RecordedOperationsTest {
             manager = new RecordingManager(origin, transcript);
             user = new RecordingUser(manager, node, transcript, choose);
             cluster = new ScriptedCluster(manager, user, transcript, choose);
+            manager.upgradeNodes(origin.equals("level-10") ? 10 : 9);
+            manager.raiseFor(9);
             manager.reportCapacities();
             user.step("create a secret", () -> user.swarm.createSecret("password", new byte[1]));
         }

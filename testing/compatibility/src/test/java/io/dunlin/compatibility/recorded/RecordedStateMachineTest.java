@@ -35,12 +35,12 @@ class RecordedStateMachineTest {
             transcript.step("command");
             manager.advance(Duration.ofSeconds(1));
             if (i == STEPS / 2) {
-                manager.upgradeNodes();
+                manager.upgradeNodes(8);
             }
             Command command = command(manager, choose);
             transcript.add("needs level " + command.minLevel());
             if (choose.oneIn(4)) {
-                var _ = manager.raiseLevel(command.minLevel());
+                manager.raiseFor(command.minLevel());
             }
             manager.send(command instanceof Command.ReportTasks report ? report.node() : manager.node(), command);
             manager.recordState();

@@ -52,9 +52,6 @@ import java.util.function.UnaryOperator;
 final class RecordingManager implements ClusterMember, ClusterStore {
     static final List<String> WORKERS = List.of("x", "y", "z");
 
-    /** The newest format level when the scenarios were written. */
-    private static final int LATEST_LEVEL = 8;
-
     private static final String NEW_SWARM = "level-";
 
     final ClusterState state;
@@ -119,14 +116,14 @@ final class RecordingManager implements ClusterMember, ClusterStore {
         nowMillis += time.toMillis();
     }
 
-    /** Lets every node support the latest format level, as at the end of a rolling upgrade. */
-    void upgradeNodes() {
-        List.copyOf(state.nodes()).forEach(each -> send(each.id(), new Command.SetLevel(each.id(), LATEST_LEVEL)));
+    /** Lets every node support a format level, as at the end of a rolling upgrade. */
+    void upgradeNodes(int level) {
+        List.copyOf(state.nodes()).forEach(each -> send(each.id(), new Command.SetLevel(each.id(), level)));
     }
 
     /** Lets the workers run tasks. Two of them are in the same zone. */
     void reportCapacities() {
-        var _ = raise(ClusterState.TASKS_LEVEL);
+        raiseFor(ClusterState.TASKS_LEVEL);
         for (String worker : WORKERS) {
             var labels = new TreeMap<>(Map.of("zone", worker.equals("z") ? "b" : "a"));
             var capacity = new NodeCapacity(
@@ -138,11 +135,18 @@ final class RecordingManager implements ClusterMember, ClusterStore {
         }
     }
 
-    private Outcome raise(int level) {
-        try {
-            return raiseLevel(level);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    /** Raises the format level step by step, as the managers that wrote the stored Raft logs did. */
+    void raiseFor(int minLevel) {
+        int supported = state.nodes().stream().mapToInt(NodeEntry::level).min().orElseThrow();
+        int wanted = minLevel;
+        if (supported >= ClusterState.ENCRYPTED_LEVEL) {
+            wanted = ClusterState.ENCRYPTED_LEVEL;
+        } else if (supported >= ClusterState.EXTENDED_LEVEL
+                && Math.max(minLevel, state.level()) >= ClusterState.TASKS_LEVEL) {
+            wanted = Math.max(minLevel, ClusterState.EXTENDED_LEVEL);
+        }
+        if (wanted > state.level()) {
+            send(node, new Command.RaiseLevel(wanted));
         }
     }
 
@@ -237,7 +241,10 @@ final class RecordingManager implements ClusterMember, ClusterStore {
     /** Only encodes the secret, because real encryption would add nothing to a transcript. */
     @Override
     public String encryptSecret(String name, byte[] secret) {
-        if (state.secrets().key().isEmpty() && raise(ClusterState.SECRETS_LEVEL) instanceof Outcome.Done) {
+        if (state.secrets().key().isEmpty()) {
+            raiseFor(ClusterState.SECRETS_LEVEL);
+        }
+        if (state.secrets().key().isEmpty() && state.level() >= ClusterState.SECRETS_LEVEL) {
             send(
                     node,
                     new Command.SealSecretsKey(
