@@ -125,7 +125,7 @@ public final class MemorySwarm implements AutoCloseable {
         InetAddress at = address.toInetAddress();
         MemoryClusterMember part = managers.join(name, new InetSocketAddress(at, SwarmConfig.MANAGER_PORT), role);
         if (members.isEmpty()) {
-            var _ = part.requireManager().raiseLevel(ClusterState.ENCRYPTED_LEVEL); // The only node supports it.
+            var _ = part.requireManager().raiseLevel(); // The only node supports it.
             Ingress.create(part.requireManager(), host);
         }
         Host own = host.supervisor(Supervisor.standalone()); // A node must not report the threads of the others.

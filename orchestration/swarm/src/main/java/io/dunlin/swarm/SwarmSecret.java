@@ -8,9 +8,6 @@ import java.util.Map;
  * versions may add methods.
  */
 public interface SwarmSecret {
-    /** The maximum size of a secret while a manager runs version 0.2.0, in bytes. */
-    int MOST_BYTES = 32 << 10;
-
     /** The maximum size of a secret, in bytes. */
     int MAX_BYTES = 500 << 10;
 

@@ -92,7 +92,7 @@ class NetworkMigrationTest {
         assertThat(insecure()).containsOnly("network old", "node released");
 
         commit(new Command.RemoveNode(released.node(), true));
-        assertThat(manager.requireManager().raiseLevel(1)).isEqualTo(Outcome.DONE);
+        assertThat(manager.requireManager().raiseLevel()).isEqualTo(Outcome.DONE);
 
         Await.await(() -> network.caller(db.toInetAddress()).orElseThrow().isEncrypted());
         assertThat(network.spec().isEncrypted()).isTrue();

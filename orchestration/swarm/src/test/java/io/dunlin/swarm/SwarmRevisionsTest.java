@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests conditional updates and the reasons of rejections, also while a manager runs version 0.2.0. Nothing is scheduled. */
+/** Tests conditional updates and the reasons of rejections. Nothing is scheduled. */
 @Tag("slow")
 class SwarmRevisionsTest {
     private static final String ADDRESS = "198.18.0.1";
@@ -64,7 +64,6 @@ class SwarmRevisionsTest {
                         NodeOptions.DEFAULT,
                         new MemoryPlatform((_, _) -> true));
         swarm = new ManagedSwarm(member, host, node, Map::of);
-        announce(ClusterState.HEARTBEAT_LEVEL); // Otherwise the first change raises the swarm to the newest level.
         Ingress.create(member.requireManager(), host);
     }
 
@@ -74,10 +73,6 @@ class SwarmRevisionsTest {
         gossip.close();
     }
 
-    private void announce(int level) throws IOException {
-        var _ = member.change(new Command.SetLevel(member.node(), level));
-    }
-
     private static void assertRejected(Reason reason, String message, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .hasMessageContaining(message)
@@ -85,10 +80,8 @@ class SwarmRevisionsTest {
                         SwarmException.class, e -> assertThat(e.reason()).isEqualTo(reason));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {ClusterState.SECRETS_LEVEL, ClusterState.EXTENDED_LEVEL})
-    void aNodeIsUpdatedOnlyAtItsCurrentIndex(int level) throws IOException {
-        announce(level);
+    @Test
+    void aNodeIsUpdatedOnlyAtItsCurrentIndex() throws IOException {
         long index = swarm.member("m").revision().index();
 
         SwarmMember after = swarm.updateMember("m", index, SwarmRole.MANAGER, Availability.DRAIN, LABELS);
@@ -109,22 +102,16 @@ class SwarmRevisionsTest {
     }
 
     @Test
-    void servicesAreUpdatedAndRevertedDuringAnUpgradeAndKeepTheirIndexAfterIt() throws IOException {
-        announce(ClusterState.SECRETS_LEVEL);
+    void servicesAreUpdatedAndRevertedAtTheirCurrentIndex() throws IOException {
         long first = swarm.createService(WEB.network("ingress")).revision().index();
         SwarmService second = swarm.updateService(null, "web", first, web -> web.tasks(TaskSpec.image("nginx:2")));
         long index = second.revision().index();
         assertThat(second.previous().orElseThrow().tasks()).isEqualTo(WEB.tasks());
         assertRejected(Reason.OUT_OF_SEQUENCE, "web", () -> swarm.revertService("web", first));
-        assertRejected(
-                Reason.INVALID,
-                "not supported by all managers: upgrade \"m\"",
-                () -> swarm.updateService(null, "web", index, web -> web.annotations(LABELS)));
 
         SwarmService reverted = swarm.revertService("web", index);
         assertThat(reverted.tasks()).isEqualTo(WEB.tasks());
 
-        announce(ClusterState.EXTENDED_LEVEL);
         long last = reverted.revision().index();
         assertThat(swarm.updateService(null, "web", last, web -> web.annotations(LABELS))
                         .revision()
@@ -133,16 +120,10 @@ class SwarmRevisionsTest {
     }
 
     @Test
-    void secretsNeedTheUpgradeOnlyForLabelsAndLargeValues() throws IOException {
-        announce(ClusterState.SECRETS_LEVEL);
-        SwarmSecret secret = swarm.createSecret("word", new byte[SwarmSecret.MOST_BYTES]);
-        assertThat(swarm.updateSecret("word", 1, Map.of(), new byte[SwarmSecret.MOST_BYTES]))
-                .isEqualTo(secret);
-        assertRejected(Reason.INVALID, "upgrade \"m\"", () -> swarm.updateSecret("word", 1, LABELS, null));
-        assertRejected(
-                Reason.INVALID, "upgrade \"m\"", () -> swarm.createSecret("big", new byte[SwarmSecret.MOST_BYTES + 1]));
+    void secretsAreRelabeledAtTheirCurrentIndexAndLimitedInSize() throws IOException {
+        SwarmSecret secret = swarm.createSecret("word", new byte[32 << 10]);
+        assertThat(swarm.updateSecret("word", 1, Map.of(), new byte[32 << 10])).isEqualTo(secret);
 
-        announce(ClusterState.EXTENDED_LEVEL);
         assertThat(swarm.updateSecret(secret.id(), 1, LABELS, null).revision().index())
                 .isEqualTo(2);
         assertThat(swarm.secret("word").labels()).isEqualTo(LABELS);
@@ -195,15 +176,8 @@ class SwarmRevisionsTest {
         assertRejected(Reason.NOT_FOUND, "none", () -> swarm.member("none"));
         assertRejected(Reason.NOT_FOUND, "none", () -> swarm.config("none"));
         assertRejected(Reason.NOT_FOUND, "none", () -> swarm.createService(WEB.network("none")));
-        assertRejected(Reason.NOT_FOUND, "none", () -> swarm.output("none", "", 1, 100));
+        assertRejected(Reason.NOT_FOUND, "none", () -> swarm.logs("none", LogQuery.ALL));
         assertRejected(Reason.INVALID, "no previous", () -> swarm.revertService("web", 1));
-    }
-
-    @Test
-    void idleTimeoutsAreRefusedWhileANodeWouldIgnoreThem() throws IOException {
-        announce(ClusterState.SECRETS_LEVEL);
-        ServiceSpec spec = WEB.spec().timeouts(FlowTimeouts.DEFAULT.udp(Duration.ofMinutes(1)));
-        assertThatThrownBy(() -> swarm.createService(WEB.spec(spec))).hasMessageContaining("upgrade all nodes");
     }
 
     @Test

@@ -125,7 +125,7 @@ record AgentQueries(
                         isAccepted.compareAndSet(
                                 false, rpc.call(manager, request, RPC_TIMEOUT).bool());
                     } catch (IOException _) {
-                        // The manager is down or has an earlier version. The node then tries it directly.
+                        // The manager is down. The node then tries it directly.
                     }
                 });
             }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AllocationCache {
     private final TaskHostnames hostnames;
-    private final Map<Key, Cached> byNetwork = new HashMap<>();
+    private final Map<String, Cached> byNetwork = new HashMap<>();
 
     private @Nullable ClusterState seen;
     private long seenChanges;
@@ -45,8 +45,6 @@ final class AllocationCache {
 
     private long tasksEpoch;
 
-    private record Key(String network, boolean hasGrants) {}
-
     /**
      * The inputs from which a network's allocations are computed. Comparing the inputs is much cheaper than rehashing
      * the shards.
@@ -62,15 +60,11 @@ final class AllocationCache {
         this.hostnames = hostnames;
     }
 
-    /**
-     * Returns the address allocations for each network that is visible to a node.
-     *
-     * @param wantsGrants whether the node has asked for {@link Grants}, which version 0.3.0 cannot decode
-     */
-    List<NetworkAllocations> of(ClusterState state, NodeView view, boolean wantsGrants) {
+    /** Returns the address allocations for each network that is visible to a node. */
+    List<NetworkAllocations> of(ClusterState state, NodeView view) {
         advanceTo(state);
         return view.networks().stream()
-                .map(network -> of(state, network, wantsGrants))
+                .map(network -> of(state, network))
                 .toList();
     }
 
@@ -91,12 +85,11 @@ final class AllocationCache {
         epoch++;
         roster = roster.update(state.nodes());
         Set<String> networks = state.networks().stream().map(NetworkEntry::id).collect(Collectors.toSet());
-        byNetwork.keySet().removeIf(key -> !networks.contains(key.network()));
+        byNetwork.keySet().retainAll(networks);
     }
 
-    private NetworkAllocations of(ClusterState state, NetworkEntry network, boolean hasGrants) {
-        var key = new Key(network.id(), hasGrants);
-        Cached cached = byNetwork.get(key);
+    private NetworkAllocations of(ClusterState state, NetworkEntry network) {
+        Cached cached = byNetwork.get(network.id());
         if (cached != null && cached.epoch() == epoch) {
             return cached.allocations();
         }
@@ -106,16 +99,16 @@ final class AllocationCache {
         }
         var source = new Source(
                 state.attached(network.id()),
-                hasGrants || !network.isAttachable() ? tasks.in(network.id()) : Map.of(),
-                hasGrants && network.isAttachable() ? tasks.servicesIn(state, network.id()) : List.of());
+                tasks.in(network.id()),
+                network.isAttachable() ? tasks.servicesIn(state, network.id()) : List.of());
         NetworkAllocations allocations = cached != null && cached.source().equals(source)
                 ? cached.allocations()
-                : NetworkAllocations.of(network.id(), entries(state, source, hasGrants), source.taskServices());
-        byNetwork.put(key, new Cached(epoch, source, allocations));
+                : NetworkAllocations.of(network.id(), entries(state, source), source.taskServices());
+        byNetwork.put(network.id(), new Cached(epoch, source, allocations));
         return allocations;
     }
 
-    private static Collection<Entry> entries(ClusterState state, Source source, boolean hasGrants) {
+    private static Collection<Entry> entries(ClusterState state, Source source) {
         var byNode = new TreeMap<String, List<ClusterState.Attached>>();
         for (ClusterState.Attached endpoint : source.endpoints()) {
             byNode.computeIfAbsent(endpoint.node(), _ -> new ArrayList<>()).add(endpoint);
@@ -123,14 +116,8 @@ final class AllocationCache {
         var entries = new ArrayList<Entry>();
         byNode.forEach((id, endpoints) -> state.node(id).ifPresent(node -> {
             List<TaskGrants.Candidate> tasks = source.tasksByNode().getOrDefault(id, List.of());
-            List<String> services = tasks.stream()
-                    .filter(_ -> !hasGrants)
-                    .map(TaskGrants.Candidate::service)
-                    .distinct()
-                    .sorted()
-                    .toList();
-            Optional<Grants> grants = hasGrants ? Optional.of(grants(state, node, endpoints, tasks)) : Optional.empty();
-            entries.add(new Entry(node.name(), addresses(endpoints.stream()), services, grants));
+            Optional<Grants> grants = Optional.of(grants(state, node, endpoints, tasks));
+            entries.add(new Entry(node.name(), addresses(endpoints.stream()), List.of(), grants));
         }));
         return entries;
     }

@@ -26,12 +26,10 @@ import java.util.stream.Stream;
  * index (8) │ view │ gossip keys │ optional: allocations │ optional, after allocations: roster
  * </pre>
  *
- * <p>Nodes of version 0.2.0 expect the message to end after the keys, so allocations are sent only to nodes that
- * request them. An update with allocations omits the view and the shards that the node already has.
+ * <p>Managers always send both optional parts, but stored assignments may lack them. A delta omits the view and the
+ * shards that the node already has.
  */
 public final class Assignments {
-    private static final int VIEW_DIGEST_BYTES = 32;
-
     private final long index;
     private final NodeView view;
     private final List<byte[]> gossipKeys;
@@ -55,8 +53,8 @@ public final class Assignments {
         this.allocations = allocations;
     }
 
-    Assignments with(Optional<List<NetworkAllocations>> others) {
-        return new Assignments(index, view, gossipKeys, others, Optional.empty());
+    Assignments with(List<NetworkAllocations> others) {
+        return new Assignments(index, view, gossipKeys, Optional.of(others), Optional.empty());
     }
 
     /** Returns a copy with a roster, which is sent only together with allocations. */
@@ -99,30 +97,6 @@ public final class Assignments {
         return roster.map(Roster::isLarge)
                 .orElseGet(() -> allocations.orElse(List.of()).stream()
                         .anyMatch(network -> network.entries().size() > Roster.LARGE_SWARM));
-    }
-
-    /**
-     * Returns a digest of these assignments. A manager uses the digest to determine whether a node is up to date, and
-     * which parts the node is missing.
-     */
-    byte[] digest() {
-        return digest(view, allocations, roster);
-    }
-
-    /**
-     * Returns the digest of the node's view, followed by the digests of the allocation shards and of the roster. A version 0.2.0 manager
-     * expects only the view digest, so it sees a mismatch and responds immediately, without allocations. The node then
-     * discards its allocations, which would otherwise go stale.
-     */
-    static byte[] digest(NodeView view, Optional<List<NetworkAllocations>> allocations, Optional<Roster> roster) {
-        var out = new ByteWriter().bytes(view.digest());
-        allocations.ifPresent(all -> out.list(
-                Stream.concat(
-                                shards(all).stream().map(Shard::digest),
-                                roster.stream().map(Roster::digest))
-                        .toList(),
-                Digest::write));
-        return out.toBytes();
     }
 
     private static List<Shard> shards(List<NetworkAllocations> all) {
@@ -187,23 +161,7 @@ public final class Assignments {
 
     /** Returns the full encoding, which a node stores on disk. */
     byte[] toBytes() {
-        return toBytes(new byte[0]);
-    }
-
-    /**
-     * Encodes a delta update for a node.
-     *
-     * @param known the {@link #digest()} of the node's current assignments; empty if it has none
-     * @throws MalformedBytesException if {@code known} is not a digest
-     */
-    byte[] toBytes(byte[] known) {
-        boolean isDelta = allocations.isPresent() && known.length > VIEW_DIGEST_BYTES;
-        boolean hasView = isDelta && Arrays.equals(view.digest(), Arrays.copyOf(known, VIEW_DIGEST_BYTES));
-        Set<Digest> hasShards = isDelta
-                ? Set.copyOf(
-                        new ByteReader(Arrays.copyOfRange(known, VIEW_DIGEST_BYTES, known.length)).list(Digest::read))
-                : Set.of();
-        return encode(hasView ? new byte[0] : view.toBytes(), hasShards);
+        return encode(view.toBytes(), Set.of());
     }
 
     /** Encodes the difference from earlier assignments, with a {@link ViewDelta} in place of the view. */
@@ -227,17 +185,7 @@ public final class Assignments {
      * @throws MalformedBytesException if the bytes are malformed, or were written by a later version
      */
     static Assignments read(byte[] bytes) {
-        return read(bytes, Optional.empty());
-    }
-
-    /**
-     * Decodes a delta update and returns the resulting assignments.
-     *
-     * @param before the previous assignments, against which the delta was computed
-     * @throws MalformedBytesException if the delta does not apply to {@code before}, or was written by a later version
-     */
-    static Assignments read(byte[] update, Optional<Assignments> before) {
-        return decode(update, before, NodeView::read);
+        return decode(bytes, Optional.empty(), NodeView::read);
     }
 
     /** Decodes the output of {@link #toDelta}. */

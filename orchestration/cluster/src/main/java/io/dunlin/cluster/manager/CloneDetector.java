@@ -46,7 +46,7 @@ final class CloneDetector {
      * Records a node's poll for assignments, and checks whether it comes from a clone.
      *
      * @param incarnation a random number that identifies the polling process
-     * @param uptimeNanos the age of that process. Versions up to 0.3.0 report none, and are dated by their first poll
+     * @param uptimeNanos the age of that process
      * @return whether the caller has run at the same time as an older process
      */
     boolean isClone(ClusterState state, String node, long incarnation, long uptimeNanos) {
@@ -64,7 +64,7 @@ final class CloneDetector {
             caller.alternations++;
         }
         if (caller.alternations == MAX_ALTERNATIONS) {
-            return true; // A clone of version 0.3.0 keeps polling, which must not count against a restarted original.
+            return true; // An exposed clone's polls must not count against a restarted original.
         }
         for (Poller other : pollers.values()) {
             other.hasOlderPolled |= other.startedAt - caller.startedAt > 0;

@@ -33,7 +33,8 @@ public interface ClusterStore {
     <T> T find(Function<ClusterState, Optional<T>> query) throws IOException;
 
     /**
-     * Commits a command through Raft and returns its outcome.
+     * Commits a command through Raft and returns its outcome. If the command needs a higher state format level, the
+     * swarm is {@linkplain #raiseLevel raised} first.
      *
      * @throws io.dunlin.cluster.rpc.RejectedException if there is no quorum
      */
@@ -41,18 +42,15 @@ public interface ClusterStore {
 
     /**
      * Raises the swarm's state format level if {@link ClusterState#levelToRaise} says so. The outcome is a rejection if
-     * some managers do not support the level.
-     *
-     * @param minLevel the {@linkplain Command#minLevel() level that the next command requires}
+     * some managers do not support the level, and names them.
      */
-    default Outcome raiseLevel(int minLevel) throws IOException {
-        OptionalInt level = read(state -> state.levelToRaise(minLevel));
+    default Outcome raiseLevel() throws IOException {
+        OptionalInt level = read(ClusterState::levelToRaise);
         if (level.isEmpty()) {
             return Outcome.DONE;
         }
         Outcome outcome = change(new Command.RaiseLevel(level.getAsInt()));
         if (outcome instanceof Outcome.Done) {
-            // The next command keeps its extensions only if this replica has applied the new level.
             var _ = find(state -> Optional.of(state.level()).filter(applied -> applied >= level.getAsInt()));
         }
         return outcome;

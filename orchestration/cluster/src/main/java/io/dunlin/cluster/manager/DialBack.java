@@ -42,7 +42,7 @@ final class DialBack {
     private DialBack() {}
 
     /**
-     * Runs the check on a node that is about to join. Managers of earlier versions do not offer it.
+     * Runs the check on a node that is about to join.
      *
      * @throws JoinAbortedException if the token is a manager's, and the node cannot be dialed
      */
@@ -50,12 +50,8 @@ final class DialBack {
             throws IOException {
         var nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
-        try {
-            if (call(manager, token, advertise, 0, nonce).constant(Role.class) != Role.MANAGER) {
-                return;
-            }
-        } catch (RejectedException _) {
-            return; // The manager has an earlier version, or else the join request is rejected for the same reason.
+        if (call(manager, token, advertise, 0, nonce).constant(Role.class) != Role.MANAGER) {
+            return;
         }
         ServerSocket server = listen(listen);
         int port = server.getLocalPort();

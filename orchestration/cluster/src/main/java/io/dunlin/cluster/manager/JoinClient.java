@@ -60,10 +60,6 @@ public final class JoinClient {
             throws IOException {
         try (Link link = connect(token, member, host)) {
             return request(link, RpcMethod.JOIN_TEMPORARY, token, name, keys);
-        } catch (RejectedException e) {
-            throw e.code() == RejectionCode.UNKNOWN_REQUEST
-                    ? new RejectedException("this swarm does not support temporary nodes yet: upgrade its managers")
-                    : e;
         }
     }
 

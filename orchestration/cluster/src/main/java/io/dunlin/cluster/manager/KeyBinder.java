@@ -20,25 +20,14 @@ record KeyBinder(ClusterStore store) {
      * @param key the digest of the key that the node will use from now on
      */
     void bind(String node, String presented, String key) throws IOException {
-        if (!store.read(state -> isNeeded(state, node, key) && isPossible(state))) {
+        if (!store.read(state -> isNeeded(state, node, key))) {
             return;
-        }
-        if (store.read(ClusterState::level) < ClusterState.NODE_KEYS_LEVEL) {
-            Manager.require(store.change(new Command.RaiseLevel(ClusterState.NODE_KEYS_LEVEL)));
         }
         Manager.require(store.change(new Command.BindKey(node, presented, key)));
     }
 
     private static boolean isNeeded(ClusterState state, String node, String key) {
-        return !state.nodeKeys().owns(node, key) && state.node(node).isPresent();
-    }
-
-    /**
-     * Returns whether the state format level supports recording keys, or can be raised to do so. The level is raised
-     * only after the workers have been upgraded too, so that any of them can be promoted during a rolling upgrade.
-     */
-    private static boolean isPossible(ClusterState state) {
-        return state.level() >= ClusterState.NODE_KEYS_LEVEL
-                || state.nodes().stream().allMatch(node -> node.level() >= ClusterState.NODE_KEYS_LEVEL);
+        // A node must be able to poll before the swarm is raised, because only then does it report its level.
+        return state.level() >= ClusterState.NODE_KEYS_LEVEL && !state.nodeKeys().owns(node, key) && state.node(node).isPresent();
     }
 }

@@ -166,7 +166,7 @@ public final class Manager implements ClusterStore, Closeable {
         parts.add(stateListeners::notifyObservers);
         this.rotation = new RootRotation(components, rpc, host);
         parts.add(rotation);
-        this.upgrade = new LevelUpgrade(node(), this, host);
+        this.upgrade = new LevelUpgrade(this, host);
         parts.add(upgrade);
     }
 
@@ -226,7 +226,7 @@ public final class Manager implements ClusterStore, Closeable {
             Outcome outcome =
                     manager.change(new Command.InitSwarm(swarm, entry, root.certificatePem(), pools, dataPathPort));
             if (outcome instanceof Outcome.Done) {
-                outcome = manager.raiseLevel(ClusterState.ENCRYPTED_LEVEL);
+                outcome = manager.raiseLevel();
             }
             if (outcome instanceof Outcome.Rejected refused) {
                 manager.close();
@@ -411,7 +411,7 @@ public final class Manager implements ClusterStore, Closeable {
     /** Rotates the join token for a role and returns the new token. The old token becomes invalid. */
     public JoinToken rotateToken(Role role) throws IOException {
         int rotations = read(state -> state.tokenRotations(role));
-        require(new Command.RotateToken(role));
+        require(change(new Command.RotateToken(role)));
         var _ = find(state -> state.tokenRotations(role) > rotations ? Optional.of(role) : Optional.empty());
         return token(role);
     }
@@ -438,12 +438,7 @@ public final class Manager implements ClusterStore, Closeable {
             throw new IllegalArgumentException("invalid certificate validity of " + validity.toMinutes()
                     + " min: expected " + MIN_VALIDITY.toMinutes() + " min to " + MAX_VALIDITY.toDays() + " days");
         }
-        require(new Command.SetCertificateValidity(validity.toSeconds()));
-    }
-
-    private void require(Command command) throws IOException {
-        require(raiseLevel(command.minLevel()));
-        require(change(command));
+        require(change(new Command.SetCertificateValidity(validity.toSeconds())));
     }
 
     static void require(Outcome outcome) throws RejectedException {
@@ -502,7 +497,11 @@ public final class Manager implements ClusterStore, Closeable {
 
     @Override
     public Outcome change(Command command) throws IOException {
-        Request request = requests.next(command.hasExtensions() ? command.atLevel(read(ClusterState::level)) : command);
+        Optional<Outcome> refusal = LevelUpgrade.prepare(this, command);
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        Request request = requests.next(command);
         try {
             return proposer.commit(request);
         } finally {

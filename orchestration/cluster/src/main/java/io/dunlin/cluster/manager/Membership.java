@@ -221,14 +221,6 @@ public final class Membership implements ClusterMember, Closeable {
     @Override
     public Outcome change(Command command) throws IOException {
         Optional<Manager> local = manager().filter(each -> !each.isStopped());
-        if (local.isPresent()
-                && command.hasExtensions()
-                && worker.view().filter(NodeView::isExtended).isPresent()
-                && !local.get().read(ClusterState::isExtended)) {
-            // The local replica may lag behind the view, in which case it would drop extensions that the swarm
-            // supports.
-            return worker.change(command);
-        }
         return local.isPresent() ? local.get().change(command) : worker.change(command);
     }
 

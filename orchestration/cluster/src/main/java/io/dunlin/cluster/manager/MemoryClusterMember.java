@@ -186,7 +186,8 @@ public final class MemoryClusterMember implements ClusterMember {
 
         @Override
         public Outcome change(Command command) throws IOException {
-            return MemoryClusterMember.this.change(command);
+            Optional<Outcome> refusal = LevelUpgrade.prepare(this, command);
+            return refusal.isPresent() ? refusal.get() : MemoryClusterMember.this.change(command);
         }
 
         @Override

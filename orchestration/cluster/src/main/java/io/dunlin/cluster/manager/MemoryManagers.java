@@ -131,14 +131,14 @@ public final class MemoryManagers {
     private boolean hasStaleAllocations(MemoryClusterMember member) {
         return member.assignments()
                 .filter(assignments ->
-                        !assignments.allocations().equals(Optional.of(allocations.of(state, assignments.view(), true))))
+                        !assignments.allocations().equals(Optional.of(allocations.of(state, assignments.view()))))
                 .isPresent();
     }
 
     /** Sends a node its current assignments, unless it is partitioned. */
     synchronized void publish(MemoryClusterMember member) {
         NodeView view = Views.of(state, member.node());
-        member.receive(new Assignments(index, view, gossipKeys).with(Optional.of(allocations.of(state, view, true))));
+        member.receive(new Assignments(index, view, gossipKeys).with(allocations.of(state, view)));
     }
 
     synchronized <T> T read(Function<ClusterState, T> query) {

@@ -14,11 +14,11 @@ import java.util.Set;
 
 /**
  * The addresses and services that the managers have allocated to each node in one network. Nodes validate gossip
- * announcements against these allocations (docs/adr/0039). Nodes that ask for them also get the {@link Grants}.
+ * announcements against these allocations (docs/adr/0039). Each node's entry also has its {@link Grants}.
  *
  * <p>The entries are split into content-addressed shards: about √n for n nodes with one address each, and up to
- * twice the square root of all addresses if the nodes have many. A node sends the digests of the shards
- * that it already has, and receives only the missing shards.
+ * twice the square root of all addresses if the nodes have many. A node receives only the
+ * digests of the shards that it already has.
  * <pre>
  * shard: 0, digest (16) │ or: 1, list of entries │ or: 2, list of entries with grants, list of task services
  * </pre>
@@ -37,7 +37,7 @@ public record NetworkAllocations(String network, List<Shard> shards) {
      * @param addresses the addresses of all of the node's endpoints
      * @param services the names of the services that have a task on the node; empty in an attachable network, and if there
      *     are grants
-     * @param grants the node's identities; empty if the manager or the receiving node runs version 0.3.0
+     * @param grants the node's identities; empty only in assignments that version 0.3.0 has stored
      */
     public record Entry(String node, List<Address> addresses, List<String> services, Optional<Grants> grants) {
         public Entry {
@@ -65,7 +65,7 @@ public record NetworkAllocations(String network, List<Shard> shards) {
      */
     public record TaskService(String name, boolean isGlobal) {}
 
-    /** How a shard is encoded. Version 0.3.0 reads the first two as a boolean. */
+    /** How a shard is encoded. */
     private enum Form {
         DIGEST,
         ADDRESSES,
@@ -102,7 +102,7 @@ public record NetworkAllocations(String network, List<Shard> shards) {
             boolean hasGrants = !taskServices.isEmpty()
                     || entries.stream().anyMatch(entry -> entry.grants().isPresent());
             this.form = hasGrants ? Form.GRANTS : Form.ADDRESSES;
-            // The digest of a shard without grants must be the one that version 0.3.0 computes.
+            // The digest of a shard without grants omits the form. Managers and nodes must compute the same one.
             var out = new ByteWriter();
             writeContent(hasGrants ? out.constant(form) : out);
             this.digest = Digest.of(out);

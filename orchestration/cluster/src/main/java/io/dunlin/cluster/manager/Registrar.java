@@ -83,7 +83,7 @@ record Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, Add
             Outcome outcome = grant.token().isPresent()
                     ? store.change(
                             new Command.AddScopedNode(entry, grant.token().get()))
-                    : isTemporary ? addTemporary(entry) : store.change(new Command.AddNode(entry, ""));
+                    : store.change(isTemporary ? new Command.AddTemporaryNode(entry) : new Command.AddNode(entry, ""));
             if (outcome instanceof Outcome.Rejected(var reason, var text) && reason != Outcome.Reason.EXISTS) {
                 throw new RejectedException(codeOfRefusedJoin(node), text);
             }
@@ -114,14 +114,6 @@ record Registrar(RootCaStore roots, Consensus consensus, ClusterStore store, Add
             }
             return state.wasRemoved(node) ? RejectionCode.JOIN_OF_REMOVED_NODE : RejectionCode.OTHER;
         });
-    }
-
-    private Outcome addTemporary(NodeEntry entry) throws IOException {
-        var command = new Command.AddTemporaryNode(entry);
-        if (store.raiseLevel(command.minLevel()) instanceof Outcome.Rejected(var _, var reason)) {
-            throw new RejectedException("this swarm does not support temporary nodes yet: " + reason);
-        }
-        return store.change(command);
     }
 
     Role roleOf(String token) throws IOException {

@@ -83,9 +83,8 @@ final class RootRotation implements Closeable {
 
     /** Starts a rotation, and returns once the nodes have been told to renew their certificates. */
     void rotate() throws IOException {
-        if (store.read(ClusterState::level) < ClusterState.NODE_KEYS_LEVEL) {
-            Manager.require(store.change(new Command.RaiseLevel(ClusterState.NODE_KEYS_LEVEL)));
-        }
+        // Keys are recorded only in a swarm that has been raised, so the proposal below would raise it too late.
+        Manager.require(store.raiseLevel());
         if (!roots.nodeKeys().isEnforced()) {
             collectKeys();
         }
@@ -108,11 +107,10 @@ final class RootRotation implements Closeable {
     }
 
     /**
-     * Triggers a poll from every node, and waits until the public keys of legacy nodes are recorded. A legacy node is
-     * one that joined under an earlier version.
+     * Triggers a poll from every node, and waits until the public keys that do not match their node's ID are recorded.
+     * A node can have such a key if its certificate was renewed below format level 6.
      */
     private void collectKeys() throws IOException {
-        var _ = store.find(state -> Optional.of(state.level()).filter(level -> level >= ClusterState.NODE_KEYS_LEVEL));
         var _ = store.probe(
                 store.read(state -> state.nodes().stream().map(NodeEntry::id).collect(Collectors.toSet())));
         int before;

@@ -124,7 +124,7 @@ final class RpcHandler implements RpcServer.Handler {
                 authorizer.requireOwnKey(presented);
                 yield assignments;
             }
-            case FIND -> find(authorizer.scope(presented), in.string(), in.isAtEnd() ? 0 : in.int64());
+            case FIND -> find(authorizer.scope(presented), in.string(), in.int64());
             case LIST_ATTACHABLE ->
                 new ByteWriter()
                         .list(attachableNetworks(authorizer.scope(presented)), ByteWriter::string)
@@ -178,31 +178,22 @@ final class RpcHandler implements RpcServer.Handler {
     // ------------------------------------------------------------------ RPC methods
 
     /**
-     * A node's long poll for its assignments. Nodes of version 0.2.0 send only the first three fields.
+     * A node's long poll for its assignments.
      *
      * @param since the Raft log index of the node's current assignments. If this manager has not applied that index
      *     yet, the node must try another manager.
-     * @param known the digest of those assignments, which counts only if there is no version
      * @param version their {@linkplain VersionedUpdate version}
      */
-    @SuppressWarnings("ArrayRecordComponent") // Polls are never compared.
-    private record Poll(
-            long since,
-            byte[] known,
-            long incarnation,
-            boolean wantsAllocations,
-            OptionalLong version,
-            boolean wantsGrants,
-            long uptimeNanos) {
+    private record Poll(long since, long incarnation, long version, long uptimeNanos) {
+        /** Skips the three fields that only managers of version 0.7.0 read. */
         static Poll read(ByteReader in) {
-            return new Poll(
-                    in.int64(),
-                    in.byteArray(),
-                    in.int64(),
-                    !in.isAtEnd() && in.bool(),
-                    in.isAtEnd() ? OptionalLong.empty() : OptionalLong.of(in.int64()),
-                    !in.isAtEnd() && in.bool(),
-                    in.isAtEnd() ? 0 : in.int64());
+            long since = in.int64();
+            var _ = in.byteArray();
+            long incarnation = in.int64();
+            var _ = in.bool();
+            long version = in.int64();
+            var _ = in.bool();
+            return new Poll(since, incarnation, version, in.int64());
         }
     }
 
@@ -224,17 +215,12 @@ final class RpcHandler implements RpcServer.Handler {
         if (components.consensus.leader().isEmpty()) {
             throw new IOException("this manager has no leader, so its state may be stale");
         }
-        Watches watches = components.watches;
-        if (poll.version().isEmpty()) {
-            Optional<Assignments> now =
-                    await(since, state -> watches.next(state, node, poll.known(), poll.wantsAllocations()));
-            return response(node, now.map(each -> each.toBytes(poll.known()))).toBytes();
-        }
-        long version = poll.version().getAsLong();
-        Optional<VersionedUpdate> update =
-                await(since, state -> watches.nextUpdate(state, node, version, poll.wantsGrants()));
-        return response(node, update.map(VersionedUpdate::toBytes))
-                .int64(update.map(VersionedUpdate::version).orElse(version))
+        Optional<VersionedUpdate> update = await(since, state -> components.watches.nextUpdate(state, node, poll.version()));
+        return new ByteWriter()
+                .byteArray(update.map(VersionedUpdate::toBytes).orElse(EMPTY))
+                .bytes(components.book.toBytes())
+                .list(components.store.read(_ -> components.watches.queries(node)), ByteWriter::byteArray)
+                .int64(update.map(VersionedUpdate::version).orElse(poll.version()))
                 .toBytes();
     }
 
@@ -254,13 +240,6 @@ final class RpcHandler implements RpcServer.Handler {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         }
-    }
-
-    private ByteWriter response(String node, Optional<byte[]> update) throws IOException {
-        return new ByteWriter()
-                .byteArray(update.orElse(EMPTY))
-                .bytes(components.book.toBytes())
-                .list(components.store.read(_ -> components.watches.queries(node)), ByteWriter::byteArray);
     }
 
     /**

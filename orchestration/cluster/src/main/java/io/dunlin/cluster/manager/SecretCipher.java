@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.AesGcmCipher;
 import io.dunlin.cluster.identity.Identifiers;
@@ -46,9 +47,11 @@ record SecretCipher(ClusterStore store, RootCiphers roots, SecureRandom random) 
     }
 
     private void createKey() throws IOException, GeneralSecurityException {
-        Manager.require(store.raiseLevel(ClusterState.SECRETS_LEVEL));
-        // A rejection is ignored: it means that another manager has already created a key, which is used instead.
-        var _ = store.change(sealed(Identifiers.next(random), AesGcmCipher.newKey(random), roots.get()));
+        Outcome outcome = store.change(sealed(Identifiers.next(random), AesGcmCipher.newKey(random), roots.get()));
+        // Any other rejection means that another manager has already created a key, which is used instead.
+        if (outcome instanceof Outcome.Rejected(var reason, var message) && reason == Outcome.Reason.TOO_NEW) {
+            throw new RejectedException(message);
+        }
     }
 
     /**

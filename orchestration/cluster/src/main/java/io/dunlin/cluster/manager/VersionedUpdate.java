@@ -6,7 +6,7 @@ import io.dunlin.cluster.bytes.MalformedBytesException;
 import java.util.Optional;
 
 /**
- * A manager's response to a node that polls with the version of its assignments. The manager remembers what it last
+ * A manager's response to a node's poll. The manager remembers what it last
  * sent to each node under a unique version number, so neither side computes digests. A node that reports any other
  * version gets its full assignments.
  * <pre>

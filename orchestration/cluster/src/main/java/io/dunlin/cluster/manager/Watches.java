@@ -33,7 +33,7 @@ final class Watches {
     /** The views that no change has affected since they were computed, keyed by node ID. */
     private final Map<String, NodeView> views = new HashMap<>();
 
-    /** The latest update for each node that polls with a version, keyed by node ID. */
+    /** The latest update for each node, keyed by node ID. */
     private final Map<String, Sent> sent = new HashMap<>();
 
     private final AllocationCache cache;
@@ -42,8 +42,6 @@ final class Watches {
 
     private record Watch(
             Assignments known,
-            boolean wantsAllocations,
-            boolean wantsGrants,
             CompletableFuture<Assignments> response) {}
 
     private record Sent(long version, Assignments assignments) {}
@@ -62,21 +60,22 @@ final class Watches {
     }
 
     /**
-     * Like {@link #next}, for a node that reports the version of its assignments. The update is a delta if that version
-     * is the last one that this manager has sent to the node.
+     * Returns a future that completes as soon as a node's assignments differ from those of the given version. The update
+     * is a delta if that version is the last one that this manager has sent to the node. The future fails if this manager
+     * does not know the node yet; a node that has just joined then retries or tries another manager.
      */
-    CompletableFuture<VersionedUpdate> nextUpdate(ClusterState state, String node, long version, boolean wantsGrants) {
+    CompletableFuture<VersionedUpdate> nextUpdate(ClusterState state, String node, long version) {
         if (!beginPoll(state, node)) {
-            return unknown(node);
+            return CompletableFuture.failedFuture(new IOException("this manager does not know node " + node));
         }
         Optional<Assignments> base = Optional.ofNullable(sent.get(node))
                 .filter(last -> last.version() == version)
                 .map(Sent::assignments);
         var response = new CompletableFuture<Assignments>();
         if (base.isEmpty()) {
-            response.complete(current(state, node, true, wantsGrants));
+            response.complete(current(state, node));
         } else {
-            var watch = new Watch(base.get(), true, wantsGrants, response);
+            var watch = new Watch(base.get(), response);
             if (pacer.isRoundPending() || !completeIfChanged(state, node, watch)) {
                 waiting.put(node, watch);
             }
@@ -86,27 +85,6 @@ final class Watches {
             sent.put(node, new Sent(++lastVersion, now));
             return new VersionedUpdate(lastVersion, base, now);
         });
-    }
-
-    /**
-     * Returns a future that completes with a node's assignments as soon as they differ from the node's current
-     * assignments. The future fails if this manager does not know the node yet; a node that has just joined then
-     * retries or tries another manager.
-     *
-     * @param known the {@linkplain Assignments#digest() digest} of the node's current assignments; empty if it has none
-     * @param wantsAllocations whether the node's version supports address allocations
-     */
-    CompletableFuture<Assignments> next(ClusterState state, String node, byte[] known, boolean wantsAllocations) {
-        if (!beginPoll(state, node)) {
-            return unknown(node);
-        }
-        Assignments current = current(state, node, wantsAllocations, false);
-        if (!Arrays.equals(known, current.digest())) {
-            return CompletableFuture.completedFuture(current);
-        }
-        var watch = new Watch(current, wantsAllocations, false, new CompletableFuture<>());
-        waiting.put(node, watch);
-        return watch.response();
     }
 
     /** Counts a poll and completes the node's previous one. Returns false if the node is unknown. */
@@ -122,33 +100,27 @@ final class Watches {
         return state.node(node).isPresent();
     }
 
-    private static <T> CompletableFuture<T> unknown(String node) {
-        return CompletableFuture.failedFuture(new IOException("this manager does not know node " + node));
-    }
-
     private NodeView view(ClusterState state, String node) {
         return views.computeIfAbsent(node, _ -> Views.of(state, node));
     }
 
-    private Assignments current(ClusterState state, String node, boolean wantsAllocations, boolean wantsGrants) {
+    private Assignments current(ClusterState state, String node) {
         NodeView view = view(state, node);
         return assignments
                 .apply(view)
-                .with(wantsAllocations ? Optional.of(cache.of(state, view, wantsGrants)) : Optional.empty())
+                .with(cache.of(state, view))
                 .with(cache.roster(state));
     }
 
     private boolean completeIfChanged(ClusterState state, String node, Watch watch) {
         Assignments known = watch.known();
         NodeView view = view(state, node);
-        Optional<List<NetworkAllocations>> allocations =
-                watch.wantsAllocations() ? Optional.of(cache.of(state, view, watch.wantsGrants())) : Optional.empty();
         if (view.equals(known.view())
-                && allocations.equals(known.allocations())
-                && allocations.map(_ -> cache.roster(state)).equals(known.roster())) {
+                && Optional.of(cache.of(state, view)).equals(known.allocations())
+                && Optional.of(cache.roster(state)).equals(known.roster())) {
             return false;
         }
-        watch.response().complete(current(state, node, watch.wantsAllocations(), watch.wantsGrants()));
+        watch.response().complete(current(state, node));
         return true;
     }
 

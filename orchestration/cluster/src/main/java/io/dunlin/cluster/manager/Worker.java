@@ -198,7 +198,7 @@ public final class Worker implements Closeable {
                 // Skip the test request if the certificate is due for renewal: an expired certificate would be
                 // rejected, and it is about to be renewed.
                 if (!credentials.current().isRenewalDue(setup.host().clock().instant())) {
-                    var _ = link.call(watch(new byte[0], VersionedUpdate.NO_VERSION), CONNECT_TIMEOUT);
+                    var _ = link.call(watch(VersionedUpdate.NO_VERSION), CONNECT_TIMEOUT);
                 }
             } catch (RejectedException e) {
                 throw new RejectedException(e.code(), ManagerContact.explain(e));
@@ -294,8 +294,7 @@ public final class Worker implements Closeable {
             throw new RejectedException(
                     RejectionCode.CLONE, contact.problem()); // The managers would apply it to the original.
         }
-        boolean isExtended = view().filter(NodeView::isExtended).isPresent();
-        return session.change(isExtended ? command : command.atLevel(ClusterState.EXTENDED_LEVEL - 1));
+        return session.change(command);
     }
 
     /**
@@ -305,7 +304,7 @@ public final class Worker implements Closeable {
      * @throws RejectedException if the network does not exist
      */
     public NetworkEntry network(String name) throws IOException {
-        long since = assignments().map(Assignments::index).orElse(0L); // Managers of version 0.2.0 ignore it.
+        long since = assignments().map(Assignments::index).orElse(0L);
         byte[] request = new ByteWriter()
                 .constant(RpcMethod.FIND)
                 .string(name)
@@ -420,15 +419,16 @@ public final class Worker implements Closeable {
         }
     }
 
-    private byte[] watch(byte[] knownDigest, long knownVersion) {
+    /** Encodes a poll. Managers of version 0.7.0 need its three constant fields to send allocations and grants. */
+    private byte[] watch(long knownVersion) {
         return new ByteWriter()
                 .constant(RpcMethod.WATCH)
                 .int64(assignments.map(Assignments::index).orElse(0L))
-                .byteArray(knownDigest)
+                .byteArray(new byte[0])
                 .int64(incarnation)
-                .bool(true) // Requests allocations. Managers of version 0.2.0 ignore this flag and the version.
+                .bool(true)
                 .int64(knownVersion)
-                .bool(true) // Requests grants. Managers of version 0.3.0 ignore this flag and the uptime.
+                .bool(true)
                 .int64(setup.host().nanoClock().getAsLong() - startedAt)
                 .toBytes();
     }
@@ -441,23 +441,15 @@ public final class Worker implements Closeable {
      */
     private void poll(boolean mayWait) throws IOException {
         long knownVersion = mayWait ? version : VersionedUpdate.NO_VERSION;
-        // Only a manager of version 0.2.0 needs the digest, and its updates have no version.
-        byte[] known = assignments
-                .filter(_ -> mayWait && knownVersion == VersionedUpdate.NO_VERSION)
-                .map(Assignments::digest)
-                .orElse(new byte[0]);
-        ByteReader answer = session.callOnce(watch(known, knownVersion), POLL_TIMEOUT);
+        ByteReader answer = session.callOnce(watch(knownVersion), POLL_TIMEOUT);
         byte[] update = answer.byteArray();
         addresses.merge(answer);
-        if (!answer.isAtEnd()) { // Managers of earlier versions send no queries.
-            answer.list(ByteReader::byteArray).forEach(queries::accept);
-        }
-        boolean isVersioned = !answer.isAtEnd();
+        answer.list(ByteReader::byteArray).forEach(queries::accept);
         version = VersionedUpdate.NO_VERSION; // If the update cannot be adopted, the next one must be complete.
         if (update.length > 0) {
-            adopt(isVersioned ? VersionedUpdate.apply(update, assignments) : Assignments.read(update, assignments));
+            adopt(VersionedUpdate.apply(update, assignments));
         }
-        version = isVersioned ? answer.int64() : VersionedUpdate.NO_VERSION;
+        version = answer.int64();
     }
 
     private void adopt(Assignments now) throws IOException {

@@ -33,7 +33,6 @@ public final class RejectedException extends IOException {
         return code;
     }
 
-    /** Writes the code last, where released nodes ignore it. */
     @SuppressWarnings("EnumOrdinal") // The constants are only appended.
     ByteWriter writeTo(ByteWriter out) {
         return out.string(String.valueOf(getMessage())).int32(code.ordinal());
@@ -42,6 +41,6 @@ public final class RejectedException extends IOException {
     static RejectedException read(ByteReader in) {
         String message = in.string();
         return new RejectedException(
-                in.isAtEnd() ? RejectionCode.ofReleasedMessage(message) : RejectionCode.ofNumber(in.int32()), message);
+                RejectionCode.ofNumber(in.int32()), message);
     }
 }

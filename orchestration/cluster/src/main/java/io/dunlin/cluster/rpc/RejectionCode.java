@@ -25,29 +25,4 @@ public enum RejectionCode {
         RejectionCode[] known = values();
         return number >= 0 && number < known.length ? known[number] : OTHER;
     }
-
-    /**
-     * Recognizes the sentence of a manager up to version 0.4.0, which sends no code. Nodes of those versions match the same
-     * words, so managers must keep them.
-     */
-    static RejectionCode ofReleasedMessage(String message) {
-        if (message.endsWith(" was removed from this swarm")) {
-            return REMOVED;
-        } else if (message.endsWith(" is no part of this swarm")) {
-            return UNKNOWN_NODE;
-        } else if (message.contains(" has departed from this swarm: ")) {
-            return JOIN_OF_DEPARTED_NODE;
-        } else if (message.contains(" was removed from this swarm: ")) {
-            return JOIN_OF_REMOVED_NODE;
-        } else if (message.startsWith("no quorum: ") || message.startsWith("this manager is stopped, ")) {
-            return OUTAGE;
-        } else if (message.startsWith("this manager ") && message.contains("upgrade it")) {
-            return UNKNOWN_REQUEST;
-        } else if (message.startsWith("network ") && message.contains(" not found")) {
-            return UNKNOWN_NETWORK;
-        }
-        // Managers up to version 0.3.0 may blame the original. Their message ends differently, so a node keeps its
-        // tasks.
-        return message.contains(" is running twice, and this process is the clone: it started later") ? CLONE : OTHER;
-    }
 }

@@ -33,6 +33,12 @@ public final class ClusterState {
     /** The highest {@linkplain #level() state format level} that this version supports. */
     public static final int NEWEST_LEVEL = 10;
 
+    /**
+     * The lowest state format level at which managers schedule tasks and accept users' changes. Lower levels exist only
+     * in stored Raft logs and snapshots, until the swarm has been {@linkplain #levelToRaise raised}.
+     */
+    public static final int MIN_LEVEL = 9;
+
     /** The lowest state format level that supports tasks. */
     public static final int TASKS_LEVEL = 4;
 
@@ -48,16 +54,10 @@ public final class ClusterState {
      */
     public static final int EXTENDED_LEVEL = 7;
 
-    /**
-     * The lowest state format level that supports scoped tokens and {@link #requiresVerified}. A node of this level takes
-     * identities from the managers. A swarm is raised to it only when it first uses one of these features.
-     */
+    /** The lowest state format level that supports scoped tokens and {@link #requiresVerified}. */
     public static final int VERIFIED_LEVEL = 8;
 
-    /**
-     * The lowest state format level at which several services with tasks may publish the same port in host mode. A
-     * swarm is raised to it only when two services first do so.
-     */
+    /** The lowest state format level at which several services with tasks may publish the same port in host mode. */
     public static final int SHARED_PORTS_LEVEL = 8;
 
     /** The lowest state format level whose nodes can read a volume name that only a plugin accepts. */
@@ -138,26 +138,19 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the level to which the swarm should be raised before it applies a command, or empty if its level
-     * suffices. A swarm goes straight to {@link #ENCRYPTED_LEVEL} if all its nodes support that. Failing that, one that
-     * runs tasks goes to {@link #EXTENDED_LEVEL} on the same condition.
-     *
-     * <p>Workers count too, although only managers apply the Raft log: a node below the swarm's level cannot be
-     * promoted, and an operator may need to promote any node during a rolling upgrade.
-     *
-     * @param minLevel the {@linkplain Command#minLevel() level that the command requires}; 1 for no command
+     * Returns the level to which the swarm should be raised, or empty if its level suffices. That is
+     * {@link #ENCRYPTED_LEVEL} once all nodes support it, and {@link #MIN_LEVEL} until then.
      */
-    public OptionalInt levelToRaise(int minLevel) {
-        if (data.level < ENCRYPTED_LEVEL
-                && !data.swarm.isEmpty()
-                && nodes().stream().allMatch(node -> node.level() >= ENCRYPTED_LEVEL)) {
-            return OptionalInt.of(Math.max(minLevel, ENCRYPTED_LEVEL));
-        }
-        boolean canExtend = !isExtended()
-                && Math.max(minLevel, data.level) >= TASKS_LEVEL
-                && nodes().stream().allMatch(node -> node.level() >= EXTENDED_LEVEL);
-        int wanted = canExtend ? Math.max(minLevel, EXTENDED_LEVEL) : minLevel;
-        return wanted > data.level ? OptionalInt.of(wanted) : OptionalInt.empty();
+    public OptionalInt levelToRaise() {
+        int wanted = nodes().stream().allMatch(node -> node.level() >= ENCRYPTED_LEVEL) ? ENCRYPTED_LEVEL : MIN_LEVEL;
+        return wanted > data.level && !data.swarm.isEmpty() ? OptionalInt.of(wanted) : OptionalInt.empty();
+    }
+
+    /** Returns the managers that keep the swarm below {@link #MIN_LEVEL}, because they last reported a lower level. */
+    public List<NodeEntry> outdatedManagers() {
+        return nodes().stream()
+                .filter(node -> node.role() == Role.MANAGER && node.level() < MIN_LEVEL)
+                .toList();
     }
 
     /** Returns the time of the next data-path key rotation, in milliseconds since the epoch. */
@@ -436,14 +429,6 @@ public final class ClusterState {
     /** Returns the number of {@linkplain PlanTasks scheduling plans} applied so far. */
     public int taskPlans() {
         return data.tasks.plans();
-    }
-
-    /**
-     * Returns whether the swarm's state format level supports tasks. The level is raised when the first service with
-     * tasks is created.
-     */
-    public boolean runsTasks() {
-        return data.runsTasks();
     }
 
     /**

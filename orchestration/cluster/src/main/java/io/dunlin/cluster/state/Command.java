@@ -313,9 +313,20 @@ public sealed interface Command {
     }
 
     /**
-     * Returns whether this command has fields that were added by format level 7, which managers of earlier versions
-     * cannot parse.
+     * Returns whether this command must wait until the swarm has reached {@link ClusterState#MIN_LEVEL}. The others keep
+     * nodes and their workloads running, revoke access, or repair the set of managers.
      */
+    default boolean isUserChange() {
+        return switch (this) {
+            case CreateNetwork _, RemoveNetwork _, CreateService _, UpdateService _, RemoveService _ -> true;
+            case SealSecretsKey _, CreateSecret _, UpdateSecret _, RemoveSecret _ -> true;
+            case SetNode _, UpdateNode _, CreateToken _, RequireVerified _, SetHeartbeat _ -> true;
+            case ProposeRoot _, SetCertificateValidity _ -> true;
+            default -> false;
+        };
+    }
+
+    /** Returns whether this command has fields that were added by format level 7. */
     default boolean hasExtensions() {
         return CommandExtensions.arePresent(this);
     }

@@ -235,11 +235,6 @@ public record NodeView(
         return bytes.toBytes();
     }
 
-    /** Returns the SHA-256 digest of the encoded view. */
-    public byte[] digest() {
-        return Sha256.of(toBytes());
-    }
-
     /**
      * Parses the output of {@link #toBytes}.
      *

@@ -12,11 +12,6 @@ public final class SharedHostPorts {
 
     private record Pair(ServiceEntry service, ServiceEntry rival) {}
 
-    /** Returns the state format level that the command's ports need. */
-    public static int minLevel(ClusterState state, Command command) {
-        return newPairs(state.services(), command).isEmpty() ? 1 : ClusterState.SHARED_PORTS_LEVEL;
-    }
-
     /** Returns why the port cannot be shared, or empty if it can or the command shares none. */
     public static Optional<Outcome> refusal(ClusterState state, Command command) {
         return refusal(state.nodes(), state.services(), state.tasks(), command);

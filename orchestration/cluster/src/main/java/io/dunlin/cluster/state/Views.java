@@ -74,7 +74,7 @@ public final class Views {
                         retired.stream())
                 .toList();
         Set<String> visible = networks.stream().map(NetworkEntry::id).collect(Collectors.toSet());
-        boolean isExtended = supports(state, node, ClusterState.EXTENDED_LEVEL);
+        boolean isExtended = isMember && state.isExtended();
         return new NodeView(
                 state.swarm(),
                 state.node(node).map(NodeEntry::name).orElse(""),
@@ -92,8 +92,8 @@ public final class Views {
                 networks.stream()
                         .flatMap(network -> state.endpoints(network.id(), node).stream())
                         .toList(),
-                services(state, visible, tasks, isExtended),
-                supports(state, node, ClusterState.TASKS_LEVEL)
+                services(state, visible),
+                isMember && state.level() >= ClusterState.TASKS_LEVEL
                         ? Optional.of(tasks.stream()
                                 .map(task -> NodeView.Task.of(task, isExtended))
                                 .toList())
@@ -105,21 +105,15 @@ public final class Views {
                         .toList(),
                 isExtended && state.requiresVerified(),
                 scope,
-                Optional.of(state.heartbeat())
-                        .filter(period -> !period.equals(Heartbeat.DEFAULT)
-                                && supports(state, node, ClusterState.HEARTBEAT_LEVEL)));
+                Optional.of(state.heartbeat()).filter(period -> isMember && !period.equals(Heartbeat.DEFAULT)));
     }
 
     private static List<ServiceEntry> services(
-            ClusterState state, Set<String> visible, List<TaskEntry> tasks, boolean isExtended) {
+ClusterState state, Set<String> visible) {
         var services = new ArrayList<ServiceEntry>();
         for (ServiceEntry stored : state.services()) {
             ServiceEntry service = state.serviceTable().derived(stored).forNodes();
-            if (isExtended) {
-                restricted(service, visible).ifPresent(services::add);
-            } else {
-                perNetwork(state, service, visible, tasks).forEach(services::add);
-            }
+            restricted(service, visible).ifPresent(services::add);
         }
         return services;
     }
@@ -157,11 +151,6 @@ public final class Views {
                 .toList());
     }
 
-    private static boolean supports(ClusterState state, String node, int level) {
-        return state.level() >= level
-                && state.node(node).filter(each -> each.level() >= level).isPresent();
-    }
-
     /** Returns a service with only its attachments to the given networks, or empty if it has none. */
     private static Optional<ServiceEntry> restricted(ServiceEntry service, Set<String> visible) {
         if (service.others().isEmpty()) {
@@ -175,32 +164,6 @@ public final class Views {
         }
         return Optional.of(service.attachments(attachments)
                 .publish(visible.contains(service.network()) ? service.ports() : List.of()));
-    }
-
-    /**
-     * Presents a service to a node whose version knows only one network per service, as one service for each visible
-     * network. The node can then reach it by its name, though not by its aliases. The node attaches a task to the
-     * network of the entry that has the service's ID, so that entry is in the network of the node's task.
-     */
-    private static Stream<ServiceEntry> perNetwork(
-            ClusterState state, ServiceEntry service, Set<String> visible, List<TaskEntry> tasks) {
-        String main = service.others().isEmpty()
-                ? service.network()
-                : tasks.stream()
-                        .filter(task -> task.service().equals(service.id()))
-                        .flatMap(task -> state.networksOf(task).stream())
-                        .findFirst()
-                        .orElse(service.network());
-        return service.attachments().stream()
-                .filter(each -> visible.contains(each.network()))
-                .map(each -> new ServiceEntry(
-                        each.network().equals(main) ? service.id() : service.id() + "." + each.network(),
-                        each.network(),
-                        service.name(),
-                        service.hasVip(),
-                        each.vips(),
-                        each.network().equals(service.network()) ? service.ports() : List.of(),
-                        service.settings()));
     }
 
     /** Returns whether a service is published on the ingress routing mesh, so that every node needs its network. */
@@ -274,8 +237,7 @@ public final class Views {
     private static Predicate<String> ofPlan(ClusterState state, PlanTasks plan) {
         Tasks tasks = state.taskTable();
         // A task with an earlier specification may attach its service to a network again.
-        boolean mayAttach = state.isExtended()
-                && plan.started().stream()
+        boolean mayAttach = plan.started().stream()
                         .anyMatch(task -> state.service(task.service())
                                 .filter(service -> !service.run().equals(task.run()))
                                 .isPresent());

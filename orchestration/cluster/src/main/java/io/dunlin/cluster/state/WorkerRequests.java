@@ -34,9 +34,6 @@ public final class WorkerRequests {
      */
     private static final int MAX_ENDPOINTS_PER_NETWORK = 16_384;
 
-    /** The lowest state format level that a node may report, which is that of version 0.7.0. */
-    private static final int MIN_NODE_LEVEL = 9;
-
     private WorkerRequests() {}
 
     /**
@@ -67,10 +64,10 @@ public final class WorkerRequests {
 
     /** Returns why a node may not report this level, at its join or later, or empty if it may. */
     public static Optional<String> refusalOfLevel(int level) {
-        return level >= MIN_NODE_LEVEL
+        return level >= ClusterState.MIN_LEVEL
                 ? Optional.empty()
                 : Optional.of("this node supports swarm format " + level + ", but the managers require at least "
-                        + MIN_NODE_LEVEL
+                        + ClusterState.MIN_LEVEL
                         + ": run version 0.7.0 or later on it (upgrade step \"Upgrade to 0.7.0 first\")");
     }
 
@@ -152,13 +149,12 @@ public final class WorkerRequests {
                         node, capacity.description(capacity.description().sanitized()));
             default -> request.command();
         };
-        // A worker's extensions must not reach the Raft log while some managers cannot parse them.
         return new Request(
                 request.sender(),
                 request.number(),
                 request.answeredBelow(),
                 request.nowMillis(),
-                command.atLevel(state.level()));
+                command);
     }
 
     private static List<TaskReport> trimmed(ClusterState state, String node, List<TaskReport> reports) {

@@ -40,22 +40,22 @@ class AllocationUpdatesTest {
     private final class Follower {
         final String id;
         Optional<Assignments> news = Optional.empty();
-        CompletableFuture<Assignments> answer;
+        CompletableFuture<VersionedUpdate> answer;
         int lastUpdateBytes;
 
         Follower(String id) {
             this.id = id;
-            this.answer = watches.next(state, id, new byte[0], true);
+            this.answer = watches.nextUpdate(state, id, VersionedUpdate.NO_VERSION);
             catchUp();
         }
 
         void catchUp() {
             while (answer.isDone()) {
                 byte[] update =
-                        answer.join().toBytes(news.map(Assignments::digest).orElse(new byte[0]));
+                        answer.join().toBytes();
                 lastUpdateBytes = update.length;
-                news = Optional.of(Assignments.read(update, news));
-                answer = watches.next(state, id, news.get().digest(), true);
+                news = Optional.of(VersionedUpdate.apply(update, news));
+                answer = watches.nextUpdate(state, id, answer.join().version());
             }
         }
 
@@ -143,7 +143,6 @@ class AllocationUpdatesTest {
         follower.catchUp();
         assertThat(follower.entries()).hasSize(1024);
         assertThat(follower.lastUpdateBytes).isLessThan(3000);
-        assertThat(follower.news.orElseThrow().digest().length).isLessThan(600);
     }
 
     @Test
@@ -193,22 +192,6 @@ class AllocationUpdatesTest {
         Assignments restored = Assignments.read(news.toBytes());
         assertThat(restored.view()).isEqualTo(news.view());
         assertThat(restored.allocations().orElseThrow().getFirst().entries()).isEqualTo(follower.entries());
-    }
-
-    @Test
-    void aWorkerOfTheLastReleaseGetsTheFormatThatItKnows() {
-        byte[] released = new ByteWriter()
-                .int64(0)
-                .byteArray(Views.of(state, "w0").toBytes())
-                .int32(0)
-                .toBytes();
-        assertThat(watches.next(state, "w0", new byte[0], false).join().toBytes(new byte[0]))
-                .isEqualTo(released);
-
-        CompletableFuture<Assignments> waiting =
-                watches.next(state, "w0", Views.of(state, "w0").digest(), false);
-        attach("w1", "second");
-        assertThat(waiting).isNotDone();
     }
 
     @Test

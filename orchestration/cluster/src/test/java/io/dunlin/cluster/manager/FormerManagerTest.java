@@ -129,7 +129,11 @@ class FormerManagerTest {
                 .constant(RpcMethod.WATCH)
                 .int64(0)
                 .byteArray(new byte[0])
-                .int64(1);
+                .int64(1)
+                .bool(true)
+                .int64(VersionedUpdate.NO_VERSION)
+                .bool(true)
+                .int64(0);
     }
 
     private void assertLockedOut(Credentials own) throws GeneralSecurityException {

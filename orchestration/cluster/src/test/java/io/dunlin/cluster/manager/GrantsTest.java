@@ -2,6 +2,7 @@ package io.dunlin.cluster.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -96,16 +97,14 @@ class GrantsTest {
     }
 
     @Test
-    void grantsAreStoredAndOnlyANodeThatAsksGetsThem() {
+    void grantsAreStoredAndStoredAllocationsWithoutThemAreRead() {
         startTask("program");
         List<Address> addresses = attach("api.1.abcdef");
-        NetworkAllocations sent = network(poll(true));
-        NetworkAllocations stored = network(Assignments.read(poll(true).toBytes()));
+        NetworkAllocations sent = network(poll());
+        NetworkAllocations stored = network(Assignments.read(poll().toBytes()));
         assertThat(stored.entries()).isEqualTo(sent.entries());
         assertThat(stored.taskServices()).containsExactly(new NetworkAllocations.TaskService("api", false));
 
-        var written = new ByteWriter();
-        network(poll(false)).write(written, Set.of());
         ByteWriter released = new ByteWriter()
                 .string("n")
                 .int32(1)
@@ -114,7 +113,8 @@ class GrantsTest {
                 .string("worker")
                 .list(addresses, ByteWriter::address)
                 .int32(0);
-        assertThat(written.toBytes()).isEqualTo(released.toBytes());
+        assertThat(NetworkAllocations.read(new ByteReader(released.toBytes()), Map.of()).entries())
+                .containsExactly(new NetworkAllocations.Entry("worker", addresses, List.of(), Optional.empty()));
     }
 
     private void startTask(String kind) {
@@ -134,8 +134,8 @@ class GrantsTest {
         watches.changed(state, _ -> true);
     }
 
-    private Assignments poll(boolean wantsGrants) {
-        return watches.nextUpdate(state, "w", VersionedUpdate.NO_VERSION, wantsGrants)
+    private Assignments poll() {
+        return watches.nextUpdate(state, "w", VersionedUpdate.NO_VERSION)
                 .join()
                 .assignments();
     }
@@ -145,6 +145,6 @@ class GrantsTest {
     }
 
     private Grants grants() {
-        return network(poll(true)).entries().getFirst().grants().orElseThrow();
+        return network(poll()).entries().getFirst().grants().orElseThrow();
     }
 }

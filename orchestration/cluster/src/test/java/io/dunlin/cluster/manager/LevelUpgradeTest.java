@@ -4,6 +4,11 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.cluster.state.NodeEntry;
+import java.net.InetSocketAddress;
+import io.dunlin.ipam.IpamConfig;
+import java.security.SecureRandom;
+import java.time.Clock;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.EncodedTaskSpec;
@@ -33,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the way to format level 7, and its additions, with real managers and workers. */
+/** Tests how the format level is raised, and the additions of level 7, with real managers and workers. */
 @Tag("slow")
 class LevelUpgradeTest {
     @TempDir
@@ -105,6 +110,23 @@ class LevelUpgradeTest {
                 .isEqualTo(ClusterState.ENCRYPTED_LEVEL);
     }
 
+    @Test
+    void aLostManagerOfAnOldVersionBlocksChangesUntilItIsDemoted() throws IOException {
+        var managers = new MemoryManagers(Host.of(Clock.systemUTC(), new SecureRandom()), IpamConfig.defaults(), 4789);
+        MemoryClusterMember member = managers.join("m", new InetSocketAddress(0), Role.MANAGER);
+        ClusterStore store = member.requireManager();
+        assertThat(store.change(new Command.AddNode(NodeEntry.of("x", "lost", Role.MANAGER, 8, 0), "")))
+                .isEqualTo(Outcome.DONE);
+        var create = new Command.CreateNetwork(NetworkEntry.of("n", "backend"));
+
+        assertThat(store.change(create)).asString().contains("upgrade \"lost\" (x)", "node demote");
+        assertThat(store.read(ClusterState::networks)).isEmpty();
+
+        assertThat(store.change(new Command.SetRole("x", Role.WORKER))).isEqualTo(Outcome.DONE);
+        assertThat(store.change(create)).isEqualTo(Outcome.DONE);
+        assertThat(store.read(ClusterState::level)).isEqualTo(ClusterState.MIN_LEVEL);
+    }
+
     /** Returns the setup of a host that replaces the first manager, with its name and address but none of its files. */
     private Membership.Setup restoredSetup() {
         Membership.Setup setup = hosts.setup("restored", 1);
@@ -118,7 +140,6 @@ class LevelUpgradeTest {
         var content = new byte[500 << 10];
         new Random(1).nextBytes(content);
         Manager follower = second.requireManager();
-        assertThat(follower.raiseLevel(ClusterState.EXTENDED_LEVEL)).isEqualTo(Outcome.DONE);
         var config = new SecretEntry("c", "config:site", follower.encryptSecret("config:site", content), 0);
         var secret = new SecretEntry("p", "password", follower.encryptSecret("password", new byte[1]), 0);
         commit(second, new Command.CreateSecret(config));
@@ -135,7 +156,6 @@ class LevelUpgradeTest {
 
     @Test
     void aFullDiskLeavesNoFileWithOutdatedAccessRules() throws IOException {
-        commit(first, new Command.RaiseLevel(ClusterState.EXTENDED_LEVEL));
         startTask("{}");
         Path news = directory.resolve("w/node/news");
         Path obstacle = Files.createDirectories(directory.resolve("w/node/news.new/full"));
@@ -150,7 +170,6 @@ class LevelUpgradeTest {
 
     @Test
     void aFullDiskLeavesNoFileThatShowsAStartedTaskAsNotStarted() throws IOException {
-        commit(first, new Command.RaiseLevel(ClusterState.EXTENDED_LEVEL));
         startTask("{}");
         Path news = directory.resolve("w/node/news");
         // A directory in place of the temporary file makes every write fail, even for root.

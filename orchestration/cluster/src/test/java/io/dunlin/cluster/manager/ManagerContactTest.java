@@ -38,13 +38,6 @@ class ManagerContactTest {
     }
 
     @Test
-    void theVerdictOfAReleasedManagerIsOnlyReported() {
-        contact.onRejected(new RejectedException("node n is running twice, and this process is the clone: it uses"));
-        assertThat(contact.isClone()).isFalse();
-        assertThat(contact.problem()).contains("is running twice");
-    }
-
-    @Test
     void theVerdictOutlastsTheProbation() {
         contact.onRejected(new RejectedException(RejectionCode.CLONE, "node n is the clone"));
         now += ManagerContact.GRACE.toNanos();

@@ -105,6 +105,7 @@ class ScopedTokenRpcTest {
                         new ByteWriter()
                                 .constant(RpcMethod.FIND)
                                 .string(network)
+                                .int64(0)
                                 .toBytes(),
                         TIMEOUT)
                 .string();
@@ -122,6 +123,10 @@ class ScopedTokenRpcTest {
                 .int64(0)
                 .byteArray(new byte[0])
                 .int64(1)
+                .bool(true)
+                .int64(VersionedUpdate.NO_VERSION)
+                .bool(true)
+                .int64(0)
                 .toBytes();
         assertThatThrownBy(() -> open.call(watch, TIMEOUT)).hasMessageContaining(reason);
         try (Link link = connect(member.credentials())) {

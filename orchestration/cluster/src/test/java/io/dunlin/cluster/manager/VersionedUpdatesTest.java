@@ -59,7 +59,7 @@ class VersionedUpdatesTest {
 
         Follower(String id) {
             this.id = id;
-            this.response = watches.nextUpdate(state, id, VersionedUpdate.NO_VERSION, true);
+            this.response = watches.nextUpdate(state, id, VersionedUpdate.NO_VERSION);
             catchUp();
         }
 
@@ -69,7 +69,7 @@ class VersionedUpdatesTest {
                 updates++;
                 lastBytes = bytes.length;
                 current = Optional.of(VersionedUpdate.apply(bytes, current));
-                response = watches.nextUpdate(state, id, response.join().version(), true);
+                response = watches.nextUpdate(state, id, response.join().version());
             }
             return current.orElseThrow();
         }
@@ -139,7 +139,7 @@ class VersionedUpdatesTest {
                 Assignments received = follower.catchUp();
                 assertThat(received.view()).as("seed %d, step %d", seed, step).isEqualTo(view);
                 assertThat(received.allocations())
-                        .contains(new AllocationCache(TaskHostnames.NONE).of(state, view, true));
+                        .contains(new AllocationCache(TaskHostnames.NONE).of(state, view));
             }
         }
     }
@@ -161,11 +161,11 @@ class VersionedUpdatesTest {
     @Test
     void aVersionThatTheManagerDoesNotKnowGetsEverythingAtOnce() {
         swarmOf(2);
-        long version = watches.nextUpdate(state, "w0", VersionedUpdate.NO_VERSION, true)
+        long version = watches.nextUpdate(state, "w0", VersionedUpdate.NO_VERSION)
                 .join()
                 .version();
-        assertThat(watches.nextUpdate(state, "w0", version, true)).isNotDone();
-        assertThat(watches.nextUpdate(state, "w0", version - 1, true))
+        assertThat(watches.nextUpdate(state, "w0", version)).isNotDone();
+        assertThat(watches.nextUpdate(state, "w0", version - 1))
                 .isCompletedWithValueMatching(update -> update.base().isEmpty());
     }
 

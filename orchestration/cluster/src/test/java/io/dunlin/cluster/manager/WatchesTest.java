@@ -31,7 +31,7 @@ class WatchesTest {
             TaskHostnames.NONE,
             new UpdatePacer((_, endOfPause) -> endOfPause.run()),
             0);
-    private final Map<String, CompletableFuture<Assignments>> news = new HashMap<>();
+    private final Map<String, CompletableFuture<VersionedUpdate>> news = new HashMap<>();
     private long number;
 
     private void ask(Command command) {
@@ -42,7 +42,8 @@ class WatchesTest {
     }
 
     private void watch(String node) {
-        news.put(node, watches.next(state, node, Views.of(state, node).digest(), false));
+        long version = watches.nextUpdate(state, node, VersionedUpdate.NO_VERSION).join().version();
+        news.put(node, watches.nextUpdate(state, node, version));
     }
 
     private List<String> notified() {
@@ -60,10 +61,10 @@ class WatchesTest {
     void aNodeJustAdmittedByAnotherManagerGetsNoUpdateYet() {
         ask(new Command.InitSwarm(
                 "s", NodeEntry.of("m", "m", Role.MANAGER, 1, 1), "root", IpamConfig.defaults(), 4789));
-        assertThat(watches.next(state, "w1", new byte[0], false)).isCompletedExceptionally();
+        assertThat(watches.nextUpdate(state, "w1", VersionedUpdate.NO_VERSION)).isCompletedExceptionally();
         ask(new Command.AddNode(NodeEntry.of("w1", "w", Role.WORKER, 1, 1), ""));
-        assertThat(watches.next(state, "w1", new byte[0], false))
-                .isCompletedWithValueMatching(news -> news.view().name().equals("w"));
+        assertThat(watches.nextUpdate(state, "w1", VersionedUpdate.NO_VERSION))
+                .isCompletedWithValueMatching(news -> news.assignments().view().name().equals("w"));
     }
 
     @Test
@@ -73,7 +74,7 @@ class WatchesTest {
         ask(new Command.AddNode(NodeEntry.of("w1", "w", Role.WORKER, 1, 1), ""));
         watch("w1");
         assertThat(watches.deliver("w1", new byte[1])).isTrue();
-        assertThat(watches.pollCounts(List.of("w1"))).containsEntry("w1", 1L);
+        assertThat(watches.pollCounts(List.of("w1"))).containsEntry("w1", 2L);
 
         ask(new Command.RemoveNode("w1", true));
 
@@ -86,7 +87,9 @@ class WatchesTest {
         ask(new Command.InitSwarm(
                 "s", NodeEntry.of("m", "m", Role.MANAGER, 1, 1), "root", IpamConfig.defaults(), 4789));
         for (int i = 0; i < NODES; i++) {
-            ask(new Command.AddNode(NodeEntry.of("w" + i, "w", Role.WORKER, 1, 1), ""));
+            ask(new Command.AddNode(NodeEntry.of("w" + i, "w" + i, Role.WORKER, 1, 1), ""));
+        }
+        for (int i = 0; i < NODES; i++) {
             watch("w" + i);
         }
         ask(new Command.CreateNetwork(NetworkEntry.of("a", "backend")));
@@ -96,9 +99,10 @@ class WatchesTest {
         for (int i = 0; i < 100; i++) {
             String node = "w" + i % 10;
             ask(new Command.Attach("a", node, "e" + i, List.of()));
-            assertThat(notified()).containsExactly(node);
+            List<String> attached = List.copyOf(state.nodesIn("a"));
+            assertThat(notified()).containsExactlyInAnyOrderElementsOf(attached);
             bytes += requireNonNull(news.get(node)).join().toBytes().length;
-            watch(node);
+            attached.forEach(this::watch);
         }
         assertThat(bytes).as("100 endpoints on 10 nodes").isLessThan(100_000);
         ask(new Command.RotateToken(Role.WORKER));
@@ -112,11 +116,11 @@ class WatchesTest {
         ask(new Command.InitSwarm(
                 "s", NodeEntry.of("m", "m", Role.MANAGER, 1, 1), "root", IpamConfig.defaults(), 4789));
         VersionedUpdate first =
-                watches.nextUpdate(state, "m", VersionedUpdate.NO_VERSION, true).join();
-        CompletableFuture<VersionedUpdate> displaced = watches.nextUpdate(state, "m", first.version(), true);
+                watches.nextUpdate(state, "m", VersionedUpdate.NO_VERSION).join();
+        CompletableFuture<VersionedUpdate> displaced = watches.nextUpdate(state, "m", first.version());
         assertThat(displaced).isNotDone();
 
-        var _ = watches.nextUpdate(state, "m", VersionedUpdate.NO_VERSION, true);
+        var _ = watches.nextUpdate(state, "m", VersionedUpdate.NO_VERSION);
         assertThat(VersionedUpdate.apply(displaced.join().toBytes(), Optional.of(first.assignments())))
                 .matches(first.assignments()::isSameAs);
     }

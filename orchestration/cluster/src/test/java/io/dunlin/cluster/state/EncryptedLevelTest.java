@@ -35,13 +35,13 @@ class EncryptedLevelTest {
 
     private void migrate() {
         commit(new SetLevel("w", ClusterState.ENCRYPTED_LEVEL));
-        assertThat(state.levelToRaise(1)).hasValue(ClusterState.ENCRYPTED_LEVEL);
+        assertThat(state.levelToRaise()).hasValue(ClusterState.ENCRYPTED_LEVEL);
         commit(MIGRATE);
     }
 
     @Test
     void oneReleasedWorkerHoldsTheMigrationBackAndIsNamed() {
-        assertThat(state.levelToRaise(1)).isEmpty();
+        assertThat(state.levelToRaise()).isEmpty();
         assertThat(swarm.ask(MIGRATE)).asString().contains("upgrade or remove \"released\"");
         assertThat(FeatureGate.refusal(state.nodes(), CREATE_PLAINTEXT)).isPresent();
         assertThat(state.network("old").orElseThrow().awaitsEncryption()).isTrue();

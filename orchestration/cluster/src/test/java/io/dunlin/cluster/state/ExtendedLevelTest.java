@@ -140,20 +140,6 @@ class ExtendedLevelTest {
     }
 
     @Test
-    void theLevelRisesByItselfOnlyWithTasksAndOnceEveryNodeSupportsIt() {
-        var swarm = new ExtendedSwarm(3);
-        assertThat(swarm.state.levelToRaise(ClusterState.TASKS_LEVEL)).hasValue(ClusterState.TASKS_LEVEL);
-        assertThat(swarm.state.levelToRaise(ClusterState.EXTENDED_LEVEL)).hasValue(ClusterState.EXTENDED_LEVEL);
-        swarm.commit(new SetLevel("old", ClusterState.EXTENDED_LEVEL));
-        assertThat(swarm.state.levelToRaise(1)).isEmpty();
-        assertThat(swarm.state.levelToRaise(ClusterState.TASKS_LEVEL)).hasValue(ClusterState.EXTENDED_LEVEL);
-        swarm.commit(new RaiseLevel(ClusterState.TASKS_LEVEL));
-        assertThat(swarm.state.levelToRaise(1)).hasValue(ClusterState.EXTENDED_LEVEL);
-        swarm.commit(new RaiseLevel(ClusterState.EXTENDED_LEVEL));
-        assertThat(swarm.state.levelToRaise(ClusterState.EXTENDED_LEVEL)).isEmpty();
-    }
-
-    @Test
     void truncatedOrCorruptEncodingsAreMalformedOrHarmless() {
         ExtendedSwarm swarm = withTask(ClusterState.EXTENDED_LEVEL);
         for (Command command : OPTIONAL) {

@@ -223,14 +223,10 @@ class ScopedTokensTest {
     }
 
     @Test
-    void aSwarmStaysAtLevel7UntilItNeedsLevel8AndAllManagersSupportIt() {
+    void level8NeedsAllManagersToSupportIt() {
         var before = new Swarm(IpamConfig.defaults());
         before.ask(new Command.SetLevel(Swarm.MANAGER, ClusterState.HEARTBEAT_LEVEL));
-        before.ask(new Command.RaiseLevel(ClusterState.TASKS_LEVEL));
-        assertThat(before.state.levelToRaise(1)).hasValue(ClusterState.EXTENDED_LEVEL);
         before.ask(new Command.RaiseLevel(ClusterState.EXTENDED_LEVEL));
-        assertThat(before.state.levelToRaise(1)).isEmpty();
-        assertThat(before.state.levelToRaise(create("ci").minLevel())).hasValue(ClusterState.VERIFIED_LEVEL);
 
         before.ask(new AddNode(NodeEntry.of("r", "released", Role.MANAGER, ClusterState.EXTENDED_LEVEL, 0), ""));
         assertThat(before.ask(new Command.RaiseLevel(ClusterState.VERIFIED_LEVEL)))

@@ -135,13 +135,6 @@ final class ServiceProblems {
         if (updated.size() == tasks.size() || desired.isJob()) {
             return Optional.empty();
         }
-        // A leader of release 0.2.0 stops at a failed task without recording it.
-        UpdatePolicy policy = desired.replicas().update();
-        boolean toleratesFailures =
-                policy.maxFailureRatio() > 0 || policy.failureAction() == UpdatePolicy.FailureAction.CONTINUE;
-        if (!toleratesFailures && updated.stream().anyMatch(task -> task.phase() == TaskPhase.FAILED)) {
-            return Optional.of("a new task has failed");
-        }
         if (updated.stream().anyMatch(task -> !task.isRunning() && nowMillis - task.sinceMillis() > STUCK.toMillis())) {
             return Optional.of("a new task has not started");
         }

@@ -31,10 +31,7 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
     @Override
     public List<Problem> get() {
         if (member.isRemoved() || member.isClone()) {
-            // All else follows from this. Monitors that were written for 0.4.0 look for the second kind.
-            return List.of(
-                    new Problem(Problem.FATAL, SELF, member.problem()),
-                    new Problem(Problem.MANAGER, SELF, "the managers do not accept it"));
+            return List.of(new Problem(Problem.FATAL, SELF, member.problem())); // All else follows from this.
         }
         var problems = new ArrayList<Problem>();
         String problem = member.problem();
@@ -82,6 +79,7 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
             return manager.read(state -> {
                 var problems = new ArrayList<>(quorumProblems(state, unreachable, hasLeader));
                 problems.addAll(nodeProblems(state, peers));
+                problems.addAll(outdatedManagers(state));
                 problems.addAll(migrationProblems(state));
                 Set<String> down =
                         down(state, peers).stream().map(NodeEntry::id).collect(Collectors.toSet());
@@ -151,6 +149,17 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
                                         "node " + name,
                                         "it is a gossip member, but is unknown to the managers: check \"overlay-node status\" on that host")));
         return problems;
+    }
+
+    private static List<Problem> outdatedManagers(ClusterState state) {
+        return state.outdatedManagers().stream()
+                .map(state.nodeNames()::displayName)
+                .map(name -> new Problem(
+                        Problem.MANAGER,
+                        "manager " + name,
+                        "its version keeps the swarm from scheduling tasks and accepting changes: upgrade it, or run"
+                                + " \"overlay-node node demote " + name + "\" (upgrade step \"Demote lost managers\")"))
+                .toList();
     }
 
     /** Names the nodes that keep networks unencrypted, including those that are down. */

@@ -88,14 +88,6 @@ final class CommandValidator {
         if (labels.isPresent()) {
             return labels;
         }
-        String timeouts = ServiceCodec.timeouts(service);
-        boolean setsTimeouts = !timeouts.isEmpty()
-                && !timeouts.equals(
-                        state.service(service.id()).map(ServiceCodec::timeouts).orElse(""));
-        if (setsTimeouts && state.nodes().stream().anyMatch(node -> node.level() < ClusterState.EXTENDED_LEVEL)) {
-            return Optional.of("service " + service.name()
-                    + " has its own idle timeouts, which nodes of version 0.2.0 would ignore: upgrade all nodes first");
-        }
         boolean hasSamePorts = state.service(service.id())
                 .filter(before -> before.ports().equals(service.ports()))
                 .isPresent();

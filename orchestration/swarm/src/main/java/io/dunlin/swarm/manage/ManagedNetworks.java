@@ -162,11 +162,6 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
         ClusterStore manager = member.requireManager();
         NetworkEntry entry = entry(spec);
         checkMtu(entry, manager.read(state -> hasIpv6(state, entry)));
-        if (spec.allocatesIpv4() && !spec.network().subnets().isEmpty()) {
-            // Only a subnet that was claimed at the extended level can be claimed again during its quarantine. Requests
-            // that earlier versions can make do not raise the level.
-            var _ = Commits.tryExtend(manager);
-        }
         for (int check = 0; check < MAX_RELEASE_CHECKS && manager.read(state -> isHeldBack(state, entry)); check++) {
             host.pause(RETRY_DELAY);
         }

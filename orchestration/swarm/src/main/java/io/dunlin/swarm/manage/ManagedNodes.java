@@ -220,39 +220,25 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
                 after -> after.labels().equals(labels));
     }
 
-    /** Replaces all settings of a node. Below format level 7 this takes two commands, and is therefore not atomic. */
+    /** Replaces all settings of a node. */
     SwarmMember update(
             String name, long expectedIndex, SwarmRole desired, Availability availability, Map<String, String> labels)
             throws IOException {
         ClusterStore manager = member.requireManager();
         String id = find(manager, name).id();
-        boolean isAtomic = Commits.tryExtend(manager);
         new RevisionCheck("node " + name, expectedIndex)
                 .await(manager, host, state -> state.revisions().of(find(state, id, id)));
         NodeEntry entry = find(manager, id);
         Role role = Role.valueOf(desired.name());
         requireDialable(entry, role);
         requireQuorum(manager, entry, role, role == Role.MANAGER ? "promote" : "demote");
-        var settings = new Command.SetNode(
-                id, io.dunlin.cluster.state.Availability.valueOf(availability.name()), new TreeMap<>(labels));
-        Command last = new Command.UpdateNode(id, expectedIndex, role, settings.availability(), settings.labels());
-        if (!isAtomic) {
-            // The role is more likely to be rejected, so it comes first. But a node that has demoted itself can send no
-            // more.
-            Commits.validate(manager, settings);
-            boolean isLeaving = id.equals(member.node())
-                    && manager.read(state -> select(state, each -> each.role() == Role.MANAGER))
-                                    .size()
-                            > 1;
-            Commits.commit(manager, isLeaving ? settings : new Command.SetRole(id, role));
-            last = isLeaving ? new Command.SetRole(id, role) : settings;
-        }
+        var stored = io.dunlin.cluster.state.Availability.valueOf(availability.name());
         return change(
                 manager,
                 id,
-                last,
+                new Command.UpdateNode(id, expectedIndex, role, stored, new TreeMap<>(labels)),
                 after -> after.role() == role
-                        && after.availability() == settings.availability()
+                        && after.availability() == stored
                         && after.labels().equals(labels));
     }
 

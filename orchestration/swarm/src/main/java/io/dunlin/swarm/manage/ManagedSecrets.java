@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists, creates, labels and removes the secrets of a swarm. */
 record ManagedSecrets(ClusterMember member, Host host) {
+    private static final int MAX_CREDENTIALS_BYTES = 32 << 10;
+
     private record SecretSnapshot(
             String id, String name, Instant created, Map<String, String> labels, Revision revision)
             implements SwarmSecret {}
@@ -79,11 +81,6 @@ record ManagedSecrets(ClusterMember member, Host host) {
             throw new IllegalArgumentException(
                     "secret " + name + " has " + content.length + " bytes: expected 1 to " + SwarmSecret.MAX_BYTES);
         }
-        if (content.length > SwarmSecret.MOST_BYTES
-                && member.requireManager().raiseLevel(ClusterState.EXTENDED_LEVEL) instanceof Outcome.Rejected old) {
-            throw Rejections.invalid(
-                    "secret " + name + " has more than " + SwarmSecret.MOST_BYTES + " bytes, and " + old.message());
-        }
         return describe(store(name, content, labels));
     }
 
@@ -92,7 +89,7 @@ record ManagedSecrets(ClusterMember member, Host host) {
         return describe(relabel(stored(secret).entry(), expectedIndex, labels, content));
     }
 
-    /** Replaces the labels of a secret or config. If they are unchanged, this works at any format level. */
+    /** Replaces the labels of a secret or config. */
     Stored relabel(SecretEntry entry, long expectedIndex, Map<String, String> labels, byte @Nullable [] content)
             throws IOException {
         ClusterStore manager = member.requireManager();
@@ -123,9 +120,9 @@ record ManagedSecrets(ClusterMember member, Host host) {
     String store(RegistryCredentials credentials, Optional<String> current) throws IOException {
         ClusterStore manager = member.requireManager();
         byte[] content = CredentialsCodec.write(credentials);
-        if (content.length > SwarmSecret.MOST_BYTES) {
+        if (content.length > MAX_CREDENTIALS_BYTES) {
             throw new IllegalArgumentException("the registry credentials have " + content.length
-                    + " bytes: the maximum is " + SwarmSecret.MOST_BYTES);
+                    + " bytes: the maximum is " + MAX_CREDENTIALS_BYTES);
         }
         Optional<SecretEntry> stored = manager.read(state -> current.flatMap(state.secrets()::named));
         if (stored.isPresent() && manager.hasContent(stored.get(), content)) {

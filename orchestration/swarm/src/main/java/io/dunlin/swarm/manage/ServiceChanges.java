@@ -51,9 +51,6 @@ record ServiceChanges(ClusterMember member, Host host) {
     /** The pause before a retry, in which a follower's replica can catch up. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
-    /** The time allowed for a commit that the scheduler has already proposed. */
-    private static final Duration SCHEDULER_COMMIT_TIME = Duration.ofMillis(250);
-
     /** Computes a service's new ports and settings. */
     private interface Change {
         ServiceEntry apply(ServiceEntry before) throws IOException;
@@ -248,18 +245,13 @@ record ServiceChanges(ClusterMember member, Host host) {
     private void commit(String id, Optional<RevisionCheck> check, Rollback rollback, Change change) throws IOException {
         ClusterStore manager = member.requireManager();
         if (check.isPresent()) {
-            var _ = Commits.tryExtend(manager);
             check.get().await(manager, host, state -> Current.of(state, id).revision());
         }
         for (int attempt = 1; ; attempt++) {
             Current current = manager.read(state -> Current.of(state, id));
             check.ifPresent(each -> each.require(current.revision().index()));
             ServiceEntry before = current.entry();
-            ServiceEntry changed = change.apply(before);
-            // A manager of version 0.2.0 would keep the record of the previous definition, although it outdates it.
-            ServiceEntry after = manager.read(ClusterState::isExtended)
-                    ? ServiceVersions.remember(before, changed, rollback)
-                    : changed;
+            ServiceEntry after = ServiceVersions.remember(before, change.apply(before), rollback);
             Outcome outcome = Commits.propose(manager, Command.UpdateService.ifUnchanged(before, after));
             if (outcome instanceof Outcome.Rejected rejected
                     && rejected.reason() == Outcome.Reason.STALE
@@ -274,29 +266,8 @@ record ServiceChanges(ClusterMember member, Host host) {
                     .filter(now -> !now.hasSettingsOf(before)
                             || !now.ports().equals(before.ports())
                             || isApplied(after, now)));
-            if (attempt >= MAX_ATTEMPTS || !wasOverwritten(before, after)) {
-                return;
-            }
+            return;
         }
-    }
-
-    /**
-     * Returns whether the scheduler has undone a change. Below format level 7 there are no conditional updates, so the
-     * scheduler can write back the settings that it read just before the change was committed.
-     */
-    private boolean wasOverwritten(ServiceEntry before, ServiceEntry after) throws IOException {
-        ClusterStore manager = member.requireManager();
-        if (!before.hasTasks() || isSame(before, after) || manager.read(ClusterState::isExtended)) {
-            return false;
-        }
-        pause(SCHEDULER_COMMIT_TIME);
-        return manager.read(state -> state.service(before.id()))
-                .filter(now -> isSame(before, now))
-                .isPresent();
-    }
-
-    private static boolean isSame(ServiceEntry one, ServiceEntry other) {
-        return one.ports().equals(other.ports()) && ProgressCodec.omit(one).hasSettingsOf(ProgressCodec.omit(other));
     }
 
     private static boolean isApplied(ServiceEntry change, ServiceEntry now) {

@@ -137,7 +137,7 @@ final class NodeGrants {
         return holder != null && holder.addresses().containsAll(claimed) ? holder : null;
     }
 
-    /** Managers of version 0.3.0 say only of which services the node has tasks, and only in networks that are not attachable. */
+    /** Assignments that version 0.3.0 has stored say only of which services the node has tasks, and only in networks that are not attachable. */
     private Admission withoutGrants(Admission announced, ReservedNames reserved) {
         List<String> services = filter(
                 announced.services(),

@@ -55,6 +55,8 @@ class StoredSwarmTest {
         var found = new ArrayList<String>();
         try (var manager = start(MANAGER)) {
             manager.await("node host1 is ready");
+            // The worker is down, and is recorded with its old version.
+            await(() -> state().level() == ClusterState.MIN_LEVEL);
             found.addAll(swarm());
             try (var worker = start(WORKER)) {
                 worker.await("node host2 is ready");
@@ -100,44 +102,28 @@ class StoredSwarmTest {
         }
     }
 
-    /**
-     * Brings the swarm to format 7, by itself if it can run tasks and otherwise with its first config, and then to the
-     * newest format.
-     */
-    private void migrate() throws IOException, InterruptedException {
+    /** Lets the worker report its upgrade, which brings the swarm to the newest format, and uses newer features. */
+    private void migrate() throws IOException {
         // The worker's files hold the manager's address at the time when the swarm was archived.
         ObjectNode reconnect =
                 about("swarm-join").put("advertise", Loopback.address(2)).put("listen", Loopback.address(2));
         reconnect.putArray("managers").add(Loopback.address(1));
         ask(WORKER, reconnect);
-        await(() -> state().nodes().stream().allMatch(node -> node.level() == ClusterState.NEWEST_LEVEL));
-        if (!state().runsTasks()) {
-            Path content = Files.writeString(directory.resolve("config"), "content");
-            try (var command = ChildJvm.start(
-                    Map.of("XDG_RUNTIME_DIR", directory.toString()),
-                    ClassPath.all(),
-                    Main.class.getName(),
-                    "config",
-                    "create",
-                    "--node",
-                    MANAGER,
-                    "first",
-                    content.toString())) {
-                command.await("");
-            }
-        }
-        await(() -> state().isExtended());
+        await(() -> state().level() == ClusterState.NEWEST_LEVEL);
         ask(MANAGER, about("swarm-require-verified"));
         ask(MANAGER, about("swarm-heartbeat").put("periodMillis", 20_000));
         assertThat(state().heartbeat()).hasSeconds(20);
-        assertThat(state().level()).isEqualTo(ClusterState.NEWEST_LEVEL);
     }
 
     private ClusterState state() {
+        return state(MANAGER);
+    }
+
+    private ClusterState state(String manager) {
         Path file = directory.resolve("current");
         try {
             Files.deleteIfExists(file);
-            ask(MANAGER, about("swarm-backup").put("file", file.toString()));
+            ask(manager, about("swarm-backup").put("file", file.toString()));
             return Backup.read(file).state();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -189,6 +175,7 @@ class StoredSwarmTest {
                             .put("file", directory.resolve(BACKUP).toString())
                             .put("advertise", Loopback.address(3))
                             .put("listen", Loopback.address(3)));
+            await(() -> state("host3").level() == ClusterState.MIN_LEVEL);
             var lines = new ArrayList<>(List.of("the backup is of swarm " + restored.path("swarm")));
             lines.addAll(networks("host3"));
             return lines;

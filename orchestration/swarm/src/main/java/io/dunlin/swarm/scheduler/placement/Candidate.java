@@ -59,10 +59,6 @@ public final class Candidate {
         return node.id();
     }
 
-    public int level() {
-        return node.level();
-    }
-
     /** Returns the value of a node attribute, such as {@code node.labels.zone}; empty if it is not set. */
     String attribute(String key) {
         return Constraint.valueOf(state, node, key);
@@ -189,11 +185,6 @@ public final class Candidate {
         boolean isCapacityKnown = !TaskKinds.isShutDown(capacity);
         if (isCapacityKnown && lacksRunnerFor(task.kind())) {
             return "unable to run tasks of this kind (" + task.kind() + ")";
-        }
-        if (node.level() < task.level()) {
-            return task.level() == ClusterState.SECRETS_LEVEL
-                    ? "on a version that does not support secrets"
-                    : "on a version that does not support all settings of this service";
         }
         int mostOnNode = desired.replicas().mostOnNode();
         if (mostOnNode > 0 && tasksOf(task.service()) >= mostOnNode) {

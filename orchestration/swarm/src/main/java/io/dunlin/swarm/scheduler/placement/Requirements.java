@@ -14,16 +14,14 @@ import java.util.stream.Collectors;
  * What a new task requires of its node.
  *
  * @param service the ID of the task's service
- * @param level the lowest format level that the node's version must support
  * @param rivals the IDs of the other services that publish one of the service's host-mode ports
  * @param occupied the IDs of the nodes on which a task of a rival is running or stopping
  */
 public record Requirements(
-        String service, DesiredTasks desired, String kind, int level, Set<String> rivals, Set<String> occupied) {
-    /** Returns the requirements of a task with the given specification, which need not be the current one. */
+        String service, DesiredTasks desired, String kind, Set<String> rivals, Set<String> occupied) {
+    /** Returns the requirements of a task of the given kind, which need not be that of the current specification. */
     public static Requirements of(
-            ClusterState state, ServiceEntry service, DesiredTasks desired, String run, String kind) {
-        int level = Math.max(desired.isJob() ? ClusterState.EXTENDED_LEVEL : 0, EncodedTaskSpec.minLevel(run));
+            ClusterState state, ServiceEntry service, DesiredTasks desired, String kind) {
         Set<String> rivals = service.ports().stream().noneMatch(PublishedPort::isHostMode)
                 ? Set.of()
                 : state.services().stream()
@@ -36,6 +34,6 @@ public record Requirements(
                         .filter(task -> rivals.contains(task.service()) && task.phase() != TaskPhase.COMPLETE)
                         .map(TaskEntry::node)
                         .collect(Collectors.toSet());
-        return new Requirements(service.id(), desired, kind, level, rivals, occupied);
+        return new Requirements(service.id(), desired, kind, rivals, occupied);
     }
 }

@@ -55,7 +55,6 @@ record RollingUpdate(ServicePlan plan, TaskInspector inspector) {
         if (slot.isEmpty()) {
             return slot.isStopping
                     && (plan.vacated.contains(slot.key)
-                            || !plan.round.state.isExtended()
                             || slot.last().filter(inspector::isCurrent).isPresent());
         }
         for (TaskEntry task : plan.current(slot)) {

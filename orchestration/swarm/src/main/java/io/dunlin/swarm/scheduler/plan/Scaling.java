@@ -51,11 +51,6 @@ record Scaling(ServicePlan plan) {
         Set<String> keys = ProgressCodec.slots(plan.entry, SlotSet.SLOTS);
         keys.addAll(plan.finished);
         plan.slots.values().stream().filter(slot -> !slot.isEmpty()).forEach(slot -> keys.add(slot.key));
-        if (!plan.round.state.isExtended()) { // The numbers are not stored, so a stopping task holds its slot.
-            plan.slots.values().stream()
-                    .filter(slot -> slot.isStopping && keys.size() < replicas)
-                    .forEach(slot -> keys.add(slot.key));
-        }
         for (int number = 1; keys.size() < replicas; number++) {
             keys.add(Integer.toString(number));
         }
@@ -70,9 +65,7 @@ record Scaling(ServicePlan plan) {
         }
         plan.slots.keySet().retainAll(keys);
         boolean hasGaps = !kept.isEmpty() && kept.getLast().number != replicas;
-        if (plan.round.state.isExtended()) {
-            plan.recorded.put(SlotSet.SLOTS, hasGaps ? keys : Set.of());
-        }
+        plan.recorded.put(SlotSet.SLOTS, hasGaps ? keys : Set.of());
     }
 
     /** Orders slots so that the last is the least healthy, on the busiest node, with the highest number. */

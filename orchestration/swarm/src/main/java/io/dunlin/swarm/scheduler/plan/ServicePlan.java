@@ -246,7 +246,7 @@ final class ServicePlan {
 
     Requirements requirements(String run) {
         return requirements.computeIfAbsent(
-                run, _ -> Requirements.of(round.state, entry, desired, run, inspector.kind(run)));
+                run, _ -> Requirements.of(round.state, entry, desired, inspector.kind(run)));
     }
 
     private NodeSelector selector(String run) {
@@ -267,7 +267,7 @@ final class ServicePlan {
      */
     void start(Slot slot, String run, Candidate node) {
         TaskEntry task = TaskEntry.of(round.ids.get(), service, slot.number, node.id(), run)
-                .attempts(round.state.isExtended() ? attemptsUsed(slot, run) : 0);
+                .attempts(attemptsUsed(slot, run));
         slot.tasks.add(task);
         node.add(service, desired);
         Optional<String> network = round.replacedNetwork(entry, node.id());
@@ -327,14 +327,12 @@ final class ServicePlan {
         }
     }
 
-    /** Returns whether a task was stopped before its node was allowed to launch it. Older nodes do not ask. */
+    /** Returns whether a task was stopped before its node was allowed to launch it. */
     private boolean hasNeverRun(TaskEntry task) {
-        return round.state.isExtended()
-                && inspector.isCurrent(task)
+        return inspector.isCurrent(task)
                 && !task.hasStarted()
                 && inspector
                         .node(task)
-                        .filter(node -> node.level() >= ClusterState.EXTENDED_LEVEL)
                         .isPresent();
     }
 
@@ -345,9 +343,7 @@ final class ServicePlan {
                     .forEach(keys -> keys.removeIf(key -> !round.candidates.containsKey(key)));
         }
         recorded.putAll(Map.of(SlotSet.FINISHED, finished, SlotSet.SUCCEEDED, succeeded, SlotSet.FAILED, failed));
-        if (round.state.isExtended()) { // Without a task history, an empty slot has nothing to continue.
-            recorded.put(SlotSet.VACATED, vacated);
-        }
+        recorded.put(SlotSet.VACATED, vacated);
         return ProgressCodec.with(entry, new ServiceProgress(progress, recorded));
     }
 }

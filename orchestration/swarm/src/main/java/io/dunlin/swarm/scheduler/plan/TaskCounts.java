@@ -45,7 +45,7 @@ public record TaskCounts(int desired, int completed) {
         tasks.stream()
                 .filter(task -> task.isWanted() && !down.contains(task.node()))
                 .forEach(task -> nodes.add(task.node()));
-        var requirements = Requirements.of(state, service.entry(), desired, desired.run(), desired.kind());
+        var requirements = Requirements.of(state, service.entry(), desired, desired.kind());
         Candidate.all(state, new Observed(down)).values().stream()
                 .filter(node -> node.rejectionReason(requirements).isEmpty())
                 .forEach(node -> nodes.add(node.id()));

@@ -23,7 +23,7 @@ record UpdateMonitor(ServicePlan plan, TaskInspector inspector) {
         }
         long now = plan.round.nowMillis;
         if (plan.progress.isEmpty() && plan.slots.values().stream().anyMatch(this::hasOutdatedTask)) {
-            // A manager of release 0.2.0 has changed the specification, or an outdated task's node has returned.
+            // An outdated task's node has returned, or the update was stored without its progress.
             plan.progress = Optional.of(UpdateProgress.begin(ProgressCodec.isRolledBack(plan.entry), now));
         }
         if (!plan.isUpdating()) {

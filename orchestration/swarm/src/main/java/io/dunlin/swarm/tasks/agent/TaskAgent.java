@@ -138,7 +138,7 @@ public final class TaskAgent implements AutoCloseable {
     private void reconcile() {
         try {
             NodeView view = latest;
-            // The last view of a removed node has no task list, like that of a node that cannot run tasks.
+            // The last view of a removed node has no task list, like that of a stored swarm that has never had tasks.
             if (view == null || view.tasks().isEmpty() && !member.isRemoved()) {
                 return;
             }
@@ -161,7 +161,7 @@ public final class TaskAgent implements AutoCloseable {
         }
     }
 
-    /** Reports a changed capacity. It is repeated for a new node ID, and when the managers begin to store descriptions. */
+    /** Reports a changed capacity. It is repeated for a new node ID, and when a stored swarm begins to keep descriptions. */
     private synchronized void offer(NodeCapacity capacity, boolean isExtended) {
         String node = member.node();
         if (!isStopped && (!capacity.equals(offered) || isExtended != isOfferExtended || !node.equals(offeredBy))) {
@@ -218,7 +218,9 @@ public final class TaskAgent implements AutoCloseable {
             if (keepsHistory && !all.isEmpty()) {
                 reports.flush(SHUTDOWN_REPORT_TIMEOUT);
             }
-            deleteLogs(keepsHistory);
+            if (!keepsHistory) {
+                deleteLogs();
+            }
             close();
         } finally {
             shutdown.unlock();
@@ -237,19 +239,13 @@ public final class TaskAgent implements AutoCloseable {
         }
     }
 
-    /** Deletes the logs that nobody can ask for after a shutdown. */
-    private void deleteLogs(boolean keepsHistory) throws InterruptedException {
-        NodeView view = member.assignments().map(Assignments::view).orElse(latest);
-        if (view == null || keepsHistory && view.isExtended()) {
+    private void deleteLogs() throws InterruptedException {
+        if (latest == null) {
             return;
         }
         loop.thread().interrupt();
         loop.thread().join(); // The cleaner is confined to one thread.
-        Set<String> kept = new HashSet<>();
-        view.tasks().orElse(List.of()).stream()
-                .filter(task -> keepsHistory && task.isComplete())
-                .forEach(task -> kept.add(task.id()));
-        cleaner.retain(kept);
+        cleaner.retain(Set.of());
     }
 
     /** Announces a restart of the node to the managers, and closes the agent without stopping the tasks. */

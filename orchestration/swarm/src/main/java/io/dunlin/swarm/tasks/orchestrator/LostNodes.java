@@ -140,7 +140,7 @@ final class LostNodes implements AutoCloseable {
         try {
             Optional<? extends ClusterStore> manager =
                     member.manager().filter(each -> each.leader().equals(Optional.of(member.node())));
-            if (manager.isPresent() && manager.get().read(ClusterState::runsTasks)) {
+            if (manager.isPresent()) {
                 probe(manager.get());
             } else {
                 probes.clear();

@@ -64,6 +64,8 @@ import java.util.stream.Stream;
  * and an automatic rollback are service updates that are part of the plan. A task that exits is restarted on the same
  * node by its supervisor, until the scheduler moves it.
  *
+ * <p>Scheduling pauses while a stored swarm is below {@link ClusterState#MIN_LEVEL}. Its tasks keep running.
+ *
  * <p>An exception during a round does not stop the orchestrator. The exception is logged once, and is listed by
  * {@link #failures} until its cause is resolved.
  */
@@ -235,7 +237,7 @@ public final class Orchestrator implements AutoCloseable {
             Optional<String> leader = manager.flatMap(ClusterStore::leader);
             boolean isLeading = leader.filter(member.node()::equals).isPresent();
             Set<String> awaited = leader.isPresent() ? manager.get().read(expected::awaited) : Set.of();
-            isActive = isLeading && manager.get().read(ClusterState::runsTasks);
+            isActive = isLeading && manager.get().read(state -> state.level() >= ClusterState.MIN_LEVEL);
             if (!isActive) {
                 timers = new TaskTimers(host.nanoClock());
                 parsed = new ParsedServices();
@@ -347,28 +349,15 @@ public final class Orchestrator implements AutoCloseable {
         for (Command.UpdateService update : plan.updates()) {
             manager.read(state -> state.service(update.service())).ifPresent(each -> before.put(each.id(), each));
         }
-        boolean isAtomic = manager.read(ClusterState::isExtended);
         if (!isAccepted(manager, plan)) {
             return;
         }
         for (Command.UpdateService update : plan.updates()) {
             ServiceEntry service = before.get(update.service());
-            if (service != null && (isAtomic || commitSeparately(manager, update))) {
+            if (service != null) {
                 logProgress(service, update.applyTo(service));
             }
         }
-    }
-
-    /**
-     * Commits a plan's service update below format level 7, where a plan cannot carry it. The managers do not check
-     * there whether a user has changed the service in the meantime, so this method does, as late as it can.
-     */
-    private static boolean commitSeparately(ClusterStore manager, Command.UpdateService update) throws IOException {
-        boolean isCurrent = manager.read(state -> state.service(update.service()))
-                .map(service -> Command.UpdateService.ifUnchanged(service, update.applyTo(service)))
-                .filter(update::equals)
-                .isPresent();
-        return isCurrent && isAccepted(manager, update);
     }
 
     /**
@@ -402,7 +391,6 @@ public final class Orchestrator implements AutoCloseable {
     private boolean haveNodesReported(ClusterStore manager, Set<String> missing) throws IOException {
         return host.nanoClock().getAsLong() - activeSince > CAPACITY_TIMEOUT.toNanos()
                 || manager.read(state -> state.nodes().stream()
-                        .filter(each -> each.level() >= ClusterState.TASKS_LEVEL)
                         .allMatch(each -> missing.contains(each.id())
                                 || state.capacities().containsKey(each.id())));
     }

@@ -150,9 +150,9 @@ public final class TaskSupervisor {
 
     /** Applies the task's entry in the node's latest assignments, and its service's current ports. */
     public void update(NodeView view, NodeView.Task task, ServicePorts now) {
-        boolean isStarted = task.isStarted() || !view.isExtended(); // Earlier formats do not record a start.
+        boolean isStarted = task.isStarted() || !view.isExtended(); // A stored view may predate recorded starts.
         if (view.isExtended() && !isViewExtended) {
-            status.resend(); // The managers have dropped the details of earlier reports.
+            status.resend(); // Until the swarm was raised, it dropped the details of reports.
         }
         isViewExtended = view.isExtended();
         if (!task.isWanted()) {
