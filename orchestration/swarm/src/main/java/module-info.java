@@ -22,6 +22,11 @@ module io.dunlin.swarm {
             io.dunlin.engine,
             io.dunlin.runners;
 
+    exports io.dunlin.swarm.tasks.logs to
+            com.fasterxml.jackson.databind,
+            io.dunlin.daemon,
+            io.dunlin.runners;
+
     opens io.dunlin.swarm.service to
             com.fasterxml.jackson.databind;
 }

@@ -6,7 +6,6 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskOrder;
-import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskRunner;
 import java.io.IOException;
 import java.net.ServerSocket;

@@ -53,12 +53,7 @@ abstract class ConvergingCommand extends ClientCommand {
         var services = new ArrayList<ServicesReply.Service>();
         var lines = new ArrayList<String>();
         for (ServicesReply.Service service : reply.services()) {
-            boolean isFollowed = waits && ServiceWatch.canFollow(service);
-            if (waits && !isFollowed && service.tasks() != null) {
-                hasFailed = detaches != null;
-                printNotice("cannot wait for service " + service.name()
-                        + ": the node runs an earlier version (restart it to upgrade)");
-            }
+            boolean isFollowed = waits && service.tasks() != null;
             ServicesReply.Service latest = isFollowed ? await(watch, service, goal) : service;
             services.add(latest);
             if (!isFollowed || terminal == Terminal.NONE) {

@@ -92,7 +92,7 @@ final class InfoCommand extends ConsoleCommand implements Callable<Integer> {
         try (var client = ControlClient.connect(node.socket())) {
             return client.send(new GetEngineApi());
         } catch (IOException | BadInput _) {
-            return null; // The row "swarm" says why no node answers. An older node rejects the request.
+            return null; // The row "swarm" says why no node answers. The Java agent rejects the request.
         }
     }
 

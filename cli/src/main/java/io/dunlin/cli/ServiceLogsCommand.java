@@ -94,18 +94,6 @@ final class ServiceLogsCommand extends ConsoleCommand implements Callable<Intege
             return new LogReader(node::sendAndWait, node::sendAndWait, selection, printer).read()
                     ? ExitCode.OK
                     : ExitCode.FAILED;
-        } catch (BadInput e) {
-            // After an upgrade of the package, the node may still be running version 0.2.0.
-            if (!ControlClient.OUTDATED_NODE.equals(e.getMessage())) {
-                throw e;
-            }
-            if (!fitsSnapshot) {
-                throw new BadInput(
-                        "the node runs version 0.2.0, which has no --since, --timestamps, --raw or --format:"
-                                + " restart it with this version",
-                        e);
-            }
-            return printSnapshots(selection.tail());
         }
     }
 
@@ -129,23 +117,17 @@ final class ServiceLogsCommand extends ConsoleCommand implements Callable<Intege
                 "invalid --since ", () -> LogTimes.format(LogTimes.parse(since, Clock.system(ZoneId.systemDefault()))));
     }
 
-    /** Prints the end of each task's log with the request of version 0.2.0, and repeats that to follow the logs. */
+    /** Prints the end of each task's log as one JSON object, and repeats that to follow the logs. */
     private int printSnapshots(@Nullable Integer lines) throws IOException {
         var positions = new HashMap<String, String>();
         boolean isComplete = true;
         do {
             OutputReply reply;
             try (var node = ControlClient.connect(nodeOptions.socket())) {
-                reply = node.send(new GetTaskOutput(network.value(), name, lines, positions));
+                reply = node.sendAndWait(new GetTaskOutput(network.value(), name, lines, positions));
             }
-            if (json) {
-                out().println(JsonText.indented(reply));
-            }
+            out().println(JsonText.indented(reply));
             for (OutputReply.Output task : reply.tasks()) {
-                if (!json) {
-                    String prefix = task.name() + "@" + task.node() + " | ";
-                    task.text().lines().forEach(line -> printLine(prefix + line));
-                }
                 if (!task.position().isEmpty()) {
                     positions.put(task.id(), task.position());
                 } else if (!task.text().isEmpty()) {

@@ -67,7 +67,7 @@ final class StatusCommand extends ClientCommand {
             EngineApiReply reply = node.send(new GetEngineApi());
             return reply.socket() == null ? Optional.of("no Engine API socket: " + reply.reason()) : Optional.empty();
         } catch (BadInput _) {
-            return Optional.empty(); // The Java agent and releases up to 0.2.0 do not know the request.
+            return Optional.empty(); // The Java agent does not know the request.
         }
     }
 

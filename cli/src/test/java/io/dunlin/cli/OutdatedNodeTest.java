@@ -2,6 +2,7 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,17 +13,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs commands against the replies of versions 0.3.0 and 0.2.0 to an unknown request. */
+/** Runs commands against a node that does not know their requests. */
 @Timeout(30)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "expects the line ends and paths of Unix")
 class OutdatedNodeTest {
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "unknown request 'explain': expected 'ask' to be one of swarm, status",
-                "a request is {'ask':'swarm-init'}, {'ask':'swarm-leave'}"
-            })
-    void aCommandThatTheNodeDoesNotKnowSaysToUpgradeIt(String error, @TempDir Path directory) throws IOException {
+    @Test
+    void aCommandThatTheNodeDoesNotKnowSaysToUpgradeIt(@TempDir Path directory) throws IOException {
+        String error = "unknown request 'explain': expected 'ask' to be one of swarm, status";
         try (var node = new ScriptedNode(directory, _ -> "{\"error\":\"" + error.replace("'", "\\\"") + "\"}")) {
             for (String line : List.of("explain db:80", "flows", "capture -w " + directory.resolve("out"))) {
                 MemoryCommands.Result result = node.run(line);

@@ -39,13 +39,8 @@ public record ServiceWatch(ControlClient node, ProgressDisplay display) {
 
     private record Snapshot(Service service, ServiceTasks summary, TasksReply tasks) {}
 
-    /** Returns whether a service has tasks, and its node is recent enough to report their progress. */
-    public static boolean canFollow(Service service) {
-        return service.tasks() != null && service.tasks().mode() != null;
-    }
-
     /**
-     * Waits for a service that this class {@linkplain #canFollow can follow}.
+     * Waits for a service that has tasks.
      *
      * @param reply the service's state in the reply to the command
      * @throws IOException if the service has been removed, or the node has stopped answering

@@ -54,7 +54,7 @@ final class TaskFailures {
         if (task.failures() > 0) {
             return task.failures() - (before == null ? 0 : before.failures());
         }
-        // A node of version 0.2.0 does not count failures, but it reports each one as a change of state.
+        // A task can also fail without a counted exit, which shows only as a change of state.
         return task.is(State.FAILED) && (before == null || !before.is(State.FAILED)) ? 1 : 0;
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.handlers;
 
+import io.dunlin.swarm.tasks.logs.TaskOutput;
 import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.daemon.api.reply.LogPageReply;
 import io.dunlin.daemon.api.reply.LogSourcesReply;
@@ -16,7 +17,6 @@ import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.SwarmTask;
-import io.dunlin.swarm.TaskOutput;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Clock;
@@ -168,7 +168,7 @@ record LogHandler(Supplier<Swarm> swarm) {
     private OutputReply.Output fetch(SwarmTask task, String position, int lines, int maxBytes) {
         TaskOutput output;
         try {
-            output = swarm.get().output(task.id(), position, lines, maxBytes);
+            output = TaskOutput.read(query -> swarm.get().logs(task.id(), query), position, lines, maxBytes);
         } catch (IOException | IllegalStateException e) {
             output = new TaskOutput("(" + e.getMessage() + ")\n", position);
         }

@@ -125,9 +125,6 @@ public final class ServiceText {
     }
 
     private static String replicas(ServiceTasks tasks) {
-        if (tasks.mode() == null) {
-            return count(tasks);
-        }
         if (tasks.runsToCompletion()) {
             return tasks.running() + " running, " + tasks.completed() + "/" + tasks.desired() + " completed";
         }

@@ -50,9 +50,7 @@ public final class StatusText {
         if (keys != null) {
             lines.add("keys: " + NetworkText.keys(keys));
         }
-        if (status.socket() != null) {
-            lines.add("socket: " + status.socket());
-        }
+        lines.add("socket: " + status.socket());
         status.bottlenecks().forEach(each -> lines.add("bottleneck: " + each));
         if (status.cipher() != null) {
             lines.add("cipher: " + status.cipher());
@@ -85,9 +83,8 @@ public final class StatusText {
 
     /** Returns the time of the last contact. Its absence means "never" only on the direct path, which is always probed. */
     private static String lastContact(StatusReply.Peer peer) {
-        PathReply path = peer.path();
         return Objects.requireNonNullElse(
-                peer.lastContact(), path == null || path.kind().equals("direct") ? "never" : "");
+                peer.lastContact(), peer.path().kind().equals("direct") ? "never" : "");
     }
 
     private static void addNetwork(List<String> lines, StatusReply.Network network) {

@@ -77,7 +77,7 @@ public final class TaskText {
     /** Returns the lines of {@code service inspect} for the settings that differ from their defaults. */
     static List<String> settings(ServiceTasks tasks) {
         var lines = new ArrayList<String>();
-        if (tasks.mode() != null && !tasks.mode().equals(Replicas.Mode.REPLICATED.text())) {
+        if (!tasks.mode().equals(Replicas.Mode.REPLICATED.text())) {
             lines.add("mode: " + tasks.mode()
                     + (tasks.runsToCompletion()
                             ? ", " + tasks.completed() + " of " + tasks.desired() + " completed"

@@ -150,7 +150,7 @@ record SwarmOverview(
         List<Service> services = swarm.services().stream()
                 .map(each -> describe(each, null, null))
                 .toList();
-        return new SwarmOverview("worker", swarm.trouble(), List.of(), services, List.of(), 0);
+        return new SwarmOverview("worker", swarm.problem(), List.of(), services, List.of(), 0);
     }
 
     private static SwarmOverview ofManager(Swarm swarm) throws IOException {
@@ -175,7 +175,7 @@ record SwarmOverview(
         }
         List<Node> nodes = swarm.members().stream().map(Node::of).toList();
         return new SwarmOverview(
-                "manager", swarm.trouble(), nodes, services, errors, Math.max(0, unsettled - MAX_EXAMINED));
+                "manager", swarm.problem(), nodes, services, errors, Math.max(0, unsettled - MAX_EXAMINED));
     }
 
     /** Returns whether the service lacks tasks, or its latest update has not completed. */

@@ -32,30 +32,6 @@ public final class Replicas {
         }
     }
 
-    /**
-     * The basic settings of an {@link UpdatePolicy}.
-     *
-     * @param atATime the number of tasks to update in parallel, or 0 to update all at once
-     * @param pause how long a new task must run before the next task is updated
-     * @param isStartFirst whether the new task starts before the old task stops
-     * @param isTakenBack whether the service is rolled back if a new task fails; otherwise the update is paused
-     * @deprecated Use {@link UpdatePolicy}.
-     */
-    @Deprecated(since = "0.4.0")
-    public record Exchange(int atATime, Duration pause, boolean isStartFirst, boolean isTakenBack) {
-        /** Updates one task at a time, and stops the old task before starting the new one. */
-        public static final Exchange DEFAULT = new Exchange(1, Duration.ZERO, false, false);
-
-        public Exchange {
-            if (atATime < 0 || pause.isNegative()) {
-                throw new IllegalArgumentException(
-                        atATime < 0
-                                ? "the update parallelism must not be negative: " + atATime
-                                : "the update delay must not be negative: " + pause);
-            }
-        }
-    }
-
     private static final class Settings implements Cloneable {
         Mode mode = Mode.REPLICATED;
         int count;
@@ -201,24 +177,6 @@ public final class Replicas {
         return with(copy -> copy.mostOnNode = most);
     }
 
-    /**
-     * Sets the basic settings of the rolling update policy, and keeps its monitor period and failure ratio.
-     *
-     * @deprecated Use {@link #update(UpdatePolicy)}.
-     */
-    @Deprecated(since = "0.4.0")
-    public Replicas exchange(Exchange other) {
-        return update(update().parallelism(other.atATime())
-                .delay(other.pause())
-                .startFirst(other.isStartFirst())
-                .failureAction(
-                        other.isTakenBack() == exchange().isTakenBack()
-                                ? update().failureAction()
-                                : other.isTakenBack()
-                                        ? UpdatePolicy.FailureAction.ROLLBACK
-                                        : UpdatePolicy.FailureAction.PAUSE));
-    }
-
     /** Sets the rolling update policy. */
     public Replicas update(UpdatePolicy other) {
         return with(copy -> copy.update = other);
@@ -297,21 +255,6 @@ public final class Replicas {
         return update().failureAction() == UpdatePolicy.FailureAction.ROLLBACK
                 ? update().failureAction(UpdatePolicy.FailureAction.PAUSE)
                 : update();
-    }
-
-    /**
-     * Returns the basic settings of the rolling update policy.
-     *
-     * @deprecated Use {@link #update()}.
-     */
-    @Deprecated(since = "0.4.0")
-    public Exchange exchange() {
-        UpdatePolicy update = update();
-        return new Exchange(
-                update.parallelism(),
-                update.delay(),
-                update.isStartFirst(),
-                update.failureAction() == UpdatePolicy.FailureAction.ROLLBACK);
     }
 
     @Override

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * later versions may add methods.
  *
  * <p>A node is identified by its name, its ID or a prefix of its ID; a network or service by its name or ID. All
- * methods except {@link #networks}, {@link #network}, {@link #services}, {@link #requiresVerified} and {@link #trouble} require a manager: on a worker they throw an
+ * methods except {@link #networks}, {@link #network}, {@link #services}, {@link #requiresVerified} and {@link #problem} require a manager: on a worker they throw an
  * {@link IOException} that lists the managers. An {@code IOException} is also thrown if the managers have no quorum or
  * are unreachable. A {@link SwarmException} means that the managers rejected the request, and gives the reason.
  */
@@ -27,12 +27,10 @@ public interface Swarm {
      * Returns an error message if this node has lost contact with the managers or cannot act as a manager. Otherwise
      * returns an empty string.
      */
-    String trouble();
+    String problem();
 
     /** Returns the revision of the swarm's own settings, such as its join tokens and certificate authority. */
-    default Revision revision() throws IOException {
-        return Revision.UNKNOWN;
-    }
+    Revision revision() throws IOException;
 
     // ------------------------------------------------------------------ nodes
 
@@ -54,9 +52,7 @@ public interface Swarm {
      *
      * @param isForced whether to change the role even if the swarm would lose its quorum
      */
-    default SwarmMember setRole(String node, SwarmRole role, boolean isForced) throws IOException {
-        return setRole(node, role);
-    }
+    SwarmMember setRole(String node, SwarmRole role, boolean isForced) throws IOException;
 
     /** Activates, pauses or drains a node. */
     SwarmMember setAvailability(String node, Availability availability) throws IOException;
@@ -70,11 +66,9 @@ public interface Swarm {
      * @param expectedIndex the {@linkplain Revision#index() index} that the node must still have
      * @throws SwarmException if the node has another index, or the swarm would lose its quorum
      */
-    default SwarmMember updateMember(
+    SwarmMember updateMember(
             String node, long expectedIndex, SwarmRole role, Availability availability, Map<String, String> labels)
-            throws IOException {
-        throw noRevisions();
-    }
+            throws IOException;
 
     /**
      * Removes a node permanently. Its addresses are released, and all keys are rotated immediately so that it cannot
@@ -86,66 +80,43 @@ public interface Swarm {
     SwarmMember remove(String node, boolean isForced) throws IOException;
 
     /** Returns whether the swarm {@linkplain #requireVerified requires verified identities}, as this node last learned. */
-    default boolean requiresVerified() {
-        return false;
-    }
+    boolean requiresVerified();
 
     /**
-     * Makes the swarm refuse nodes of version 0.3.0 and earlier, and its nodes refuse identities that are not verified. This
-     * cannot be undone.
-     *
-     * @throws SwarmException if such nodes are members; the message names them
+     * Makes all nodes refuse identities that are not verified. This cannot be undone.
      */
-    default void requireVerified() throws IOException {
-        throw new UnsupportedOperationException("this swarm does not support verified identities");
-    }
+    void requireVerified() throws IOException;
 
     /**
      * Sets Docker's dispatcher heartbeat. A node that has been declared dead keeps its tasks and its connections for three
      * such periods. The default is 5 seconds.
      *
      * @throws IllegalArgumentException unless the period is from 100 milliseconds to 20 minutes
-     * @throws SwarmException if a manager runs version 0.4.0 or earlier
      */
-    default void setDispatcherHeartbeat(Duration period) throws IOException {
-        throw new UnsupportedOperationException("this swarm has no dispatcher heartbeat");
-    }
+    void setDispatcherHeartbeat(Duration period) throws IOException;
 
     // ------------------------------------------------------------------ scoped tokens
 
     /** Returns the scoped tokens, ordered by name. */
-    default List<SwarmToken> tokens() throws IOException {
-        throw noTokens();
-    }
+    List<SwarmToken> tokens() throws IOException;
 
     /** Looks up a scoped token by name or ID. */
-    default SwarmToken token(String token) throws IOException {
-        throw noTokens();
-    }
+    SwarmToken token(String token) throws IOException;
 
     /**
      * Creates a scoped token. Only the result of this call has its {@linkplain SwarmToken#secret secret}. A {@link
      * MemorySwarm} has no tokens.
      *
-     * @throws SwarmException if the name is taken, a network is missing or not attachable, the root CA is being rotated, or
-     *     a node runs version 0.3.0 or earlier
+     * @throws SwarmException if the name is taken, a network is missing or not attachable, or the root CA is being rotated
      */
-    default SwarmToken createToken(SwarmTokenSpec token) throws IOException {
-        throw noTokens();
-    }
+    SwarmToken createToken(SwarmTokenSpec token) throws IOException;
 
     /**
      * Revokes a scoped token, given its name or ID. Its nodes are removed, and all keys that they know are rotated.
      *
      * @return the token's state before the revocation
      */
-    default SwarmToken revokeToken(String token) throws IOException {
-        throw noTokens();
-    }
-
-    private static UnsupportedOperationException noTokens() {
-        return new UnsupportedOperationException("this swarm does not support scoped tokens");
-    }
+    SwarmToken revokeToken(String token) throws IOException;
 
     // ------------------------------------------------------------------ networks
 
@@ -161,9 +132,7 @@ public interface Swarm {
      *
      * @throws SwarmException if the swarm has no such network
      */
-    default SwarmNetwork network(String network) throws IOException {
-        throw new UnsupportedOperationException("this swarm does not support looking up a network");
-    }
+    SwarmNetwork network(String network) throws IOException;
 
     /** Creates a network. The returned network includes any settings that the managers assigned automatically. */
     SwarmNetwork createNetwork(SwarmNetworkSpec network) throws IOException;
@@ -200,24 +169,8 @@ public interface Swarm {
      */
     SwarmService createService(@Nullable String network, ServiceSpec service) throws IOException;
 
-    /**
-     * Creates a service with published ports.
-     *
-     * @param network the service's network, or null to use the only network other than the ingress network
-     * @param published the ports to publish; if a published port number is omitted, the first free port starting at
-     *     30000 is assigned
-     * @deprecated Use {@link #createService(ServiceDefinition)}.
-     */
-    @Deprecated(since = "0.4.0")
-    default SwarmService createService(@Nullable String network, ServiceSpec service, List<PublishedPort> published)
-            throws IOException {
-        throw new UnsupportedOperationException("this swarm does not support published ports");
-    }
-
     /** Creates a service with any combination of settings. */
-    default SwarmService createService(ServiceDefinition service) throws IOException {
-        throw new UnsupportedOperationException("this swarm does not support service definitions");
-    }
+    SwarmService createService(ServiceDefinition service) throws IOException;
 
     /**
      * Changes any settings of a service in one step. A changed task specification starts a rolling update, and any
@@ -227,10 +180,8 @@ public interface Swarm {
      * @param change returns the new definition, given the current one. It is called again if the service is changed
      *     concurrently. The tasks that it receives always list their {@linkplain TaskOption#NETWORK networks}. Tasks that list none are in the service's own network only
      */
-    default SwarmService updateService(
-            @Nullable String network, String service, UnaryOperator<ServiceDefinition> change) throws IOException {
-        throw new UnsupportedOperationException("this swarm does not support service definitions");
-    }
+    SwarmService updateService(
+            @Nullable String network, String service, UnaryOperator<ServiceDefinition> change) throws IOException;
 
     /**
      * Works like {@link #updateService(String, String, UnaryOperator)}, unless another user has changed the service. If
@@ -239,11 +190,9 @@ public interface Swarm {
      * @param expectedIndex the {@linkplain Revision#index() index} that the service must still have
      * @throws SwarmException if the service has another index
      */
-    default SwarmService updateService(
+    SwarmService updateService(
             @Nullable String network, String service, long expectedIndex, UnaryOperator<ServiceDefinition> change)
-            throws IOException {
-        throw noRevisions();
-    }
+            throws IOException;
 
     /**
      * Restores the whole {@linkplain SwarmService#previous previous definition} of a service, and replaces its tasks
@@ -252,43 +201,7 @@ public interface Swarm {
      * @param expectedIndex the {@linkplain Revision#index() index} that the service must still have
      * @throws SwarmException if the service has another index, or no previous definition
      */
-    default SwarmService revertService(String service, long expectedIndex) throws IOException {
-        throw noRevisions();
-    }
-
-    /**
-     * Replaces the published ports of a service.
-     *
-     * @param network the service's network, or null to find the service by name only
-     * @param published the ports to publish; if a published port number is omitted, the first free port starting at
-     *     30000 is assigned
-     * @deprecated Use {@link #updateService(String, String, UnaryOperator)} with {@link
-     *     ServiceDefinition#published(List)}.
-     */
-    @Deprecated(since = "0.4.0")
-    default SwarmService publish(@Nullable String network, String service, List<PublishedPort> published)
-            throws IOException {
-        throw new UnsupportedOperationException("this swarm does not support published ports");
-    }
-
-    /**
-     * Creates a service whose tasks the swarm schedules and runs.
-     *
-     * @param network the service's network, or null to use the only network other than the ingress network
-     * @param published the ports to publish; if a published port number is omitted, the first free port starting at
-     *     30000 is assigned
-     * @deprecated Use {@link #createService(ServiceDefinition)}.
-     */
-    @Deprecated(since = "0.4.0")
-    default SwarmService createService(
-            @Nullable String network,
-            ServiceSpec service,
-            List<PublishedPort> published,
-            TaskSpec tasks,
-            Replicas replicas)
-            throws IOException {
-        throw new UnsupportedOperationException("this swarm does not support tasks");
-    }
+    SwarmService revertService(String service, long expectedIndex) throws IOException;
 
     /**
      * Changes the task specification or the scheduling settings of a service. A changed specification starts a rolling
@@ -296,60 +209,44 @@ public interface Swarm {
      *
      * @param network the service's network, or null to find the service by name only
      */
-    default SwarmService updateTasks(@Nullable String network, String service, TaskSpec tasks, Replicas replicas)
-            throws IOException {
-        throw new UnsupportedOperationException("this swarm does not support tasks");
-    }
+    SwarmService updateTasks(@Nullable String network, String service, TaskSpec tasks, Replicas replicas)
+            throws IOException;
 
     /**
      * Rolls a service's tasks back to the specification that they had before the last update.
      *
      * @param network the service's network, or null to find the service by name only
      */
-    default SwarmService rollBack(@Nullable String network, String service) throws IOException {
-        throw new UnsupportedOperationException("this swarm does not support tasks");
-    }
+    SwarmService rollBack(@Nullable String network, String service) throws IOException;
 
     /**
      * Returns the tasks of a service, sorted by name. Requires a manager.
      *
      * @param network the service's network, or null to find the service by name only
      */
-    default List<SwarmTask> tasks(@Nullable String network, String service) throws IOException {
-        throw new UnsupportedOperationException("this swarm does not support tasks");
-    }
+    List<SwarmTask> tasks(@Nullable String network, String service) throws IOException;
 
     /**
      * Returns the finished tasks of a service that the managers still remember, sorted by slot and then newest first.
      *
      * @param network the service's network, or null to find the service by name only
      */
-    default List<SwarmTask> taskHistory(@Nullable String network, String service) throws IOException {
-        throw new UnsupportedOperationException("this swarm does not support tasks");
-    }
+    List<SwarmTask> taskHistory(@Nullable String network, String service) throws IOException;
 
     /**
      * Returns the current, {@linkplain SwarmTask#isPending pending} and finished tasks of all services, as of one
      * moment. Tasks of a removed service are included until they have stopped.
      */
-    default List<SwarmTask> allTasks() throws IOException {
-        throw new UnsupportedOperationException("this swarm does not support tasks");
-    }
+    List<SwarmTask> allTasks() throws IOException;
 
     /** Returns the part of {@link #allTasks()} that belongs to the service with the given ID, which may be none. */
-    default List<SwarmTask> allTasks(String serviceId) throws IOException {
-        return allTasks().stream()
-                .filter(task -> task.serviceId().equals(serviceId))
-                .toList();
-    }
+    List<SwarmTask> allTasks(String serviceId) throws IOException;
 
     /**
      * Returns the health of the containers of this node's tasks, by container ID. Tasks without a health check are
      * left out. This method also works on a worker, and never contacts the managers.
      */
-    default Map<String, HealthReport> containerHealth() {
-        return Map.of();
-    }
+    Map<String, HealthReport> containerHealth();
 
     /**
      * Fetches a page of the log of a current or finished task from its node.
@@ -357,22 +254,7 @@ public interface Swarm {
      * @param task the task ID
      * @throws IOException if the node does not respond
      */
-    default LogPage logs(String task, LogQuery query) throws IOException {
-        throw new UnsupportedOperationException("this swarm does not support tasks");
-    }
-
-    /**
-     * Fetches a task's log output from the node that runs the task. Requires a manager.
-     *
-     * @param task the task ID
-     * @param position the cursor from an earlier {@link TaskOutput}, or an empty string to read the last lines
-     * @param lines the number of lines to read if the position is empty
-     * @param mostBytes the maximum size of the returned text, in bytes
-     * @throws IOException if the node does not respond
-     */
-    default TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
-        throw new UnsupportedOperationException("this swarm does not support tasks");
-    }
+    LogPage logs(String task, LogQuery query) throws IOException;
 
     /**
      * Removes a service.
@@ -385,14 +267,10 @@ public interface Swarm {
     // ------------------------------------------------------------------ secrets
 
     /** Returns the secrets, sorted by name. */
-    default List<SwarmSecret> secrets() throws IOException {
-        throw noSecrets();
-    }
+    List<SwarmSecret> secrets() throws IOException;
 
     /** Returns the secret with the given name or ID. */
-    default SwarmSecret secret(String secret) throws IOException {
-        throw noSecrets();
-    }
+    SwarmSecret secret(String secret) throws IOException;
 
     /**
      * Creates a secret. The managers store it encrypted and deliver it to the tasks that {@linkplain TaskSpec#secret
@@ -400,14 +278,10 @@ public interface Swarm {
      *
      * @param content the secret's value, 1 to {@value SwarmSecret#MAX_BYTES} bytes
      */
-    default SwarmSecret createSecret(String name, byte[] content) throws IOException {
-        throw noSecrets();
-    }
+    SwarmSecret createSecret(String name, byte[] content) throws IOException;
 
     /** Creates a secret with labels. */
-    default SwarmSecret createSecret(String name, byte[] content, Map<String, String> labels) throws IOException {
-        throw noSecrets();
-    }
+    SwarmSecret createSecret(String name, byte[] content, Map<String, String> labels) throws IOException;
 
     /**
      * Replaces the labels of a secret.
@@ -416,33 +290,23 @@ public interface Swarm {
      * @param content the value that the secret must have, or null not to compare it
      * @throws SwarmException if the secret has another index or another value
      */
-    default SwarmSecret updateSecret(
+    SwarmSecret updateSecret(
             String secret, long expectedIndex, Map<String, String> labels, byte @Nullable [] content)
-            throws IOException {
-        throw noSecrets();
-    }
+            throws IOException;
 
     /** Removes a secret that no service uses, and returns its metadata. */
-    default SwarmSecret removeSecret(String secret) throws IOException {
-        throw noSecrets();
-    }
+    SwarmSecret removeSecret(String secret) throws IOException;
 
     // ------------------------------------------------------------------ configs
 
     /** Returns the configs, sorted by name. */
-    default List<StoredConfig> configs() throws IOException {
-        throw noConfigs();
-    }
+    List<StoredConfig> configs() throws IOException;
 
     /** Returns the config with the given name or ID. */
-    default StoredConfig config(String config) throws IOException {
-        throw noConfigs();
-    }
+    StoredConfig config(String config) throws IOException;
 
     /** Returns the content of the config with the given name or ID. */
-    default byte[] configContent(String config) throws IOException {
-        throw noConfigs();
-    }
+    byte[] configContent(String config) throws IOException;
 
     /**
      * Creates a config, which the swarm delivers to the tasks that {@linkplain TaskOption#CONFIG reference} it. A config
@@ -450,9 +314,7 @@ public interface Swarm {
      *
      * @param content the config's content, 1 to {@value StoredConfig#MAX_BYTES} bytes
      */
-    default StoredConfig createConfig(String name, byte[] content, Map<String, String> labels) throws IOException {
-        throw noConfigs();
-    }
+    StoredConfig createConfig(String name, byte[] content, Map<String, String> labels) throws IOException;
 
     /**
      * Replaces the labels of a config.
@@ -461,20 +323,12 @@ public interface Swarm {
      * @param content the content that the config must have, or null not to compare it
      * @throws SwarmException if the config has another index or other content
      */
-    default StoredConfig updateConfig(
+    StoredConfig updateConfig(
             String config, long expectedIndex, Map<String, String> labels, byte @Nullable [] content)
-            throws IOException {
-        throw noConfigs();
-    }
+            throws IOException;
 
     /** Removes a config that no service uses, and returns its metadata. */
-    default StoredConfig removeConfig(String config) throws IOException {
-        throw noConfigs();
-    }
-
-    private static UnsupportedOperationException noRevisions() {
-        return new UnsupportedOperationException("this swarm does not support revisions");
-    }
+    StoredConfig removeConfig(String config) throws IOException;
 
     // ------------------------------------------------------------------ events
 
@@ -486,15 +340,6 @@ public interface Swarm {
      * @param listener called on a thread of the watch, one event at a time. It may block and may call this swarm; a slow
      *     listener never delays the managers
      */
-    default SwarmWatch watch(Consumer<SwarmEvent> listener) {
-        throw new UnsupportedOperationException("this swarm does not support events");
-    }
+    SwarmWatch watch(Consumer<SwarmEvent> listener);
 
-    private static UnsupportedOperationException noConfigs() {
-        return new UnsupportedOperationException("this swarm does not support configs");
-    }
-
-    private static UnsupportedOperationException noSecrets() {
-        return new UnsupportedOperationException("this swarm does not support secrets");
-    }
 }

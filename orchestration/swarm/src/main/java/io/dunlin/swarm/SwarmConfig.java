@@ -182,47 +182,6 @@ public final class SwarmConfig {
     }
 
     /**
-     * Sets the drain timeout. When the node is closed, it waits up to this long for closed sockets to deliver their
-     * remaining data.
-     *
-     * @deprecated Use {@link #options(NodeOptions)} with {@link NodeOptions#drainTimeout(Duration)}.
-     */
-    @Deprecated(since = "0.4.0")
-    public SwarmConfig drainTimeout(Duration timeout) {
-        return options(tuning.drainTimeout(timeout));
-    }
-
-    /**
-     * Limits the total heap memory that the node uses for TCP buffers.
-     *
-     * @deprecated Use {@link #options(NodeOptions)} with {@link NodeOptions#bufferLimit(long)}.
-     */
-    @Deprecated(since = "0.4.0")
-    public SwarmConfig bufferLimit(long bytes) {
-        return options(tuning.bufferLimit(bytes));
-    }
-
-    /**
-     * Sets the TLS port on which the node accepts links, and its proxy.
-     *
-     * @deprecated Use {@link #options(NodeOptions)} with {@link NodeOptions#links(LinkOptions)}.
-     */
-    @Deprecated(since = "0.4.0")
-    public SwarmConfig links(LinkOptions links) {
-        return options(tuning.links(links));
-    }
-
-    /**
-     * Limits the traffic that the node relays for other members.
-     *
-     * @deprecated Use {@link #options(NodeOptions)} with {@link NodeOptions#relay(RelayOptions)}.
-     */
-    @Deprecated(since = "0.4.0")
-    public SwarmConfig relay(RelayOptions limits) {
-        return options(tuning.relay(limits));
-    }
-
-    /**
      * Sets all options of the overlay node, such as its gateway rules and its port policy. They replace those that were set
      * before, except for the {@linkplain #advertise(String) advertised address}. A manager always has fixed ports.
      */

@@ -129,7 +129,7 @@ public final class SwarmNode implements AutoCloseable {
      *
      * @throws IOException if this node was not a manager
      */
-    public static SwarmNode resumeAlone(SwarmConfig config) throws IOException {
+    public static SwarmNode forceNewCluster(SwarmConfig config) throws IOException {
         var _ = config.directory(); // Rejects a temporary node.
         return start(config, SwarmMembership.forceNewCluster(config.membership()));
     }
@@ -263,7 +263,7 @@ public final class SwarmNode implements AutoCloseable {
      * offline nodes do so when they reconnect. Once all nodes have new certificates, the old CA and its join tokens
      * become invalid.
      */
-    public void replaceRoot() throws IOException {
+    public void rotateRootCa() throws IOException {
         requireMembership().credentials().rotateRoot();
     }
 
@@ -271,7 +271,7 @@ public final class SwarmNode implements AutoCloseable {
      * Returns the names of the nodes that have not yet obtained a new certificate during a CA rotation. Requires a
      * manager.
      */
-    public List<String> uncertified() throws IOException {
+    public List<String> uncertifiedNodes() throws IOException {
         return requireMembership().credentials().uncertified();
     }
 
@@ -279,8 +279,8 @@ public final class SwarmNode implements AutoCloseable {
      * Sets the validity period of newly issued node certificates, from one hour to ten years. The default is 90 days.
      * Requires a manager.
      */
-    public void certificateLife(Duration life) throws IOException {
-        requireMembership().credentials().certificateLifetime(life);
+    public void setCertificateLifetime(Duration lifetime) throws IOException {
+        requireMembership().credentials().certificateLifetime(lifetime);
     }
 
     /**

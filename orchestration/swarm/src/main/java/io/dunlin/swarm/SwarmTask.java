@@ -110,7 +110,7 @@ public interface SwarmTask {
     }
 
     /** Returns whether the swarm wants the task to run, as opposed to having told it to stop or having replaced it. */
-    default boolean isWanted() {
+    default boolean isDesired() {
         return state() != State.ENDING && result().isEmpty();
     }
 

@@ -48,17 +48,6 @@ public interface TaskRunner {
         sweep(wanted);
     }
 
-    /**
-     * Returns a chunk of a task's log output.
-     *
-     * @param position the cursor from an earlier {@link TaskOutput}, or an empty string to read the last lines
-     * @param lines the number of lines to read if the position is empty
-     * @param mostBytes the maximum size of the returned text, in bytes
-     */
-    default TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
-        return TaskOutput.NOTHING;
-    }
-
     /** Deletes a finished task's remaining data, such as its log output, when the task leaves the service's history. */
     default void forget(String task) throws IOException {}
 
@@ -74,10 +63,7 @@ public interface TaskRunner {
         return Optional.empty();
     }
 
-    /**
-     * Returns a page of a task's log, or empty if this runner has no log of that task. If the result is empty, the node
-     * calls {@link #output} instead.
-     */
+    /** Returns a page of a task's log, or empty if this runner has no log of that task. */
     default Optional<LogPage> logs(String task, LogQuery query) throws IOException {
         return Optional.empty();
     }

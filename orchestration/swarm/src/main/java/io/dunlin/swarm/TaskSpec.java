@@ -274,15 +274,15 @@ public final class TaskSpec {
     }
 
     /** Sets the memory limit in bytes; 0 means unlimited. */
-    public TaskSpec memory(long mostBytes) {
-        if (mostBytes == 0) {
+    public TaskSpec memory(long maxBytes) {
+        if (maxBytes == 0) {
             return without(MEMORY);
         }
-        if (mostBytes < 1 << 20) {
+        if (maxBytes < 1 << 20) {
             throw new IllegalArgumentException(
-                    "invalid memory limit of " + mostBytes + " bytes: expected at least 1 MiB");
+                    "invalid memory limit of " + maxBytes + " bytes: expected at least 1 MiB");
         }
-        return with(MEMORY, Long.toString(mostBytes));
+        return with(MEMORY, Long.toString(maxBytes));
     }
 
     /**

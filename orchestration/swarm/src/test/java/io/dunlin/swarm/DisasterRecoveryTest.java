@@ -125,7 +125,7 @@ class DisasterRecoveryTest {
         assertThat(db.refusal()).isEmpty();
         assertThat(allocations(restored)).doesNotContain("lost");
 
-        await(late.swarm()::trouble, () -> late.swarm().trouble().contains("the managers do not know this node"));
+        await(late.swarm()::problem, () -> late.swarm().problem().contains("the managers do not know this node"));
         late.leave(true);
         SwarmNode back = join(restored, "late", 3);
         assertThat(addresses(attach(back, "cache"))).doesNotContainAnyElementsOf(addresses(db));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import java.util.Optional;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.LogPage.Line;
 import java.io.IOException;
@@ -13,7 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests {@link Swarm#logs} with a runner that was written for version 0.2.0, and so provides only plain text. */
+/** Tests {@link Swarm#logs} with an application's own runner. */
 class MemoryLogsTest {
     private static final class PlainRunner implements TaskRunner {
         @Override
@@ -27,12 +28,12 @@ class MemoryLogsTest {
         }
 
         @Override
-        public TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
-            return switch (position) {
-                case "" -> new TaskOutput("last " + lines + "\nincomplete", "1");
-                case "1" -> new TaskOutput(" line\n", "2");
-                default -> throw new IOException("the disk is gone");
-            };
+        public Optional<LogPage> logs(String task, LogQuery query) throws IOException {
+            if (!query.cursor().isEmpty()) {
+                throw new IOException("the disk is gone");
+            }
+            var line = new Line(Instant.EPOCH, false, "last " + query.tail().orElseThrow() + "\n");
+            return Optional.of(new LogPage(List.of(line), "1", false));
         }
     }
 
@@ -45,7 +46,7 @@ class MemoryLogsTest {
     }
 
     @Test
-    void plainTextBecomesLinesWithoutATime() throws IOException {
+    void pagesAndFailuresReachTheManager() throws IOException {
         try (var memory = MemorySwarm.start().runs(new PlainRunner())) {
             Swarm swarm = memory.manager("h1").swarm();
             swarm.createNetwork(SwarmNetworkSpec.named("backend"));
@@ -59,11 +60,9 @@ class MemoryLogsTest {
             LogPage first = swarm.logs(task, LogQuery.ALL.tail(7));
             assertThat(first.lines())
                     .containsExactly(
-                            new Line(Instant.EPOCH, false, "last 7\n"), new Line(Instant.EPOCH, false, "incomplete"));
-            LogPage second = swarm.logs(task, LogQuery.ALL.after(first.cursor()));
-            assertThat(second.lines()).containsExactly(new Line(Instant.EPOCH, false, " line\n"));
+                            new Line(Instant.EPOCH, false, "last 7\n"));
             assertThatIOException()
-                    .isThrownBy(() -> swarm.logs(task, LogQuery.ALL.after(second.cursor())))
+                    .isThrownBy(() -> swarm.logs(task, LogQuery.ALL.after(first.cursor())))
                     .withMessage("cannot read the task's output: the disk is gone");
             assertThatIllegalStateException().isThrownBy(() -> swarm.logs("unknown", LogQuery.ALL));
         }

@@ -121,7 +121,7 @@ class RedeploymentTest {
                     .isEqualTo(1);
             await(() -> credentials(runner.started.getFirst()).equals(Optional.of(login)));
         }
-        assertThat(tasks()).hasSize(2).allMatch(task -> task.isUpToDate() && task.isWanted());
+        assertThat(tasks()).hasSize(2).allMatch(task -> task.isUpToDate() && task.isDesired());
         assertThat(worker.swarm().service(null, web.id()).annotations()).isEmpty();
     }
 
@@ -279,7 +279,7 @@ class RedeploymentTest {
         swarm.removeNetwork(network.name(), false);
         assertThat(tasks())
                 .singleElement()
-                .matches(task -> !task.isWanted() && task.serviceId().equals(old.id()));
+                .matches(task -> !task.isDesired() && task.serviceId().equals(old.id()));
 
         SwarmNetwork next = swarm.createNetwork(SwarmNetworkSpec.named(network.name()));
         swarm.createSecret("word", new byte[2]);

@@ -72,7 +72,7 @@ class SignedKeysTest {
         first.close();
 
         List<String> roots = manager.rootCertificates();
-        manager.replaceRoot();
+        manager.rotateRootCa();
         await(() -> rootsOf(manager).size() == 1 && !rootsOf(manager).equals(roots));
         SwarmNode third = keep(SwarmNode.join(config("third", 4), manager.joinToken(SwarmRole.WORKER), MANAGER));
         awaitSigned(manager, second, third);

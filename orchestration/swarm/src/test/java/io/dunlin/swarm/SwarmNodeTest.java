@@ -61,7 +61,7 @@ class SwarmNodeTest {
         manager.swarm().createNetwork(SwarmNetworkSpec.named("backend").encrypted());
         SwarmNode worker = put(SwarmNode.join(config(2), manager.joinToken(SwarmRole.WORKER), "127.0.91.1"));
         List<IpAddress> addresses = attach(worker, "db").spec().addresses();
-        assertThat(worker.swarm().trouble()).isEmpty();
+        assertThat(worker.swarm().problem()).isEmpty();
 
         worker.close();
         manager.close(); // the worker restarts while no manager is running
@@ -70,9 +70,9 @@ class SwarmNodeTest {
 
         SwarmNode managesAgain = put(SwarmNode.resume(config(1)).orElseThrow());
         Await.await(
-                () -> again.swarm().trouble(),
+                () -> again.swarm().problem(),
                 () -> managesAgain.overlay().peers().find("host2").isPresent()
-                        && again.swarm().trouble().isEmpty());
+                        && again.swarm().problem().isEmpty());
         again.leave(false);
         assertThat(managesAgain.swarm().members()).hasSize(1);
         assertThat(SwarmNode.resume(config(2))).isEmpty();

@@ -106,7 +106,7 @@ class SwarmTokenTest {
 
             assertThat(swarm.revokeToken("ci").nodes()).containsExactly("host2");
             assertThat(swarm.members()).hasSize(1);
-            await(() -> guest.swarm().trouble().contains("this temporary node was removed"));
+            await(() -> guest.swarm().problem().contains("this temporary node was removed"));
             await(() -> manager.network("backend").peers().find("client").isEmpty());
         }
         assertThatIOException().isThrownBy(() -> join(secret)).withMessageContaining("has been revoked");

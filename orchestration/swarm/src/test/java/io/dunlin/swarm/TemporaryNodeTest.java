@@ -76,7 +76,7 @@ class TemporaryNodeTest {
             try (SwarmNode again = SwarmNode.join(temporary(2), manager.joinToken(SwarmRole.WORKER), MANAGER)) {
                 assertThat(again.overlay().name()).as("the name is free again").isEqualTo("host2");
                 swarm.remove("host2", true);
-                Await.await(() -> again.swarm().trouble().contains("this temporary node was removed"));
+                Await.await(() -> again.swarm().problem().contains("this temporary node was removed"));
             }
         }
     }
@@ -87,7 +87,7 @@ class TemporaryNodeTest {
         assertThatIllegalStateException()
                 .isThrownBy(() -> SwarmNode.init(temporary(3)))
                 .withMessageContaining("is temporary");
-        assertThatIllegalStateException().isThrownBy(() -> SwarmNode.resumeAlone(temporary(3)));
+        assertThatIllegalStateException().isThrownBy(() -> SwarmNode.forceNewCluster(temporary(3)));
         assertThatIllegalStateException()
                 .isThrownBy(() -> temporary(3).publishPorts())
                 .withMessageContaining("SwarmConfig.of");

@@ -17,7 +17,7 @@ record EmbeddedAdministration(SwarmNode node) implements SwarmAdministration {
 
     @Override
     public void forceNewCluster() {
-        throw ownedByApplication("force a new cluster", "resumeAlone");
+        throw ownedByApplication("force a new cluster", "forceNewCluster");
     }
 
     @Override
@@ -52,11 +52,11 @@ record EmbeddedAdministration(SwarmNode node) implements SwarmAdministration {
 
     @Override
     public void rotateRoot() throws IOException {
-        node.replaceRoot();
+        node.rotateRootCa();
     }
 
     @Override
     public void setCertificateLifetime(Duration lifetime) throws IOException {
-        node.certificateLife(lifetime);
+        node.setCertificateLifetime(lifetime);
     }
 }

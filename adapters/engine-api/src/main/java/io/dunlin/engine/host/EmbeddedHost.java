@@ -41,7 +41,7 @@ public final class EmbeddedHost implements EngineHost, Supervised {
                 Objects.toString(node.overlay().config().dataPath(), ""),
                 node.isManager(),
                 node.managers(),
-                node.swarm().trouble());
+                node.swarm().problem());
     }
 
     @Override

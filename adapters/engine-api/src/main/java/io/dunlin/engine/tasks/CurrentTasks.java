@@ -60,7 +60,7 @@ record CurrentTasks(SwarmService owner, Inventory inventory) {
         }
 
         @Override
-        public boolean isWanted() {
+        public boolean isDesired() {
             return true;
         }
 
@@ -95,7 +95,7 @@ record CurrentTasks(SwarmService owner, Inventory inventory) {
     /** A finished task may have the current specification from an earlier time, before an update and its rollback. */
     static boolean isOfCurrentRun(SwarmTask task, SwarmService service) {
         return task.isUpToDate()
-                && (task.isWanted()
+                && (task.isDesired()
                         || service.tasksChanged().filter(task.since()::isBefore).isEmpty());
     }
 
@@ -104,11 +104,11 @@ record CurrentTasks(SwarmService owner, Inventory inventory) {
             return false;
         }
         if (task.result().isEmpty()) {
-            return task.isWanted() && (inventory.liveNode(task).isPresent() || (task.isPending() && !isGlobal()));
+            return task.isDesired() && (inventory.liveNode(task).isPresent() || (task.isPending() && !isGlobal()));
         }
         return switch (task.result().get()) {
-            case COMPLETE -> owner.replicas().isJob() || task.isWanted();
-            case FAILED -> !isGlobal() || task.isWanted();
+            case COMPLETE -> owner.replicas().isJob() || task.isDesired();
+            case FAILED -> !isGlobal() || task.isDesired();
             case SHUTDOWN -> false;
         };
     }
@@ -129,7 +129,7 @@ record CurrentTasks(SwarmService owner, Inventory inventory) {
                         .liveNode(task)
                         .filter(node -> node.availability() == Availability.ACTIVE)
                         .isPresent())
-                .sorted(Comparator.comparing((SwarmTask task) -> !task.isWanted())
+                .sorted(Comparator.comparing((SwarmTask task) -> !task.isDesired())
                         .thenComparing(SwarmTask::since, Comparator.reverseOrder()))
                 .map(SwarmTask::nodeId)
                 .distinct()

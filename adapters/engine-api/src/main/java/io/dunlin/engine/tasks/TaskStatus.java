@@ -70,7 +70,7 @@ record TaskStatus(String desired, String state, String message, String error) {
 
     private static String error(SwarmTask task) {
         String why =
-                task.isWanted() ? task.why() : RESTARTING.matcher(task.why()).replaceFirst("");
+                task.isDesired() ? task.why() : RESTARTING.matcher(task.why()).replaceFirst("");
         return EXIT.matcher(why)
                 .replaceFirst(exit -> exit.group(1).equals("0") ? "task: exit (0)" : "task: non-zero exit ($1)");
     }

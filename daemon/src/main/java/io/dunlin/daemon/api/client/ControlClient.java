@@ -33,10 +33,6 @@ import java.util.function.Predicate;
  * <p>Not thread-safe, except that any thread may call {@link #close} to abort a request.
  */
 public final class ControlClient implements AutoCloseable {
-    /** The message of the {@link BadInput} for a request that the node does not know. */
-    public static final String OUTDATED_NODE =
-            "the node's version does not support this command: upgrade the node, and restart it";
-
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** The delay before the user is notified that a request is still in progress. */
@@ -100,14 +96,6 @@ public final class ControlClient implements AutoCloseable {
      * @param filter valid filters
      */
     public void trace(int packets, FlowSelection filter, Predicate<String> lines) throws IOException {
-        if (!filter.equals(new FlowSelection(null, null, null))) {
-            // Version 0.3.0 ignores the unknown fields of a trace, but it rejects a request for flows.
-            try {
-                var _ = send(new ListFlows(null, filter.endpoint(), filter.service(), filter.verdict()));
-            } catch (BadInput e) {
-                throw new BadInput("the node's version cannot filter a trace: upgrade it, or remove the filters", e);
-            }
-        }
         write(RequestCodec.encode(TracePackets.of(packets, filter)));
         StreamReply reply = nextMessage();
         while (reply.end() == null && lines.test(String.valueOf(reply.line()))) {

@@ -25,8 +25,8 @@ final class ControlConnection implements AutoCloseable {
     /** The maximum size of a reply in bytes, large enough for the status of a node with many networks. */
     private static final int MAX_REPLY_BYTES = 8 << 20;
 
-    /** How a node begins its reply to a request that it does not know. The second form is that of version 0.2.0. */
-    private static final Pattern UNKNOWN_REQUEST = Pattern.compile("unknown request \"|a request is \\{\"ask\":");
+    /** How a node begins its reply to a request that it does not know. */
+    private static final String UNKNOWN_REQUEST = "unknown request \"";
 
     private final SocketChannel channel;
     private final LineChannel lines;
@@ -91,8 +91,8 @@ final class ControlConnection implements AutoCloseable {
         if (reply.has("error")) {
             String error = reply.path("error").asText();
             throw new BadInput(
-                    UNKNOWN_REQUEST.matcher(error).lookingAt()
-                            ? ControlClient.OUTDATED_NODE
+                    error.startsWith(UNKNOWN_REQUEST)
+                            ? "the node's version does not support this command: upgrade the node, and restart it"
                             : "the node rejected the request: " + error);
         }
         try {

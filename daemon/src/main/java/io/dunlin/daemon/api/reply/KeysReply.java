@@ -22,8 +22,7 @@ import java.util.Optional;
 public record KeysReply(long epoch, String due, List<String> waitingFor, int peers, Map<String, Integer> protection) {
     public KeysReply {
         waitingFor = List.copyOf(waitingFor);
-        // Nodes of release 0.2.0 and older do not send "protection".
-        protection = protection == null ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(protection));
+        protection = Collections.unmodifiableMap(new LinkedHashMap<>(protection));
     }
 
     /** Returns the state of a node's keys, or empty if it does not rotate keys. */

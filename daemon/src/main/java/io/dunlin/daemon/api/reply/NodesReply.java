@@ -38,7 +38,7 @@ public record NodesReply(
      * @param managerStatus {@code leader}, {@code reachable} or {@code unreachable}; empty for a worker
      * @param address the address of a manager; empty for a worker
      * @param since the time at which the node joined (ISO 8601)
-     * @param hostname the name of the node's host, which constraints match; empty in a reply of version 0.2.0
+     * @param hostname the name of the node's host, which constraints match
      * @param os the host's operating system, or empty if the node has not reported it
      * @param architecture the host's architecture, or empty if the node has not reported it
      * @param engineLabels the labels of the host's container engine

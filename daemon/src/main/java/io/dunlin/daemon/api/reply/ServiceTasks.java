@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param replicas the desired number of tasks, or null for a global service (one task per node)
  * @param waitsFor the reason why fewer tasks are running than desired, or empty if the managers report no reason
  * @param secrets the secrets that the tasks receive, in {@code --secret} syntax
- * @param mode {@code replicated}, {@code global}, {@code replicated-job} or {@code global-job}; null if the replying
- *     node's version reports neither this nor the following components
+ * @param mode {@code replicated}, {@code global}, {@code replicated-job} or {@code global-job}
  * @param desired the number of tasks that should run, or that a job should complete
  * @param completed the number of a job's tasks that have exited with code 0
  * @param variables the names of the environment variables
@@ -45,7 +44,7 @@ public record ServiceTasks(
         @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
         List<String> secrets,
 
-        @Nullable String mode,
+        String mode,
         int desired,
         int completed,
         @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> variables,

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param node the node's name
  * @param dataPath the address and port on which the data path listens
- * @param socket the socket implementation, with the reason for any fallback, or null up to release 0.4.0
+ * @param socket the socket implementation, with the reason for any fallback
  * @param bottlenecks the settings of the host that have slowed the node down, each with its remedy
  * @param cipher the AES-GCM engine, or null if the node has not needed one
  * @param gossip the address and port through which other nodes can join, or null if the node does not use gossip or is
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public record StatusReply(
         String node,
         String dataPath,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String socket,
+        String socket,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> bottlenecks,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String cipher,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String gossip,
@@ -59,8 +59,7 @@ public record StatusReply(
         networks = List.copyOf(networks);
         services = List.copyOf(services);
         waiting = List.copyOf(waiting);
-        // Nodes of release 0.2.0 and older do not send "problems", so derive the list from "waiting".
-        problems = problems == null ? waiting.stream().map(Waiting::problem).toList() : List.copyOf(problems);
+        problems = List.copyOf(problems);
     }
 
     /**
@@ -73,7 +72,7 @@ public record StatusReply(
      *     {@code unknown}
      * @param lastContact the time at which the peer's data path last responded (RFC 3339), or null if it never has
      * @param endpoints the number of endpoints that the peer has in this node's networks
-     * @param path the path to the peer, or null in the reply of release 0.2.0 or older
+     * @param path the path to the peer
      * @param keys how the keys for the peer are protected: {@code pairwise} or {@code signed}; null if
      *     there are none
      */
@@ -87,7 +86,7 @@ public record StatusReply(
             String lastContact,
 
             int endpoints,
-            @Nullable PathReply path,
+            PathReply path,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             String keys) {

@@ -28,7 +28,7 @@ public final class NodeRequests {
     private NodeRequests() {}
 
     /** Returns the node's problems, peers, networks, endpoints and services. */
-    @Operation(name = "status", kind = QUERY, lenient = true)
+    @Operation(name = "status", kind = QUERY)
     public record GetStatus() implements Request<StatusReply> {}
 
     /** Returns the path of the Engine API socket. It is available even when no node is running. */
@@ -36,7 +36,7 @@ public final class NodeRequests {
     public record GetEngineApi() implements Request<EngineApiReply> {}
 
     /** Returns the node's packet and drop counters. */
-    @Operation(name = "stats", kind = QUERY, lenient = true)
+    @Operation(name = "stats", kind = QUERY)
     public record GetStats() implements Request<StatsReply> {}
 
     /**
@@ -58,7 +58,7 @@ public final class NodeRequests {
      *     parameter
      * @param endpoint a filter, like the other two; see {@link FlowRequests.ListFlows}
      */
-    @Operation(name = "trace", kind = STREAM, lenient = true)
+    @Operation(name = "trace", kind = STREAM)
     public record TracePackets(
             @Nullable JsonNode packets,
             @Nullable String endpoint,
@@ -108,25 +108,25 @@ public final class NodeRequests {
     public record Reload(boolean check) implements Request<ReloadReply> {}
 
     /** Returns the utilization of the address pools, and of each network's subnets. */
-    @Operation(name = "pools", kind = QUERY, lenient = true)
+    @Operation(name = "pools", kind = QUERY)
     public record GetPools() implements Request<PoolsReply> {}
 
     /** Releases the addresses of a node that has failed permanently. */
-    @Operation(name = "reclaim", kind = COMMAND, lenient = true)
+    @Operation(name = "reclaim", kind = COMMAND)
     public record ReclaimAddresses(@Nullable String node) implements Request<PoolsReply.Reclaimed> {}
 
     /** Returns the key rotation status. */
-    @Operation(name = "keys", kind = QUERY, lenient = true)
+    @Operation(name = "keys", kind = QUERY)
     public record GetKeys() implements Request<KeysReply> {}
 
     /** Starts a key rotation. The reply contains the status as it was before this rotation started. */
-    @Operation(name = "rotate", kind = COMMAND, lenient = true)
+    @Operation(name = "rotate", kind = COMMAND)
     public record RotateKeys() implements Request<KeysReply> {}
 
     /**
      * Returns the IPsec security associations, including their keys. Requires that the node was started with
      * {@code --unsafe-show-keys}.
      */
-    @Operation(name = "reveal", kind = COMMAND, lenient = true)
+    @Operation(name = "reveal", kind = COMMAND)
     public record RevealKeys() implements Request<KeysReply.Revealed> {}
 }

@@ -16,12 +16,6 @@ public @interface Operation {
     Kind kind();
 
     /**
-     * Whether the request is parsed leniently: unknown fields are ignored and scalars are coerced. Enabled only for
-     * backward compatibility, on requests that an earlier release parsed this way.
-     */
-    boolean lenient() default false;
-
-    /**
      * The execution category of a request. Each kind has its own concurrency limit, so that one kind cannot starve the
      * others.
      */

@@ -79,10 +79,7 @@ public final class RequestCodec {
      * @throws BadInput if a field is unknown, missing or of the wrong type
      */
     public static <T> T decode(JsonNode json, Class<T> type) {
-        Operation operation = type.getAnnotation(Operation.class);
-        if (operation == null || !operation.lenient()) {
-            RequestSchema.check(json, type);
-        }
+        RequestSchema.check(json, type);
         try {
             return JSON.treeToValue(json, type);
         } catch (JsonProcessingException e) {

@@ -30,7 +30,7 @@ public final class ServiceRequests {
     private ServiceRequests() {}
 
     /** Lists the services known to the node. */
-    @Operation(name = "services", kind = QUERY, lenient = true)
+    @Operation(name = "services", kind = QUERY)
     public record ListServices() implements Request<ServicesReply> {}
 
     /** Returns one service. */

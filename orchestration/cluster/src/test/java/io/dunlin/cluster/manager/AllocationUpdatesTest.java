@@ -137,12 +137,13 @@ class AllocationUpdatesTest {
             attach("w" + i, "first");
         }
         var follower = new Follower("w0");
-        assertThat(follower.lastUpdateBytes).as("everything").isGreaterThan(30_000);
+        int everything = follower.lastUpdateBytes;
+        assertThat(everything).isGreaterThan(30_000);
 
         attach("w1", "second");
         follower.catchUp();
         assertThat(follower.entries()).hasSize(1024);
-        assertThat(follower.lastUpdateBytes).isLessThan(3000);
+        assertThat(follower.lastUpdateBytes).isLessThan(everything / 10);
     }
 
     @Test

@@ -13,21 +13,9 @@ class RejectionCodeTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            0 | OTHER                 | node n runs a version that is too old to manage this swarm: upgrade it first
-            0 | OTHER                 | node n is running twice, and this process is the clone: it uses
-            1 | REMOVED               | node n was removed from this swarm
-            2 | UNKNOWN_NODE          | node n is no part of this swarm
-            3 | JOIN_OF_DEPARTED_NODE | node n has departed from this swarm: join again with a new id
-            4 | JOIN_OF_REMOVED_NODE  | node n was removed from this swarm: run "swarm leave" on it
-            5 | OUTAGE                | no quorum: 2 of 3 managers are needed
-            5 | OUTAGE                | this manager is stopped, because its disk is full
-            6 | UNKNOWN_REQUEST       | this manager does not know what is asked for, upgrade it: 17
-            6 | UNKNOWN_REQUEST       | this manager cannot parse the request, so upgrade it: 17
-            7 | UNKNOWN_NETWORK       | network shop not found: create it on a manager
-            8 | CLONE                 | node n is running twice, and this process is the clone: it started later, from
-            """)
-    void theSentenceCountsOnlyIfAReplyHasNoCode(int number, RejectionCode code, String sentence) {
+    @CsvSource({"0, OTHER", "1, REMOVED", "2, UNKNOWN_NODE", "3, JOIN_OF_DEPARTED_NODE", "4, JOIN_OF_REMOVED_NODE", "5, OUTAGE", "6, UNKNOWN_REQUEST", "7, UNKNOWN_NETWORK", "8, CLONE"})
+    void eachCodeKeepsItsNumber(int number, RejectionCode code) {
+        String sentence = "node n was removed from this swarm";
         assertThat(Link.encodeRejection(new RejectedException(code, sentence)))
                 .isEqualTo(new ByteWriter()
                         .bool(false)
@@ -35,7 +23,6 @@ class RejectionCodeTest {
                         .int32(number)
                         .toBytes());
         assertThat(read(new ByteWriter().string("reworded").int32(number))).isEqualTo(code);
-        assertThat(read(new ByteWriter().string(sentence))).isEqualTo(code);
         assertThat(read(new ByteWriter().string(sentence).int32(1000))).isEqualTo(RejectionCode.OTHER);
     }
 }

@@ -41,6 +41,8 @@ class EncryptedLevelTest {
 
     @Test
     void oneReleasedWorkerHoldsTheMigrationBackAndIsNamed() {
+        assertThat(state.levelToRaise()).hasValue(RELEASED);
+        commit(new RaiseLevel(RELEASED));
         assertThat(state.levelToRaise()).isEmpty();
         assertThat(swarm.ask(MIGRATE)).asString().contains("upgrade or remove \"released\"");
         assertThat(FeatureGate.refusal(state.nodes(), CREATE_PLAINTEXT)).isPresent();

@@ -85,10 +85,6 @@ class ExtendedLevelTest {
         ExtendedSwarm swarm = withTask(ClusterState.NODE_KEYS_LEVEL);
         for (Command command : OPTIONAL) {
             assertThat(command.hasExtensions()).isTrue();
-            assertThat(WorkerRequests.trimmed(swarm.state, new Request("w1", 1, 1, 0, command))
-                            .command()
-                            .hasExtensions())
-                    .isFalse();
             swarm.commit(command);
         }
         assertThat(swarm.task("t").isWanted())

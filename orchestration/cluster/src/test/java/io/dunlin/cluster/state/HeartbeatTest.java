@@ -23,12 +23,9 @@ class HeartbeatTest {
     }
 
     @Test
-    void onlyTheViewsOfUpgradedNodesChange() {
-        swarm.commit(new Command.SetLevel("old", ClusterState.VERIFIED_LEVEL));
-        byte[] released = swarm.view("old").toBytes();
+    void nodesFindThePeriodInTheirViews() {
         swarm.commit(new Command.RaiseLevel(ClusterState.HEARTBEAT_LEVEL));
         swarm.commit(new Command.SetHeartbeat(PERIOD));
-        assertThat(swarm.view("old").toBytes()).isEqualTo(released);
         assertThat(NodeView.read(swarm.view("w1").toBytes()).heartbeat()).contains(PERIOD);
     }
 

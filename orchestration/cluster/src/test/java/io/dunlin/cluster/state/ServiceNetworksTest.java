@@ -152,7 +152,6 @@ class ServiceNetworksTest {
     void aNodeSeesAServiceOnlyInItsOwnNetworks() {
         swarm.commit(createService("db", "db", "b", run()));
         swarm.start("t1", "db", 1, "w1");
-        swarm.start("t2", "db", 2, "old");
         swarm.commit(createService("s", "web", "a", run("net-a", "net-b www")));
 
         assertThat(swarm.view("w2").services()).isEmpty();
@@ -161,9 +160,6 @@ class ServiceNetworksTest {
         assertThat(seen.attachments())
                 .containsExactly(new ServiceEntry.Attachment("b", List.of("www"), vips("s", "b")));
         assertThat(seen.settings()).isEmpty();
-        assertThat(swarm.view("old").isExtended()).isFalse();
-        assertThat(swarm.view("old").services().getLast())
-                .isEqualTo(new ServiceEntry("s.b", "b", "web", true, vips("s", "b"), List.of(), new TreeMap<>()));
     }
 
     @Test

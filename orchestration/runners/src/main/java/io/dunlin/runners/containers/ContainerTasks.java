@@ -13,13 +13,11 @@ import io.dunlin.runners.containers.engine.ContainerState;
 import io.dunlin.runners.containers.engine.Images;
 import io.dunlin.runners.containers.engine.TaskEngine;
 import io.dunlin.runners.containers.logs.ContainerLog;
-import io.dunlin.runners.containers.logs.ContainerOutput;
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskHealthCheck;
 import io.dunlin.swarm.TaskOrder;
-import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.assembly.NodeExtension;
@@ -248,14 +246,6 @@ public final class ContainerTasks implements TaskRunner, NodeExtension {
         NavigableMap<Integer, ContainerLog.Source> runs = logsOf(engine, task);
         ChronoUnit resolution = engine.isPodman() ? ChronoUnit.SECONDS : ChronoUnit.NANOS;
         return runs.isEmpty() ? Optional.empty() : Optional.of(new ContainerLog(runs, resolution).read(query));
-    }
-
-    @Override
-    public TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
-        NavigableMap<Integer, ContainerLog.Source> runs = logsOf(host().api(), task);
-        return runs.isEmpty()
-                ? TaskOutput.NOTHING
-                : new ContainerOutput(runs.lastEntry().getValue(), mostBytes).read(position, lines);
     }
 
     private static NavigableMap<Integer, ContainerLog.Source> logsOf(TaskEngine engine, String task)

@@ -7,8 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A position in a program's output, written as {@code OFFSET[@MICROSECONDS][/UNTIL]}. The positions of version 0.2.0
- * are plain offsets, so a reader can continue across an upgrade.
+ * A position in a program's output, written as {@code OFFSET[@MICROSECONDS][/UNTIL]}.
  *
  * @param offset the offset of the next byte in the output stream
  * @param lineTime the time of the line that continues at the offset, or empty at the start of a line

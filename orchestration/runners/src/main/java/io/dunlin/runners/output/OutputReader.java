@@ -35,9 +35,9 @@ final class OutputReader {
         this.lineTime = cursor.lineTime();
     }
 
-    /** Returns a reader for the last lines of the output, as far as they are within its last {@code maxBytes} bytes. */
-    static OutputReader ofTail(Snapshot output, int lines, long maxBytes) throws IOException {
-        long oldest = Math.max(output.start(), output.end() - maxBytes);
+    /** Returns a reader for the last lines of the output. */
+    static OutputReader ofTail(Snapshot output, int lines) throws IOException {
+        long oldest = output.start();
         var reader = new OutputReader(output, OutputCursor.at(oldest));
         // The line break at the very end terminates the last line, and does not begin another.
         int missing = lines;

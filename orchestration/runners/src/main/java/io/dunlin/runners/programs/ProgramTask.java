@@ -20,8 +20,6 @@ import java.util.concurrent.TimeoutException;
 final class ProgramTask implements RunningTask {
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration TRIM_INTERVAL = Duration.ofSeconds(1);
-
     private final SessionLeader leader;
     private final WorkloadEndpoints endpoints;
     private final String endpoint;
@@ -43,17 +41,15 @@ final class ProgramTask implements RunningTask {
     }
 
     /**
-     * Starts supervising a program.
+     * Creates the task of a running program.
      *
      * @param signal the name of the stop signal
      */
     ProgramTask(
-            Supervisor supervisor,
             SessionLeader leader,
             WorkloadEndpoints endpoints,
             Executor executor,
             String signal,
-            TaskFiles files,
             Cleanup cleanup) {
         this.leader = leader;
         this.endpoints = endpoints;
@@ -61,36 +57,6 @@ final class ProgramTask implements RunningTask {
         this.executor = executor;
         this.signal = signal;
         this.cleanup = cleanup;
-        if (files.logger().isEmpty()) {
-            var output = new OutputFile(files.output());
-            supervisor
-                    .loop(
-                            "dunlin-output-trim",
-                            Loop.OnFailure.RESTART,
-                            () -> trimLater(output) && !supervisor.isClosed())
-                    .start();
-        }
-    }
-
-    /**
-     * Trims the output file after an interval, or returns false if the program exits first.
-     * This is needed only for programs started by version 0.2.0. Until such a
-     * program is restarted, it has no logger process and writes directly to its output file.
-     */
-    private boolean trimLater(OutputFile output) throws InterruptedException {
-        if (SessionLeader.completesWithin(leader.ended(), TRIM_INTERVAL)) {
-            return false;
-        }
-        trim(output);
-        return true;
-    }
-
-    private static void trim(OutputFile output) {
-        try {
-            output.trim(OutputBudget.DEFAULT.maxShare());
-        } catch (IOException e) {
-            // Ignored: trimming is retried at the next interval, and monitoring disk space is left to the host.
-        }
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskOrder;
-import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.spec.ProgramUsers;
@@ -145,10 +144,8 @@ public record Programs(Path directory) implements TaskRunner {
     private RunningTask running(TaskOrder task, SessionLeader leader, WorkloadEndpoints endpoints) {
         var names = new NameFiles(task.spec(), files(task.id()));
         Path namespaceFiles = NAMESPACE_FILES.resolve(NAMESPACE + task.id());
-        Supervisor supervisor = Supervisor.of(task);
-        MountKeeper.start(supervisor, task.name(), leader, () -> names.allMounts(namespaceFiles));
+        MountKeeper.start(Supervisor.of(task), task.name(), leader, () -> names.allMounts(namespaceFiles));
         return new ProgramTask(
-                supervisor,
                 leader,
                 endpoints,
                 (command, hasPidNamespace) -> {
@@ -161,7 +158,6 @@ public record Programs(Path directory) implements TaskRunner {
                             workingDirectory(task));
                 },
                 task.spec().stopSignal().orElse("TERM"),
-                files(task.id()),
                 () -> clean(task.id()));
     }
 
@@ -328,17 +324,8 @@ public record Programs(Path directory) implements TaskRunner {
     }
 
     @Override
-    public TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
-        return log(task).text(position, lines, mostBytes);
-    }
-
-    @Override
     public Optional<LogPage> logs(String task, LogQuery query) throws IOException {
-        return log(task).page(query);
-    }
-
-    private OutputLog log(String task) {
-        return new OutputLog(new OutputFile(files(task).output()));
+        return new OutputLog(new OutputFile(files(task).output())).page(query);
     }
 
     @Override

@@ -61,10 +61,7 @@ record TaskFiles(Path directory) {
         return read("started");
     }
 
-    /**
-     * Returns the identity of the program's {@link OutputLogger} process, or empty if the program was started
-     * by version 0.2.0, which had no logger.
-     */
+    /** Returns the identity of the program's {@link OutputLogger} process, or empty if there is none. */
     Optional<ProcessIdentity> logger() {
         return read("logger");
     }

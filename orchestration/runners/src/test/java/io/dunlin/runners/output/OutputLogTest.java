@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.dunlin.swarm.tasks.logs.TaskOutput;
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogPage.Line;
 import io.dunlin.swarm.LogQuery;
-import io.dunlin.swarm.TaskOutput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -190,16 +190,16 @@ class OutputLogTest {
     }
 
     @Test
-    void aManagerOfTheEarlierVersionGetsWholeLinesWithoutHeaders() throws IOException {
+    void plainTextHasNoHeaders() throws IOException {
         append(stamped(1, "one") + stamped(2, "two") + "thr");
-        var log = new OutputLog(file());
-        TaskOutput first = log.text("0", 0, 1000);
+        TaskOutput.Log log = query -> new OutputLog(file()).page(query).orElseThrow();
+        TaskOutput first = TaskOutput.read(log, "0", 0, 1000);
         append("ee\n");
         assertThat(List.of(
                         first.text(),
-                        log.text(first.position(), 0, 1000).text(),
-                        log.text("", 2, 1000).text()))
-                .containsExactly("one\ntwo\n", "three\n", "two\nthree\n");
+                        TaskOutput.read(log, first.position(), 0, 1000).text(),
+                        TaskOutput.read(log, "", 2, 1000).text()))
+                .containsExactly("one\ntwo\nthr", "ee\n", "two\nthree\n");
     }
 
     @Test

@@ -5,11 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.dunlin.swarm.LogPage;
+import io.dunlin.swarm.tasks.logs.TaskOutput;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.runners.output.OutputFile;
 import io.dunlin.runners.output.OutputLog;
 import io.dunlin.swarm.LogQuery;
-import io.dunlin.swarm.TaskOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -87,7 +88,9 @@ class OutputLoggerTest {
 
     private static TaskOutput read(TaskFiles files, String position, int lines) {
         try {
-            return new OutputLog(new OutputFile(files.output())).text(position, lines, 16 * KIB);
+            var log = new OutputLog(new OutputFile(files.output()));
+            return TaskOutput.read(
+                    query -> log.page(query).orElse(new LogPage(List.of(), "", false)), position, lines, 16 * KIB);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -188,7 +191,7 @@ class OutputLoggerTest {
         TaskFiles files = task("a");
         files.remove();
         run(files, lines(0, 50_000));
-        assertThat(read(files, "", 1)).isEqualTo(TaskOutput.NOTHING);
+        assertThat(read(files, "", 1)).isEqualTo(new TaskOutput("", ""));
     }
 
     @Test

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.util.stream.Collectors;
+import io.dunlin.swarm.LogQuery;
+import io.dunlin.swarm.LogPage;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.runners.output.OutputFile;
 import io.dunlin.runners.output.OutputLog;
@@ -88,8 +91,10 @@ class ProgramLauncherNamespaceTest {
                 .isTrue();
         awaitLogger();
         return new OutputLog(new OutputFile(files.output()))
-                .text("", 1000, 256 << 10)
-                .text();
+                .page(LogQuery.ALL).stream()
+                        .flatMap(page -> page.lines().stream())
+                        .map(LogPage.Line::text)
+                        .collect(Collectors.joining());
     }
 
     @Test

@@ -27,7 +27,6 @@ import io.dunlin.swarm.SwarmTask;
 import io.dunlin.swarm.SwarmToken;
 import io.dunlin.swarm.SwarmTokenSpec;
 import io.dunlin.swarm.SwarmWatch;
-import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.watch.SwarmWatches;
@@ -97,7 +96,7 @@ public final class ManagedSwarm implements Swarm {
     }
 
     @Override
-    public String trouble() {
+    public String problem() {
         return member.problem();
     }
 
@@ -224,29 +223,6 @@ public final class ManagedSwarm implements Swarm {
     }
 
     @Override
-    @Deprecated
-    public SwarmService createService(@Nullable String network, ServiceSpec service, List<PublishedPort> published)
-            throws IOException {
-        return createService(ServiceDefinition.of(service).network(network).published(published));
-    }
-
-    @Override
-    @Deprecated
-    public SwarmService createService(
-            @Nullable String network,
-            ServiceSpec service,
-            List<PublishedPort> published,
-            TaskSpec tasks,
-            Replicas replicas)
-            throws IOException {
-        return createService(ServiceDefinition.of(service)
-                .network(network)
-                .published(published)
-                .tasks(tasks)
-                .replicas(replicas));
-    }
-
-    @Override
     public SwarmService createService(ServiceDefinition service) throws IOException {
         return services.find(null, changes.create(service));
     }
@@ -309,11 +285,6 @@ public final class ManagedSwarm implements Swarm {
     }
 
     @Override
-    public TaskOutput output(String task, String position, int lines, int mostBytes) throws IOException {
-        return logs.output(task, position, lines, mostBytes);
-    }
-
-    @Override
     public Map<String, HealthReport> containerHealth() {
         return containerHealth.get();
     }
@@ -338,15 +309,6 @@ public final class ManagedSwarm implements Swarm {
             throw ManagedServices.noTasks(service.spec().name());
         }
         return service;
-    }
-
-    @Override
-    @Deprecated
-    public SwarmService publish(@Nullable String network, String service, List<PublishedPort> published)
-            throws IOException {
-        String id = updatable(network, service).id();
-        changes.publish(id, published);
-        return services.find(null, id);
     }
 
     @Override

@@ -50,7 +50,7 @@ record ManagedTasks(ClusterMember member, TaskSummaries summaries, ParsedService
             Optional<Result> result,
             String serviceId,
             String nodeId,
-            boolean isWanted,
+            boolean isDesired,
             boolean isPending,
             Map<String, List<IpAddress>> addresses,
             String containerId,

@@ -189,16 +189,6 @@ record ServiceChanges(ClusterMember member, Host host) {
         return new ServiceNetworks(member.requireManager().read(state -> List.copyOf(state.networks())));
     }
 
-    /** Replaces the published ports. Unlike {@link #update}, this does not resume a paused update. */
-    void publish(String id, List<PublishedPort> published) throws IOException {
-        commit(id, Optional.empty(), Rollback.TASKS, before -> {
-            ServiceSpec spec = ServiceCodec.requestedSpec(before);
-            PublishedPort.check(spec, published);
-            boolean needsVip = before.hasVip() || published.stream().anyMatch(port -> !port.isOnHost());
-            return PortCodec.set(ServiceCodec.withMode(before, spec.mode(), needsVip), published);
-        });
-    }
-
     void rollBack(String id) throws IOException {
         commit(id, Optional.empty(), Rollback.TASKS, before -> {
             Optional<ServiceEntry> after = Rollouts.rollBack(before, rollbackStarted());

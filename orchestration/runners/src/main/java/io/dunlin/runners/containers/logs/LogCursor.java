@@ -17,6 +17,9 @@ record LogCursor(int run, Mark out, Mark error) {
     /** The longest time expected between stamping an entry and writing it to the log. */
     static final Duration WRITE_DELAY = Duration.ofSeconds(2);
 
+    /** The margin of the {@code since} parameter. Engines round it differently, and not all treat it as inclusive. */
+    private static final Duration OVERLAP = Duration.ofMillis(1);
+
     private static final String MARK = "_(\\d{1,12})\\.(\\d{9})\\+(\\d{1,18})(o?)";
     private static final Pattern FORMAT = Pattern.compile("(\\d{1,9})" + MARK + MARK);
 
@@ -70,7 +73,9 @@ record LogCursor(int run, Mark out, Mark error) {
 
     /** Returns the value of the {@code since} parameter that selects all entries after this position. */
     String since() {
-        return new LogPosition(out.time().isBefore(error.time()) ? out.time() : error.time(), 0).since();
+        Instant earlier = (out.time().isBefore(error.time()) ? out.time() : error.time()).minus(OVERLAP);
+        Instant time = earlier.isBefore(Instant.EPOCH) ? Instant.EPOCH : earlier;
+        return String.format(Locale.ROOT, "%d.%09d", time.getEpochSecond(), time.getNano());
     }
 
     /** Moves each mark forward to the given time, if it is earlier. */

@@ -45,8 +45,4 @@ record LogEntry(Instant time, boolean isError, ByteBuffer message) {
     boolean endsLine() {
         return message.limit() > 0 && message.get(message.limit() - 1) == '\n';
     }
-
-    String text() {
-        return StandardCharsets.UTF_8.decode(message.duplicate()).toString();
-    }
 }

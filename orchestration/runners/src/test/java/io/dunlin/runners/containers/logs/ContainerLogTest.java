@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
 import java.io.ByteArrayInputStream;
@@ -54,7 +55,7 @@ class ContainerLogTest {
             if (parameter.startsWith("tail=")) {
                 selected = entries.subList(Math.max(0, entries.size() - Integer.parseInt(value)), entries.size());
             } else {
-                Instant since = LogPosition.parse(value).time();
+                Instant since = Instant.EPOCH.plus(Duration.parse("PT" + value + "S"));
                 selected = entries.stream()
                         .filter(entry -> entry.time().isAfter(since))
                         .toList();

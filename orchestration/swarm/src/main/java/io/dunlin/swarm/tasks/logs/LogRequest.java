@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * A request for a page of a task's log, sent from a manager to the task's node. It shares its channel with the
- * {@link OutputRequest} of version 0.2.0. That request and its response are JSON objects, and the binary messages of this
+ * {@link OutputRequest} of version 0.7.0. That request and its response are JSON objects, and the binary messages of this
  * class never start with a brace. Readers skip trailing bytes, so that later versions can append fields.
  *
  * @param task the task ID
@@ -30,8 +30,8 @@ public record LogRequest(String task, LogQuery query) {
         FAILURE
     }
 
-    /** Returns whether a request or response is in the JSON format of version 0.2.0. */
-    public static boolean isJson(byte[] message) {
+    /** Returns whether a request is an {@link OutputRequest}. */
+    static boolean isJson(byte[] message) {
         return message.length > 0 && message[0] == '{';
     }
 

@@ -2,11 +2,10 @@ package io.dunlin.swarm.tasks.logs;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.dunlin.swarm.TaskOutput;
 import java.io.IOException;
 
 /**
- * A request for a task's log output, sent as JSON from a manager to the node that runs the task.
+ * A request for a task's log as plain text, which a manager of version 0.7.0 sends as JSON to the task's node.
  *
  * @param task the task ID
  * @param position the {@link TaskOutput} cursor to continue from, or an empty string to read the last lines
@@ -15,10 +14,6 @@ import java.io.IOException;
  */
 public record OutputRequest(String task, String position, int lines, int mostBytes) {
     private static final JsonMapper JSON = JsonMapper.builder().build();
-
-    public byte[] toBytes() throws IOException {
-        return JSON.writeValueAsBytes(this);
-    }
 
     static OutputRequest read(byte[] bytes) throws IOException {
         return JSON.readValue(bytes, OutputRequest.class);
@@ -30,9 +25,5 @@ public record OutputRequest(String task, String position, int lines, int mostByt
         } catch (JacksonException e) {
             throw new IllegalStateException("cannot encode a task's output as JSON", e);
         }
-    }
-
-    public static TaskOutput response(byte[] bytes) throws IOException {
-        return bytes.length == 0 ? TaskOutput.NOTHING : JSON.readValue(bytes, TaskOutput.class);
     }
 }

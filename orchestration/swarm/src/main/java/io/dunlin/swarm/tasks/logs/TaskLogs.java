@@ -2,7 +2,6 @@ package io.dunlin.swarm.tasks.logs;
 
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
-import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.overlay.FailureLog;
 import java.io.IOException;
@@ -13,7 +12,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Serves the managers' queries for the logs of this node's tasks: a {@link LogRequest}, or the {@link OutputRequest} of
- * version 0.2.0. The response to a log request is empty if no runner has a log of the task. Thread-safe.
+ * version 0.7.0. The response to a log request is empty if no runner has a log of the task. Thread-safe.
  *
  * @param runners supplies the runners to ask, in order
  */
@@ -39,14 +38,12 @@ public record TaskLogs(Supplier<List<TaskRunner>> runners) implements UnaryOpera
     }
 
     private TaskOutput output(OutputRequest request) throws IOException {
-        int maxBytes = Math.min(request.mostBytes(), LogRequest.MAX_PAGE_BYTES);
-        for (TaskRunner runner : runners.get()) {
-            TaskOutput output = runner.output(checked(request.task()), request.position(), request.lines(), maxBytes);
-            if (!output.equals(TaskOutput.NOTHING)) {
-                return output;
-            }
-        }
-        return TaskOutput.NOTHING;
+        String task = checked(request.task());
+        return TaskOutput.read(
+                query -> read(task, query).orElse(new LogPage(List.of(), "", false)),
+                request.position(),
+                request.lines(),
+                request.mostBytes());
     }
 
     /**

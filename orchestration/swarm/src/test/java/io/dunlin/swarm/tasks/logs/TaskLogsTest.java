@@ -8,7 +8,6 @@ import io.dunlin.swarm.LogPage.Line;
 import io.dunlin.swarm.LogQuery;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskOrder;
-import io.dunlin.swarm.TaskOutput;
 import io.dunlin.swarm.TaskRunner;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -51,14 +50,10 @@ class TaskLogsTest {
                 case "blank" ->
                     Optional.of(
                             new LogPage(Collections.nCopies(query.maxBytes(), new Line(NOON, false, "\n")), "", true));
+                case "a" -> Optional.of(new LogPage(List.of(new Line(NOON, false, "a 3\n")), query.cursor() + "+", false));
                 case "broken" -> throw new IOException("the engine is gone");
                 default -> Optional.empty();
             };
-        }
-
-        @Override
-        public TaskOutput output(String task, String position, int lines, int mostBytes) {
-            return new TaskOutput(task + " " + lines + "\n", position + "+");
         }
     }
 
@@ -93,11 +88,33 @@ class TaskLogsTest {
     }
 
     @Test
-    void theRequestOfTheEarlierVersionIsAnswered() {
+    void theRequestForPlainTextIsAnswered() {
         String request = "{\"task\":\"a\",\"position\":\"7\",\"lines\":3,\"mostBytes\":100}";
         assertThat(node.apply(request.getBytes(StandardCharsets.UTF_8)))
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo("{\"text\":\"a 3\\n\",\"position\":\"7+\"}");
+    }
+
+    @Test
+    void plainTextKeepsTheLastWholeLinesOfSeveralPages() throws IOException {
+        TaskOutput.Log log = query -> {
+            int number = query.cursor().isEmpty() ? 1 : Integer.parseInt(query.cursor()) + 1;
+            return new LogPage(List.of(new Line(NOON, false, "line " + number + "\n")), "" + number, number < 5);
+        };
+        assertThat(TaskOutput.read(log, "", 100, 16)).isEqualTo(new TaskOutput("line 4\nline 5\n", "5"));
+    }
+
+    @Test
+    void plainTextEndsAlthoughANodeAlwaysHasMore() throws IOException {
+        TaskOutput.Log log = _ -> new LogPage(List.of(new Line(NOON, false, "x\n")), "c", true);
+        assertThat(TaskOutput.read(log, "", 100, 4)).isEqualTo(new TaskOutput("x\nx\n", "c"));
+    }
+
+    @Test
+    void plainTextContinuesAfterAContainersPositionOfVersion070() throws IOException {
+        TaskOutput.Log log = query -> new LogPage(List.of(), query.cursor() + query.since().orElseThrow(), false);
+        assertThat(TaskOutput.read(log, "60.000000005+2", 0, 100).position())
+                .isEqualTo("1970-01-01T00:01:00.000000006Z");
     }
 
     @Test
