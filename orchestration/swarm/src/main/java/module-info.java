@@ -21,7 +21,6 @@ module io.dunlin.swarm {
             io.dunlin.daemon,
             io.dunlin.engine,
             io.dunlin.runners;
-
     exports io.dunlin.swarm.tasks.logs to
             com.fasterxml.jackson.databind,
             io.dunlin.daemon,

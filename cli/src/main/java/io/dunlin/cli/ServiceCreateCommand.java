@@ -195,8 +195,8 @@ final class ServiceCreateCommand extends ConvergingCommand {
     }
 
     /**
-     * Returns the network if exactly one is given, without aliases. It is then not sent as a task option, so that nodes
-     * of version 0.2.0 can run the service.
+     * Returns the network if exactly one is given, without aliases. It is then the service's own network, and not a
+     * task option.
      */
     private Optional<String> soleNetwork() {
         List<String> networks = flags.values(TaskOption.NETWORK);

@@ -92,8 +92,7 @@ final class SwarmTrustCommands {
 
         @Option(
                 names = "--require-verified",
-                description =
-                        "Refuse nodes of version 0.3.0 and earlier, and identities that are not verified. This cannot be undone.")
+                description = "Refuse identities that are not verified. This cannot be undone.")
         private boolean requiresVerified;
 
         @Mixin

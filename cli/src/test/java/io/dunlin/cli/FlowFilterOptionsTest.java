@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "expects the line ends and paths of Unix")
 class FlowFilterOptionsTest {
     private static final String STATUS = """
-            {"node":"h1","dataPath":"","peers":[],"services":[],"waiting":[],"networks":[{"name":"n","subnets":[],\
+            {"node":"h1","dataPath":"","peers":[],"services":[],"waiting":[],"problems":[],"networks":[{"name":"n","subnets":[],\
             "endpoints":[{"name":"db.1.x7k2m9","node":"h2","addresses":[],"where":""}]}]}""";
     private static final String SERVICES = """
             {"services":[{"network":"n","name":"db","vips":[],"ports":[],"nodes":[],"backends":[]}]}""";

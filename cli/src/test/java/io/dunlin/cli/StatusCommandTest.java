@@ -122,7 +122,7 @@ class StatusCommandTest {
         var status = new StatusReply(
                 "host1",
                 "",
-                null,
+                "portable",
                 List.of(),
                 null,
                 null,
@@ -135,8 +135,8 @@ class StatusCommandTest {
                 List.of());
 
         assertThat(StatusText.lines(status))
-                .hasSize(25)
+                .hasSize(26)
                 .startsWith("node host1, data path , everything is up", "no known peers")
-                .endsWith("  and 280 more (use --json to list all)");
+                .endsWith("  and 280 more (use --json to list all)", "socket: portable");
     }
 }

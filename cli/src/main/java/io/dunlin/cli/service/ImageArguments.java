@@ -12,8 +12,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * Finds where the options of {@code service create} end and the arguments of the image begin.
  *
  * <p>As in Docker, everything after the image belongs to the container. picocli would keep parsing options there, so
- * this class inserts {@code --} before the first argument that looks like one. Version 0.2.0 rejected exactly those
- * command lines, so every line that it accepted is left unchanged: options may follow a service name that is given
+ * this class inserts {@code --} before the first argument that looks like one. There are two exceptions: options may follow a service name that is given
  * without {@code --name}, and a {@code --} that precedes all of the image's own options is a separator.
  */
 public record ImageArguments(CommandSpec create, Consumer<String> warnings) {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The values of {@code --mount}, divided by how they are stored. Plain bind mounts keep the form of version 0.2.0, so
- * that nodes of that version can run the service.
+ * The values of {@code --mount}, divided by how they are stored. Plain bind mounts have a short form, with which an
+ * update must match the stored ones.
  *
  * @param plain the bind mounts without further settings, as {@code /SOURCE:/TARGET[:ro]}
  * @param options the other mounts, as values of {@link TaskOption#MOUNT}
@@ -41,7 +41,7 @@ public record Mounts(List<String> plain, List<String> options) {
         return new Mounts(plain, options);
     }
 
-    /** Docker's default type is a volume. A source that is an absolute path selects a bind mount, as in 0.2.0. */
+    /** Docker's default type is a volume. A source that is an absolute path selects a bind mount. */
     private static TaskMount parse(String text) {
         try {
             List<Map.Entry<String, String>> fields = Fields.parse(text);

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.handlers;
 
-import io.dunlin.swarm.tasks.logs.TaskOutput;
 import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.daemon.api.reply.LogPageReply;
 import io.dunlin.daemon.api.reply.LogSourcesReply;
@@ -17,6 +16,7 @@ import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmMember;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.SwarmTask;
+import io.dunlin.swarm.tasks.logs.TaskOutput;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Clock;

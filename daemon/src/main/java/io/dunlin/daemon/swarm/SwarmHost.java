@@ -299,7 +299,7 @@ public final class SwarmHost implements AutoCloseable {
         }
         long begin = System.nanoTime();
         try {
-            // Members of earlier versions offer no check, so a node that has peers has nothing to wait for.
+            // A node that already has peers works, so the command does not wait for its result.
             while (running.get().paths().reachability().state() == Reachability.State.UNKNOWN
                     && running.get().peers().all().isEmpty()
                     && System.nanoTime() - begin < CHECK_TIMEOUT.toNanos()) {

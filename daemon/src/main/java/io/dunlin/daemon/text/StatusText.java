@@ -83,8 +83,7 @@ public final class StatusText {
 
     /** Returns the time of the last contact. Its absence means "never" only on the direct path, which is always probed. */
     private static String lastContact(StatusReply.Peer peer) {
-        return Objects.requireNonNullElse(
-                peer.lastContact(), peer.path().kind().equals("direct") ? "never" : "");
+        return Objects.requireNonNullElse(peer.lastContact(), peer.path().kind().equals("direct") ? "never" : "");
     }
 
     private static void addNetwork(List<String> lines, StatusReply.Network network) {

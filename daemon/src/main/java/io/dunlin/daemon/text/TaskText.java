@@ -114,7 +114,7 @@ public final class TaskText {
         }
     }
 
-    /** Version 0.2.0 stored update delays of any length. */
+    /** A stored update delay may have any length. */
     private static String duration(long millis) {
         return millis > Durations.MAX.toMillis() ? millis + "ms" : Durations.format(Duration.ofMillis(millis));
     }

@@ -12,8 +12,6 @@ import io.dunlin.daemon.api.request.NetworkRequests.CreateNetwork;
 import io.dunlin.daemon.api.request.NetworkRequests.ListNetworks;
 import io.dunlin.daemon.api.request.NetworkRequests.RemoveNetwork;
 import io.dunlin.daemon.api.request.NodeRequests.GetStatus;
-import io.dunlin.daemon.api.request.NodeRequests.ReclaimAddresses;
-import io.dunlin.daemon.api.request.NodeRequests.TracePackets;
 import io.dunlin.daemon.api.request.Request;
 import io.dunlin.daemon.api.request.RequestCodec;
 import io.dunlin.daemon.api.request.RequestSchema;
@@ -84,7 +82,6 @@ class RequestCodecTest {
                 "{'ask':'update-service','service':'a','tasks':{'arguments':[],'user':''}}");
     }
 
-    /** The command line of release 0.2.0 sends null for options that were not given. */
     @Test
     void aNullFieldIsTheSameAsAnAbsentOne() throws IOException {
         assertThat(RequestCodec.decode(
@@ -95,17 +92,6 @@ class RequestCodecTest {
         ObjectNode allNull = JsonNodeFactory.instance.objectNode();
         RequestSchema.fieldNames(TaskChange.class).forEach(allNull::putNull);
         assertThat(RequestCodec.decode(allNull, TaskChange.class)).isEqualTo(TaskChange.NONE);
-    }
-
-    @Test
-    void requestsThatReleasesDidNotCheckStayLenient() throws IOException {
-        assertThat(RequestCodec.decode(json("{'ask':'status','_':'1'}"), GetStatus.class))
-                .isEqualTo(new GetStatus());
-        assertThat(RequestCodec.decode(json("{'ask':'reclaim','node':7,'x':1}"), ReclaimAddresses.class))
-                .isEqualTo(new ReclaimAddresses("7"));
-        assertThat(RequestCodec.decode(json("{'ask':'trace','packets':'5'}"), TracePackets.class)
-                        .packets())
-                .isEqualTo(json("'5'"));
     }
 
     @ParameterizedTest

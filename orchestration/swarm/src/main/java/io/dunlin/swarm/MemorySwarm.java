@@ -3,7 +3,6 @@ package io.dunlin.swarm;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.manager.MemoryManagers;
-import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Heartbeat;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.common.log.DefaultListener;

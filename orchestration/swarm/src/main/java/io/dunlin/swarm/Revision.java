@@ -7,8 +7,7 @@ import java.time.Instant;
  * fails if the object has been changed since.
  *
  * @param index a positive number that is the same on every manager. It grows with every change by a user, but not with
- *     the scheduler's progress. The index of a task grows with its status. While a manager runs
- *     version 0.2.0, or the swarm has never had tasks or secrets, a change may also lower the index
+ *     the scheduler's progress. The index of a task grows with its status.
  * @param created when the object was created
  * @param updated when the object was last changed
  */

@@ -1,6 +1,5 @@
 package io.dunlin.swarm;
 
-import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import java.io.IOException;
 import java.time.Duration;
@@ -180,8 +179,8 @@ public interface Swarm {
      * @param change returns the new definition, given the current one. It is called again if the service is changed
      *     concurrently. The tasks that it receives always list their {@linkplain TaskOption#NETWORK networks}. Tasks that list none are in the service's own network only
      */
-    SwarmService updateService(
-            @Nullable String network, String service, UnaryOperator<ServiceDefinition> change) throws IOException;
+    SwarmService updateService(@Nullable String network, String service, UnaryOperator<ServiceDefinition> change)
+            throws IOException;
 
     /**
      * Works like {@link #updateService(String, String, UnaryOperator)}, unless another user has changed the service. If
@@ -290,8 +289,7 @@ public interface Swarm {
      * @param content the value that the secret must have, or null not to compare it
      * @throws SwarmException if the secret has another index or another value
      */
-    SwarmSecret updateSecret(
-            String secret, long expectedIndex, Map<String, String> labels, byte @Nullable [] content)
+    SwarmSecret updateSecret(String secret, long expectedIndex, Map<String, String> labels, byte @Nullable [] content)
             throws IOException;
 
     /** Removes a secret that no service uses, and returns its metadata. */
@@ -323,8 +321,7 @@ public interface Swarm {
      * @param content the content that the config must have, or null not to compare it
      * @throws SwarmException if the config has another index or other content
      */
-    StoredConfig updateConfig(
-            String config, long expectedIndex, Map<String, String> labels, byte @Nullable [] content)
+    StoredConfig updateConfig(String config, long expectedIndex, Map<String, String> labels, byte @Nullable [] content)
             throws IOException;
 
     /** Removes a config that no service uses, and returns its metadata. */
@@ -341,5 +338,4 @@ public interface Swarm {
      *     listener never delays the managers
      */
     SwarmWatch watch(Consumer<SwarmEvent> listener);
-
 }

@@ -2,14 +2,11 @@ package io.dunlin.swarm;
 
 import io.dunlin.common.log.DefaultListener;
 import io.dunlin.gossip.transport.HostPort;
-import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
-import io.dunlin.node.RelayOptions;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import io.dunlin.swarm.assembly.SwarmMembership;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -78,7 +78,7 @@ public final class SwarmNetworkSpec {
         return with(network.plaintext());
     }
 
-    /** Makes the network carry multicast and broadcast. Requires that no node of the swarm runs version 0.2.0. */
+    /** Makes the network carry multicast and broadcast. */
     public SwarmNetworkSpec multicast() {
         return new SwarmNetworkSpec(
                 network, ranges, gateways, isAttachable, isIngress, underlayMtu, labels, allocatesIpv4, true);
@@ -116,7 +116,7 @@ public final class SwarmNetworkSpec {
 
     /**
      * Sets the gateway address of the subnet that contains it, instead of the subnet's first address. Every node answers
-     * DNS queries and pings at this address. Requires that no node of the swarm runs version 0.2.0 or earlier.
+     * DNS queries and pings at this address.
      */
     public SwarmNetworkSpec gateway(String address) {
         var all = new ArrayList<>(gateways);

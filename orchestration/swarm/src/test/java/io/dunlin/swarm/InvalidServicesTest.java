@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.MemoryClusterMember;
 import io.dunlin.cluster.manager.MemoryManagers;
+import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Resources;
@@ -153,7 +154,7 @@ class InvalidServicesTest {
         var settings = new TreeMap<>(Rollouts.apply(entry, TaskCodec.of(spec, Replicas.of(replicas)), 0)
                 .settings());
         settings.putAll(overrides);
-        var _ = part.change(new Command.RaiseLevel(4));
+        var _ = part.change(new Command.RaiseLevel(ClusterState.MIN_LEVEL));
         assertThat(part.change(new Command.CreateService(entry.settings(settings))))
                 .isEqualTo(Outcome.DONE);
     }

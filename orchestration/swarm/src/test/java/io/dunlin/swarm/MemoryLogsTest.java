@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import java.util.Optional;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.LogPage.Line;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link Swarm#logs} with an application's own runner. */
@@ -58,9 +58,7 @@ class MemoryLogsTest {
             String task = tasks(swarm).getFirst().id();
 
             LogPage first = swarm.logs(task, LogQuery.ALL.tail(7));
-            assertThat(first.lines())
-                    .containsExactly(
-                            new Line(Instant.EPOCH, false, "last 7\n"));
+            assertThat(first.lines()).containsExactly(new Line(Instant.EPOCH, false, "last 7\n"));
             assertThatIOException()
                     .isThrownBy(() -> swarm.logs(task, LogQuery.ALL.after(first.cursor())))
                     .withMessage("cannot read the task's output: the disk is gone");

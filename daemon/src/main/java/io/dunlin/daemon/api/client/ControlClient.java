@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.daemon.api.reply.StreamReply;
 import io.dunlin.daemon.api.request.EndpointRequests.ForwardPort;
-import io.dunlin.daemon.api.request.FlowRequests.ListFlows;
 import io.dunlin.daemon.api.request.NodeRequests.GetStats;
 import io.dunlin.daemon.api.request.NodeRequests.TracePackets;
 import io.dunlin.daemon.api.request.Request;

@@ -110,6 +110,8 @@ public final class RequestSchema {
         BOOLEAN("true or false"),
         INT("a 32-bit integer"),
         LONG("a 64-bit integer"),
+        /** A query parameter of an HTTP request has the number as a string. */
+        NUMBER("a number"),
         LIST("an array of strings"),
         MAP("an object with string values"),
         MAP_OF_LISTS("an object whose values are arrays of strings"),
@@ -131,6 +133,7 @@ public final class RequestSchema {
                 case "boolean", "Boolean" -> BOOLEAN;
                 case "int", "Integer" -> INT;
                 case "long", "Long" -> LONG;
+                case "JsonNode" -> NUMBER;
                 case "List" -> LIST;
                 case "Map" -> hasListValues((ParameterizedType) field.genericType()) ? MAP_OF_LISTS : MAP;
                 default -> throw new UnsupportedOperationException("a request field cannot have the type " + type);
@@ -147,6 +150,7 @@ public final class RequestSchema {
                 case BOOLEAN -> value.isBoolean();
                 case INT -> value.isIntegralNumber() && value.canConvertToInt();
                 case LONG -> value.isIntegralNumber() && value.canConvertToLong();
+                case NUMBER -> value.isNumber() || value.isTextual();
                 case LIST -> value.isArray() && value.valueStream().allMatch(JsonNode::isTextual);
                 case MAP -> value.isObject() && value.valueStream().allMatch(JsonNode::isTextual);
                 case MAP_OF_LISTS -> value.isObject() && value.valueStream().allMatch(LIST::matches);

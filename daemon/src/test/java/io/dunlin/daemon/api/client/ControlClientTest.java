@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.daemon.api.PlainRequests;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.request.ServiceRequests.ListServices;
-import io.dunlin.daemon.api.spec.FlowSelection;
 import io.dunlin.node.ServiceSpec;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -62,20 +61,6 @@ class ControlClientTest {
                 assertThat(answer.get().services()).isEmpty();
             }
             creating.close();
-        }
-    }
-
-    @Test
-    void aFilteredTraceIsRefusedIfTheNodeWouldIgnoreTheFilter() throws IOException {
-        Path path = directory.resolve("n.sock");
-        try (var listener =
-                        ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(path));
-                var client = ControlClient.connect(path);
-                var node = listener.accept()) {
-            node.write(ByteBuffer.wrap("{\"error\":\"unknown request\"}\n".getBytes(StandardCharsets.UTF_8)));
-
-            assertThatThrownBy(() -> client.trace(1, new FlowSelection(null, "db", null), _ -> true))
-                    .hasMessageContaining("cannot filter a trace");
         }
     }
 

@@ -63,9 +63,7 @@ final class AllocationCache {
     /** Returns the address allocations for each network that is visible to a node. */
     List<NetworkAllocations> of(ClusterState state, NodeView view) {
         advanceTo(state);
-        return view.networks().stream()
-                .map(network -> of(state, network))
-                .toList();
+        return view.networks().stream().map(network -> of(state, network)).toList();
     }
 
     /** Returns the roster, which nodes receive together with their allocations. */

@@ -4,7 +4,6 @@ import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.rpc.Link;
-import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.common.threads.BlockingThreads;

@@ -9,8 +9,6 @@ import io.dunlin.cluster.identity.RootCa;
 import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.rpc.Connector;
 import io.dunlin.cluster.rpc.Link;
-import io.dunlin.cluster.rpc.RejectedException;
-import io.dunlin.cluster.rpc.RejectionCode;
 import io.dunlin.cluster.rpc.RpcMethod;
 import io.dunlin.cluster.rpc.Tunnels;
 import io.dunlin.cluster.state.ClusterState;

@@ -28,6 +28,8 @@ record KeyBinder(ClusterStore store) {
 
     private static boolean isNeeded(ClusterState state, String node, String key) {
         // A node must be able to poll before the swarm is raised, because only then does it report its level.
-        return state.level() >= ClusterState.NODE_KEYS_LEVEL && !state.nodeKeys().owns(node, key) && state.node(node).isPresent();
+        return state.level() >= ClusterState.NODE_KEYS_LEVEL
+                && !state.nodeKeys().owns(node, key)
+                && state.node(node).isPresent();
     }
 }

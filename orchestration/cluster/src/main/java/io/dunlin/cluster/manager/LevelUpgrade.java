@@ -1,13 +1,13 @@
 package io.dunlin.cluster.manager;
 
-import java.util.Optional;
-import io.dunlin.cluster.state.Outcome;
-import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.Outcome;
 import io.dunlin.common.threads.Loop;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Raises the swarm's state format level through Raft, as soon as {@linkplain ClusterState#levelToRaise its nodes

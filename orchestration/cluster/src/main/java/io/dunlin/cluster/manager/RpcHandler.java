@@ -23,7 +23,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -215,7 +214,8 @@ final class RpcHandler implements RpcServer.Handler {
         if (components.consensus.leader().isEmpty()) {
             throw new IOException("this manager has no leader, so its state may be stale");
         }
-        Optional<VersionedUpdate> update = await(since, state -> components.watches.nextUpdate(state, node, poll.version()));
+        Optional<VersionedUpdate> update =
+                await(since, state -> components.watches.nextUpdate(state, node, poll.version()));
         return new ByteWriter()
                 .byteArray(update.map(VersionedUpdate::toBytes).orElse(EMPTY))
                 .bytes(components.book.toBytes())

@@ -1,6 +1,5 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.identity.AesGcmCipher;
 import io.dunlin.cluster.identity.Identifiers;
@@ -9,6 +8,7 @@ import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.Command.SealSecretsKey;
+import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.SecretEntry;
 import java.io.IOException;
 import java.security.GeneralSecurityException;

@@ -5,7 +5,6 @@ import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Views;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -40,9 +39,7 @@ final class Watches {
     private final UpdatePacer pacer;
     private long lastVersion;
 
-    private record Watch(
-            Assignments known,
-            CompletableFuture<Assignments> response) {}
+    private record Watch(Assignments known, CompletableFuture<Assignments> response) {}
 
     private record Sent(long version, Assignments assignments) {}
 
@@ -106,10 +103,7 @@ final class Watches {
 
     private Assignments current(ClusterState state, String node) {
         NodeView view = view(state, node);
-        return assignments
-                .apply(view)
-                .with(cache.of(state, view))
-                .with(cache.roster(state));
+        return assignments.apply(view).with(cache.of(state, view)).with(cache.roster(state));
     }
 
     private boolean completeIfChanged(ClusterState state, String node, Watch watch) {

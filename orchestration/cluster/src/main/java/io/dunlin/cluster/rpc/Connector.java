@@ -20,7 +20,7 @@ import javax.net.ssl.SSLContext;
  * these steps, and remembers the addresses that need a tunnel. Thread-safe.
  *
  * <ol>
- *   <li>It dials the address as a manager's port, which is all that released versions offer.
+ *   <li>It dials the address as a manager's port.
  *   <li>If that fails, or if there is a proxy and the connection is not established quickly, it opens a {@linkplain
  *       Tunnels tunnel} too.
  *   <li>The first connection on which a manager has been authenticated wins, and the other one is closed.

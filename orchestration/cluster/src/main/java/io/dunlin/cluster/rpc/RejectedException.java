@@ -40,7 +40,6 @@ public final class RejectedException extends IOException {
 
     static RejectedException read(ByteReader in) {
         String message = in.string();
-        return new RejectedException(
-                RejectionCode.ofNumber(in.int32()), message);
+        return new RejectedException(RejectionCode.ofNumber(in.int32()), message);
     }
 }

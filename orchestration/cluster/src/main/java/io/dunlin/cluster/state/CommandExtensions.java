@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * The fields that {@link ClusterState#EXTENDED_LEVEL} adds to existing commands. They are encoded after the command's
- * original fields, and only if one of them is set. Managers of earlier versions cannot parse them, so they are removed
- * from every command that is sent while the swarm is at a lower level.
+ * original fields, and only if one of them is set. They are removed from every command that is
+ * applied while the swarm is at a lower level.
  */
 final class CommandExtensions {
     private CommandExtensions() {}

@@ -42,7 +42,7 @@ public record NetworkEntry(
     /** In a request, this stands for an IPv4 subnet from the address pools. Requires {@link ClusterState#EXTENDED_LEVEL}. */
     public static final AddressPlan ANY_IPV4 = AddressPlan.of(Subnet.parse("0.0.0.0/0"));
 
-    // Version 0.2.0 reads the byte with these flags as the boolean isInternal, and rejects any other bit.
+    // The flags share one byte, which is the boolean isInternal in the oldest stored entries.
     private static final int INTERNAL = 1;
     private static final int MULTICAST = 2;
     private static final int PLAINTEXT = 4;

@@ -53,8 +53,8 @@ public final class NodeNames {
     }
 
     /**
-     * Returns whether a node matches the constraint {@code node.hostname==name}. Version 0.2.0 compared the node's
-     * name, so a node's name always matches. Its host's name matches too, unless the node was given a different name
+     * Returns whether a node matches the constraint {@code node.hostname==name}. Stored constraints may have the
+     * node's name, so that always matches. Its host's name matches too, unless the node was given a different name
      * and another node has this one: a constraint that selected one of several nodes on a host still does.
      */
     public boolean matchesHostname(NodeEntry node, String name) {

@@ -3,7 +3,6 @@ package io.dunlin.cluster.state;
 import io.dunlin.cluster.bytes.ByteReader;
 import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
-import io.dunlin.common.crypto.Sha256;
 import io.dunlin.ipam.Address;
 import java.time.Duration;
 import java.util.List;
@@ -25,13 +24,13 @@ import java.util.Optional;
  * @param endpoints the node's endpoints
  * @param services the services of those networks, each with only its attachments to those networks. Published ports
  *     are omitted if the service's own network is not among them
- * @param tasks the tasks assigned to the node; empty if the swarm or the node's version does not support tasks
- * @param isExtended whether both the swarm and the node are at {@link ClusterState#EXTENDED_LEVEL}. Otherwise the view
+ * @param tasks the tasks assigned to the node; empty if the node has been removed, or the swarm's level has no tasks
+ * @param isExtended whether the swarm has reached {@link ClusterState#EXTENDED_LEVEL}. Otherwise the view
  *     has none of that level's fields, and the managers drop them from the node's reports
  * @param finishedTasks the IDs of the node's tasks that are in the history, and whose logs it must keep
  * @param requiresVerified whether the node must refuse identities that are not verified
  * @param scope what the node itself may use, if it has joined with a scoped token
- * @param heartbeat the period of the {@link Heartbeat}, unless it is the default or the node's version lacks it
+ * @param heartbeat the period of the {@link Heartbeat}, unless it is the default
  */
 public record NodeView(
         String swarm,
@@ -220,18 +219,18 @@ public record NodeView(
                 .list(networks, (out, network) -> network.write(out))
                 .list(endpoints, Endpoint::write)
                 .list(services, (out, service) -> service.write(out));
-        tasks.ifPresent(all -> bytes.list(all, Task::write)); // Versions without tasks expect the encoding to end here.
-        if (isExtended) { // Version 0.2.0 expects it to end here.
+        tasks.ifPresent(all -> bytes.list(all, Task::write));
+        if (isExtended) {
             services.forEach(service -> service.writeExtension(bytes));
             tasks.orElseThrow().forEach(task -> task.writeExtension(bytes));
             bytes.list(finishedTasks, ByteWriter::string);
         }
-        // Version 0.3.0 expects it to end here, and is kept out of a swarm with restrictions.
+        // Each format level has appended fields, so a stored view may end before any of these groups.
         if (requiresVerified || scope.isPresent() || heartbeat.isPresent()) {
             bytes.bool(requiresVerified).bool(scope.isPresent());
             scope.ifPresent(own -> own.write(bytes));
         }
-        heartbeat.ifPresent(period -> bytes.int64(period.toNanos())); // Version 0.4.0 expects it to end before this.
+        heartbeat.ifPresent(period -> bytes.int64(period.toNanos()));
         return bytes.toBytes();
     }
 

@@ -108,8 +108,7 @@ public final class Views {
                 Optional.of(state.heartbeat()).filter(period -> isMember && !period.equals(Heartbeat.DEFAULT)));
     }
 
-    private static List<ServiceEntry> services(
-ClusterState state, Set<String> visible) {
+    private static List<ServiceEntry> services(ClusterState state, Set<String> visible) {
         var services = new ArrayList<ServiceEntry>();
         for (ServiceEntry stored : state.services()) {
             ServiceEntry service = state.serviceTable().derived(stored).forNodes();
@@ -238,9 +237,9 @@ ClusterState state, Set<String> visible) {
         Tasks tasks = state.taskTable();
         // A task with an earlier specification may attach its service to a network again.
         boolean mayAttach = plan.started().stream()
-                        .anyMatch(task -> state.service(task.service())
-                                .filter(service -> !service.run().equals(task.run()))
-                                .isPresent());
+                .anyMatch(task -> state.service(task.service())
+                        .filter(service -> !service.run().equals(task.run()))
+                        .isPresent());
         boolean changesServices = plan.updates().stream()
                 .anyMatch(update -> state.service(update.service())
                         .filter(service -> isVisibleChange(service, update))

@@ -149,12 +149,7 @@ public final class WorkerRequests {
                         node, capacity.description(capacity.description().sanitized()));
             default -> request.command();
         };
-        return new Request(
-                request.sender(),
-                request.number(),
-                request.answeredBelow(),
-                request.nowMillis(),
-                command);
+        return new Request(request.sender(), request.number(), request.answeredBelow(), request.nowMillis(), command);
     }
 
     private static List<TaskReport> trimmed(ClusterState state, String node, List<TaskReport> reports) {

@@ -51,8 +51,7 @@ class AllocationUpdatesTest {
 
         void catchUp() {
             while (answer.isDone()) {
-                byte[] update =
-                        answer.join().toBytes();
+                byte[] update = answer.join().toBytes();
                 lastUpdateBytes = update.length;
                 news = Optional.of(VersionedUpdate.apply(update, news));
                 answer = watches.nextUpdate(state, id, answer.join().version());

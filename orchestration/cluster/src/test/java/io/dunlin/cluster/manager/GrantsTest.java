@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -113,7 +112,8 @@ class GrantsTest {
                 .string("worker")
                 .list(addresses, ByteWriter::address)
                 .int32(0);
-        assertThat(NetworkAllocations.read(new ByteReader(released.toBytes()), Map.of()).entries())
+        assertThat(NetworkAllocations.read(new ByteReader(released.toBytes()), Map.of())
+                        .entries())
                 .containsExactly(new NetworkAllocations.Entry("worker", addresses, List.of(), Optional.empty()));
     }
 
@@ -135,9 +135,7 @@ class GrantsTest {
     }
 
     private Assignments poll() {
-        return watches.nextUpdate(state, "w", VersionedUpdate.NO_VERSION)
-                .join()
-                .assignments();
+        return watches.nextUpdate(state, "w", VersionedUpdate.NO_VERSION).join().assignments();
     }
 
     private static NetworkAllocations network(Assignments assignments) {

@@ -137,7 +137,14 @@ class RpcRolesTest {
             case DECIDE ->
                 out.byteArray(new Request(node, Long.MAX_VALUE, 0, 0, new Command.Detach("a", node, "web")).toBytes());
             case AGREE, MEET, HEAR, NEED -> out.int32(0);
-            case WATCH -> out.int64(0).byteArray(new byte[0]).int64(1).bool(true).int64(0).bool(true).int64(0);
+            case WATCH ->
+                out.int64(0)
+                        .byteArray(new byte[0])
+                        .int64(1)
+                        .bool(true)
+                        .int64(0)
+                        .bool(true)
+                        .int64(0);
             case FIND -> out.string("backend").int64(0);
             case ROOT_KEY -> out.string("backend");
             case PING, LIST_ATTACHABLE -> out;

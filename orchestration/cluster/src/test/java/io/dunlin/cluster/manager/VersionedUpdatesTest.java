@@ -138,8 +138,7 @@ class VersionedUpdatesTest {
                 NodeView view = Views.of(state, follower.id);
                 Assignments received = follower.catchUp();
                 assertThat(received.view()).as("seed %d, step %d", seed, step).isEqualTo(view);
-                assertThat(received.allocations())
-                        .contains(new AllocationCache(TaskHostnames.NONE).of(state, view));
+                assertThat(received.allocations()).contains(new AllocationCache(TaskHostnames.NONE).of(state, view));
             }
         }
     }

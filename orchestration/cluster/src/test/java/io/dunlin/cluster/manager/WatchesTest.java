@@ -42,7 +42,9 @@ class WatchesTest {
     }
 
     private void watch(String node) {
-        long version = watches.nextUpdate(state, node, VersionedUpdate.NO_VERSION).join().version();
+        long version = watches.nextUpdate(state, node, VersionedUpdate.NO_VERSION)
+                .join()
+                .version();
         news.put(node, watches.nextUpdate(state, node, version));
     }
 
@@ -64,7 +66,8 @@ class WatchesTest {
         assertThat(watches.nextUpdate(state, "w1", VersionedUpdate.NO_VERSION)).isCompletedExceptionally();
         ask(new Command.AddNode(NodeEntry.of("w1", "w", Role.WORKER, 1, 1), ""));
         assertThat(watches.nextUpdate(state, "w1", VersionedUpdate.NO_VERSION))
-                .isCompletedWithValueMatching(news -> news.assignments().view().name().equals("w"));
+                .isCompletedWithValueMatching(
+                        news -> news.assignments().view().name().equals("w"));
     }
 
     @Test

@@ -13,7 +13,17 @@ class RejectionCodeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, OTHER", "1, REMOVED", "2, UNKNOWN_NODE", "3, JOIN_OF_DEPARTED_NODE", "4, JOIN_OF_REMOVED_NODE", "5, OUTAGE", "6, UNKNOWN_REQUEST", "7, UNKNOWN_NETWORK", "8, CLONE"})
+    @CsvSource({
+        "0, OTHER",
+        "1, REMOVED",
+        "2, UNKNOWN_NODE",
+        "3, JOIN_OF_DEPARTED_NODE",
+        "4, JOIN_OF_REMOVED_NODE",
+        "5, OUTAGE",
+        "6, UNKNOWN_REQUEST",
+        "7, UNKNOWN_NETWORK",
+        "8, CLONE"
+    })
     void eachCodeKeepsItsNumber(int number, RejectionCode code) {
         String sentence = "node n was removed from this swarm";
         assertThat(Link.encodeRejection(new RejectedException(code, sentence)))

@@ -12,7 +12,6 @@ import io.dunlin.cluster.state.Command.PlanTasks;
 import io.dunlin.cluster.state.Command.RaiseLevel;
 import io.dunlin.cluster.state.Command.ReportCapacity;
 import io.dunlin.cluster.state.Command.ReportTasks;
-import io.dunlin.cluster.state.Command.SetLevel;
 import io.dunlin.cluster.state.Command.UpdateService;
 import io.dunlin.cluster.state.Outcome.Reason;
 import io.dunlin.cluster.state.TaskDetails.Health;

@@ -68,9 +68,6 @@ record DockerWiring(TaskEngine engine, DaemonDns daemonDns) implements Wiring {
      * tasks that start together do not race to create it.
      */
     private synchronized String network(NetworkSpec overlay, TaskOrder task) throws IOException {
-        // Version 0.2.0 does not mark Docker's networks as internal, which affects only the default route of a task
-        // that also has another kind of network.
-
         return new StandIns(engine.client())
                 .obtain(overlay.name(), overlay.isInternal(), !isAllInternal(task))
                 .id();

@@ -1,10 +1,7 @@
 package io.dunlin.runners.programs;
 
-import io.dunlin.common.threads.Loop;
-import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.WorkloadEndpoints;
-import io.dunlin.runners.output.OutputFile;
 import io.dunlin.swarm.ProbeResult;
 import io.dunlin.swarm.RunningTask;
 import java.io.IOException;
@@ -45,12 +42,7 @@ final class ProgramTask implements RunningTask {
      *
      * @param signal the name of the stop signal
      */
-    ProgramTask(
-            SessionLeader leader,
-            WorkloadEndpoints endpoints,
-            Executor executor,
-            String signal,
-            Cleanup cleanup) {
+    ProgramTask(SessionLeader leader, WorkloadEndpoints endpoints, Executor executor, String signal, Cleanup cleanup) {
         this.leader = leader;
         this.endpoints = endpoints;
         this.endpoint = endpoints.endpoints().getFirst().spec().name();

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.dunlin.swarm.tasks.logs.TaskOutput;
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogPage.Line;
 import io.dunlin.swarm.LogQuery;
+import io.dunlin.swarm.tasks.logs.TaskOutput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

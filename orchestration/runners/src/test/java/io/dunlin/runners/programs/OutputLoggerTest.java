@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.dunlin.swarm.LogPage;
-import io.dunlin.swarm.tasks.logs.TaskOutput;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.runners.output.OutputFile;
 import io.dunlin.runners.output.OutputLog;
+import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
+import io.dunlin.swarm.tasks.logs.TaskOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -6,7 +6,6 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.node.Problem;
-import io.dunlin.swarm.UpdatePolicy;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
 import io.dunlin.swarm.service.DesiredTasks;
 import io.dunlin.swarm.service.UpdateProgress;

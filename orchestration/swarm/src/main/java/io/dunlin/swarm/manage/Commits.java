@@ -1,7 +1,6 @@
 package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.manager.ClusterStore;
-import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.FeatureGate;
 import io.dunlin.cluster.state.Outcome;

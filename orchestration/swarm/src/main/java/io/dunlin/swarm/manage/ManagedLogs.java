@@ -6,15 +6,11 @@ import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
-import io.dunlin.swarm.TaskSpec;
-import io.dunlin.swarm.service.stored.TaskCodec;
 import io.dunlin.swarm.tasks.logs.LogRequest;
-import io.dunlin.swarm.tasks.logs.OutputRequest;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -45,8 +41,7 @@ record ManagedLogs(ClusterMember member) {
     }
 
     /** Sends a request to the task's node, and throws {@link SocketTimeoutException} if there is no response. */
-    private static byte[] query(ClusterStore manager, TaskEntry task, byte[] request)
-            throws IOException {
+    private static byte[] query(ClusterStore manager, TaskEntry task, byte[] request) throws IOException {
         try {
             return manager.queryNode(task.node(), request, PAGE_TIMEOUT);
         } catch (InterruptedIOException e) {

@@ -6,7 +6,6 @@ import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
-import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.swarm.RegistryCredentials;
 import io.dunlin.swarm.Revision;

@@ -5,7 +5,6 @@ import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Availability;
 import io.dunlin.swarm.HealthReport;

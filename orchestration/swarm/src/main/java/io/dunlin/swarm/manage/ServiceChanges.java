@@ -25,7 +25,6 @@ import io.dunlin.swarm.service.UpdateProgress;
 import io.dunlin.swarm.service.stored.CredentialsCodec;
 import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.PortCodec;
-import io.dunlin.swarm.service.stored.ProgressCodec;
 import io.dunlin.swarm.service.stored.Rollouts;
 import io.dunlin.swarm.service.stored.ServiceCodec;
 import io.dunlin.swarm.service.stored.TaskCodec;

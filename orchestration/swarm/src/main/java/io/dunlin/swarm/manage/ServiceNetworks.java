@@ -11,8 +11,8 @@ import java.util.Optional;
 /**
  * Resolves the networks that a service definition names.
  *
- * <p>A task specification lists its networks only if it must: a service with a single network and no aliases is stored
- * as in version 0.2.0, so that nodes of that version can run it.
+ * <p>A task specification lists its networks only if it must: a service with a single network and no aliases
+ * lists none. Another form would differ from the stored specifications, and replace their tasks.
  *
  * @param all the networks of the swarm
  */

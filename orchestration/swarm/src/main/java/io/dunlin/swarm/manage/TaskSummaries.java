@@ -110,7 +110,7 @@ final class TaskSummaries {
         return summaries;
     }
 
-    /** Outside a job, a task that has exited with code 0 and is not restarted counts as running, as it did in 0.2.0. */
+    /** Outside a job, a task that has exited with code 0 and is not restarted counts as running. */
     private static boolean isRunning(ServiceEntry service, TaskEntry task) {
         boolean hasSucceeded = task.phase() == TaskPhase.COMPLETE && task.currentResult() == TaskResult.COMPLETE;
         return task.isWanted() && (task.phase() == TaskPhase.RUNNING || hasSucceeded && !service.isJob());

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 /**
  * Keeps a gossip key ring equal to the keys from the managers. A removed node knows the keys of earlier generations, so
  * each of those is accepted only for a minute, while the other nodes learn of its successor. The managers withdraw it
- * too, but they may be down or run version 0.3.0. Thread-safe.
+ * too, but they may be down. Thread-safe.
  */
 final class ManagedGossipKeys implements AutoCloseable {
     /** In a burst of removals, the first keys are kept, because the nodes that lag behind have those. */

@@ -90,7 +90,7 @@ public record Constraint(String key, boolean isEqual, String value) {
 
     /**
      * Returns whether a node satisfies this constraint. {@code node.hostname} matches the node's name as well as its
-     * host's, because constraints written for release 0.2.0 refer to the former.
+     * host's, because stored constraints may refer to the former.
      */
     public boolean allows(ClusterState state, NodeEntry node) {
         String expected = key.equals(ARCHITECTURE) ? architecture(value) : value;

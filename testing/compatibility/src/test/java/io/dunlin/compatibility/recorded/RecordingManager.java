@@ -24,7 +24,6 @@ import io.dunlin.cluster.state.Views;
 import io.dunlin.compatibility.StoredSwarm;
 import io.dunlin.ipam.IpamConfig;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;

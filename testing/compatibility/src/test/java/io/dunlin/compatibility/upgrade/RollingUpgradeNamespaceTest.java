@@ -4,6 +4,8 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeCapacity;
@@ -15,6 +17,7 @@ import io.dunlin.compatibility.ClassPath;
 import io.dunlin.testkit.Await;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,14 +98,19 @@ class RollingUpgradeNamespaceTest {
     void aSwarmKeepsItsTasksAndBecomesEncrypted(BuiltRelease release) throws IOException {
         startNodes(release);
         List<ServiceEntry> stored = createSwarm("manager", "--mode global --constraint node.hostname!=h3", 2);
-        awaitState(ClusterState::isExtended);
+        assertThat(h1.state().level()).isEqualTo(ClusterState.EXTENDED_LEVEL);
         String keeper = keeperProcess();
 
         assertThat(capture(h3)).contains(MARKER);
 
         upgrade(h3, "KILL");
+        awaitState(state -> state.level() == ClusterState.MIN_LEVEL); // Only h3, which has just restarted, asks for it.
         upgrade(h1, "TERM");
         await(() -> h1.overlayNode("status").contains("upgrade or remove h2"));
+        for (SwarmHost manager : List.of(h1, h2)) {
+            manager.overlayNode("secret create of-" + manager.name() + " " + directory.resolve("password"));
+            await(() -> nodesWithRequests(manager).size() == 2);
+        }
         upgrade(h2, "TERM");
 
         awaitState(state -> state.networks().stream().allMatch(NetworkEntry::isEncrypted));
@@ -114,6 +122,38 @@ class RollingUpgradeNamespaceTest {
         }
         finish(stored);
         assertThat(keeperProcess()).isEqualTo(keeper);
+    }
+
+    /** The only manager's tasks stop with it, and must be scheduled again by a version that first raises the swarm. */
+    @ParameterizedTest
+    @ValueSource(strings = BuiltRelease.NEWEST)
+    void theOnlyManagerIsUpgradedBetweenItsWorkers(BuiltRelease release) throws IOException {
+        startNodes(release);
+        List<ServiceEntry> stored = createSwarm("worker", "--mode global", 3);
+
+        upgrade(h2, "TERM");
+        assertThat(h1.state().level()).isEqualTo(ClusterState.EXTENDED_LEVEL);
+        upgrade(h1, "TERM");
+        assertThat(h1.state().level()).isEqualTo(ClusterState.MIN_LEVEL);
+        await(() -> nodesWithRequests(h1).size() == 3);
+        upgrade(h3, "TERM");
+
+        awaitState(state -> state.level() == ClusterState.NEWEST_LEVEL);
+        finish(stored);
+    }
+
+    /** Returns the nodes whose servers have logged a request, according to a manager's {@code service logs --json}. */
+    private static List<String> nodesWithRequests(SwarmHost manager) {
+        try {
+            JsonNode reply = new JsonMapper().readTree(manager.overlayNode("service logs --json --tail 5 web"));
+            return reply.path("tasks")
+                    .valueStream()
+                    .filter(task -> task.path("text").asText().contains("GET /"))
+                    .map(task -> task.path("node").asText())
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Creates the swarm and its services with the released version, and returns the services as they are stored. */

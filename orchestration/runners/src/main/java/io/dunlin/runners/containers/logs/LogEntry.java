@@ -3,7 +3,6 @@ package io.dunlin.runners.containers.logs;
 import io.dunlin.runners.containers.engine.Frames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package io.dunlin.swarm.scheduler.placement;
 
 import io.dunlin.cluster.state.ClusterState;
-import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.PublishedPort;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
@@ -20,8 +19,7 @@ import java.util.stream.Collectors;
 public record Requirements(
         String service, DesiredTasks desired, String kind, Set<String> rivals, Set<String> occupied) {
     /** Returns the requirements of a task of the given kind, which need not be that of the current specification. */
-    public static Requirements of(
-            ClusterState state, ServiceEntry service, DesiredTasks desired, String kind) {
+    public static Requirements of(ClusterState state, ServiceEntry service, DesiredTasks desired, String kind) {
         Set<String> rivals = service.ports().stream().noneMatch(PublishedPort::isHostMode)
                 ? Set.of()
                 : state.services().stream()

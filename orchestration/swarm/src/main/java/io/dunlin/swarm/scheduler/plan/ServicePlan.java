@@ -1,6 +1,5 @@
 package io.dunlin.swarm.scheduler.plan;
 
-import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.swarm.TaskOption;
@@ -331,9 +330,7 @@ final class ServicePlan {
     private boolean hasNeverRun(TaskEntry task) {
         return inspector.isCurrent(task)
                 && !task.hasStarted()
-                && inspector
-                        .node(task)
-                        .isPresent();
+                && inspector.node(task).isPresent();
     }
 
     /** Returns the service with the progress of this step. */

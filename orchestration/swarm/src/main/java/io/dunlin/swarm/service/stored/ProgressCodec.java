@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /**
  * Converts the {@linkplain ServiceProgress scheduler's progress} to and from its stored form.
  *
- * <p>A manager of release 0.2.0 copies these settings unchanged when it replaces the specification. They therefore
+ * <p>A stored service may have the progress of a specification that has been replaced. These settings therefore
  * carry a stamp of the specification that they describe, and are ignored if it does not match.
  */
 public final class ProgressCodec {

@@ -143,7 +143,7 @@ public final class ReplicasCodec {
         }
         flag(settings, ServiceKeys.JOB, replicas.isJob());
         UpdatePolicyCodec.write(settings, replicas);
-        // A manager of an earlier release cannot parse these attributes. The marker makes the service require level 7.
+        // The marker is part of the stored form, which the managers of all versions must write alike.
         Stream<String> attributes =
                 Stream.concat(desired.constraints().stream().map(Constraint::key), desired.spread().stream());
         flag(settings, USES_DESCRIPTION, attributes.anyMatch(Constraint::needsDescription));

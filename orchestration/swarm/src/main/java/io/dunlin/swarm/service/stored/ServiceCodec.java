@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 public final class ServiceCodec {
     private static final String SPEC = declare("spec", SENT_TO_NODES);
 
-    /** The key of the idle timeouts in milliseconds, which is absent for the defaults. Version 0.2.0 ignores it. */
+    /** The key of the idle timeouts in milliseconds, which is absent for the defaults. */
     private static final String TIMEOUTS = declare("timeouts", SENT_TO_NODES);
 
     private static final String LABEL = declare("label.", SENT_TO_NODES);

@@ -28,7 +28,7 @@ public final class TaskCodec {
     /**
      * The key that marks an image's specification as subject to the image's {@code HEALTHCHECK}. Version 0.2.0 ignored
      * that check, so a service that it stored may work although the check fails. Such a service gets the mark with its
-     * next rolling update, which pauses if the check fails. Version 0.2.0 preserves the key and ignores it.
+     * next rolling update, which pauses if the check fails.
      */
     private static final String IMAGE_HEALTH = "imageHealth";
 
@@ -56,8 +56,7 @@ public final class TaskCodec {
      * Returns the desired state for an existing entry. An unchanged specification keeps its stored text, because any
      * difference would start a rolling update.
      *
-     * @param hasCredentials whether the service has registry credentials, so that its tasks must not be placed on nodes
-     *     of version 0.2.0
+     * @param hasCredentials whether the service has registry credentials, which the text's level reflects
      */
     public static DesiredTasks update(ServiceEntry service, TaskSpec spec, Replicas replicas, boolean hasCredentials) {
         boolean isUnchanged = service.hasTasks() && read(service.run()).equals(spec);
@@ -74,6 +73,7 @@ public final class TaskCodec {
                 .map(network -> new EncodedTaskSpec.Network(network.name(), network.aliases()))
                 .toList();
         boolean hasOptions = spec.toMap().keySet().stream().anyMatch(key -> key.startsWith(OptionKeys.PREFIX));
+        // Tasks are compared by their text, so its level must be the one that managers of version 0.7.0 write.
         int level = hasOptions || hasCredentials ? ClusterState.EXTENDED_LEVEL : 0;
         if (spec.all(TaskOption.MOUNT).stream().anyMatch(TaskCodec::hasPluginVolumeName)) {
             level = ClusterState.VOLUME_NAMES_LEVEL;
@@ -93,7 +93,7 @@ public final class TaskCodec {
         }
     }
 
-    /** Version 0.3.0 reads only templates, and the names that Docker's local volume driver accepts. */
+    /** Returns whether a volume's name is neither a template nor one that Docker's local volume driver accepts. */
     private static boolean hasPluginVolumeName(TaskMount mount) {
         return mount.type() == TaskMount.Type.VOLUME
                 && !mount.source().contains("{{")

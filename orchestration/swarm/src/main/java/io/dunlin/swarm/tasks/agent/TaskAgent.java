@@ -20,7 +20,6 @@ import io.dunlin.swarm.tasks.logs.TaskLogs;
 import io.dunlin.swarm.tasks.supervisor.TaskSupervisor;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

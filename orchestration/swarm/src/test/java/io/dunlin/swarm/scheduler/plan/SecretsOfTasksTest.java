@@ -3,12 +3,10 @@ package io.dunlin.swarm.scheduler.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.SecretEntry;
-import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.service.DesiredTasks;
 import java.util.List;
@@ -49,17 +47,6 @@ class SecretsOfTasksTest {
         swarm.settle();
         assertThat(swarm.ask(remove)).isEqualTo(Outcome.DONE);
         assertThat(swarm.rolledBack("web")).as("the way back").isEmpty();
-    }
-
-    @Test
-    void nodesOfAnEarlierVersionGetNoTasksWithSecrets() {
-        swarm.add("old", "a");
-        swarm.add("new", "a");
-        swarm.ask(new Command.SetLevel("old", ClusterState.TASKS_LEVEL));
-        create("key", "sealed");
-        swarm.create("web", with("key"));
-        swarm.settle();
-        assertThat(swarm.running("web")).extracting(TaskEntry::node).containsExactly("new", "new");
     }
 
     @Test

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.cluster.state.Availability;
-import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
-import io.dunlin.cluster.state.EncodedTaskSpec;
 import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Resources;
@@ -86,20 +84,6 @@ class TaskPlannerTest {
     private void reportNoKinds(String node, Resources resources) {
         assertThat(swarm.ask(new Command.ReportCapacity(node, new NodeCapacity(List.of(), resources))))
                 .isEqualTo(Outcome.DONE);
-    }
-
-    @Test
-    void extendedSpecificationsAndJobsAvoidNodesOfEarlierVersions() {
-        assertThat(swarm.ask(new Command.SetLevel("a", ClusterState.EXTENDED_LEVEL - 1)))
-                .isEqualTo(Outcome.DONE);
-        String extended = new EncodedTaskSpec(List.of(), List.of(), 7, "v1").text();
-        swarm.create("plain", tasks(3));
-        swarm.create("extended", desired(extended, Replicas.onEveryNode()));
-        swarm.create("job", desired("v1", Replicas.job(4)));
-        swarm.settle();
-        assertThat(nodes("plain")).containsExactly("a", "b", "c");
-        assertThat(nodes("extended")).containsExactly("b", "c");
-        assertThat(nodes("job")).containsExactly("b", "b", "c", "c");
     }
 
     @Test

@@ -50,7 +50,8 @@ class TaskLogsTest {
                 case "blank" ->
                     Optional.of(
                             new LogPage(Collections.nCopies(query.maxBytes(), new Line(NOON, false, "\n")), "", true));
-                case "a" -> Optional.of(new LogPage(List.of(new Line(NOON, false, "a 3\n")), query.cursor() + "+", false));
+                case "a" ->
+                    Optional.of(new LogPage(List.of(new Line(NOON, false, "a 3\n")), query.cursor() + "+", false));
                 case "broken" -> throw new IOException("the engine is gone");
                 default -> Optional.empty();
             };
@@ -112,7 +113,8 @@ class TaskLogsTest {
 
     @Test
     void plainTextContinuesAfterAContainersPositionOfVersion070() throws IOException {
-        TaskOutput.Log log = query -> new LogPage(List.of(), query.cursor() + query.since().orElseThrow(), false);
+        TaskOutput.Log log =
+                query -> new LogPage(List.of(), query.cursor() + query.since().orElseThrow(), false);
         assertThat(TaskOutput.read(log, "60.000000005+2", 0, 100).position())
                 .isEqualTo("1970-01-01T00:01:00.000000006Z");
     }

@@ -13,6 +13,7 @@ import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Resources;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.Scope;
+import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
@@ -138,7 +139,31 @@ class OrchestratorTest {
     }
 
     @Test
-    void theWaitForCapacityStartsWithTheFirstServiceHoweverLongTheLeaderHasSlept() {
+    void schedulingPausesUntilAStoredSwarmIsRaisedAndStopsNoTask() {
+        var stored = new SteppedSwarm(ClusterState.MIN_LEVEL - 1);
+        orchestrator = orchestrator(stored.leader, stored.host);
+        var capacity = new NodeCapacity(List.of(TaskSpec.PROGRAM), Resources.NONE);
+        stored.commit(stored.leader, new Command.ReportCapacity(stored.leader.node(), capacity));
+        stored.createService(V1, Replicas.of(2));
+        ServiceEntry service = stored.read(state -> state.services().iterator().next());
+        var task = TaskEntry.of("t".repeat(25), service.id(), 1, stored.leader.node(), service.run());
+        stored.commit(stored.leader, new Command.PlanTasks(0, List.of(task), List.of()));
+        for (int i = 0; i < 3; i++) {
+            stored.time.advance(Duration.ofSeconds(2));
+            round();
+        }
+        assertThat(stored.tasks()).singleElement().matches(TaskEntry::isWanted);
+
+        stored.commit(stored.leader, new Command.RaiseLevel(ClusterState.MIN_LEVEL));
+        round();
+        assertThat(stored.tasks())
+                .hasSize(2)
+                .allMatch(TaskEntry::isWanted)
+                .anyMatch(each -> each.id().equals(task.id()));
+    }
+
+    @Test
+    void theWaitForCapacityStartsWithTheRaiseHoweverLongTheLeaderHasSlept() {
         var fresh = new SteppedSwarm(ClusterState.TASKS_LEVEL - 1);
         MemoryClusterMember worker = fresh.join("b", Role.WORKER);
         orchestrator = orchestrator(fresh.leader, fresh.host);
@@ -343,7 +368,6 @@ class OrchestratorTest {
     void theLeaderRemovesAnExpiredTokenWithItsRunningNodes() {
         long now = swarm.host.clock().millis();
         var scope = new Scope(List.of(SteppedSwarm.NETWORK), List.of(), new TreeMap<>());
-        swarm.commit(swarm.leader, new Command.RaiseLevel(ClusterState.VERIFIED_LEVEL));
         swarm.commit(
                 swarm.leader, new Command.CreateToken(new TokenEntry("id", "ci", "hash", scope, now, now + 60_000)));
         swarm.commit(swarm.leader, new Command.AddScopedNode(NodeEntry.of("t", "laptop", Role.WORKER, 8, 0), "id"));
@@ -362,7 +386,6 @@ class OrchestratorTest {
     @Test
     void aPausedTemporaryNodeStaysForALimitedTime() {
         orchestrator = new Orchestrator(swarm.leader, swarm.host, () -> gossipMembers, "laptop"::equals, log::add);
-        swarm.commit(swarm.leader, new Command.RaiseLevel(ClusterState.EXTENDED_LEVEL));
         swarm.commit(swarm.leader, new Command.AddTemporaryNode(NodeEntry.of("t", "laptop", Role.WORKER, 7, 0)));
         converge();
         swarm.time.advance(Duration.ofMinutes(1));
@@ -376,7 +399,6 @@ class OrchestratorTest {
 
     @Test
     void theLeaderRemovesAVanishedTemporaryNodeAndLaterRotatesTheKeys() {
-        swarm.commit(swarm.leader, new Command.RaiseLevel(ClusterState.EXTENDED_LEVEL));
         swarm.commit(swarm.leader, new Command.AddTemporaryNode(NodeEntry.of("t", "laptop", Role.WORKER, 7, 0)));
         c.cutOff(true);
         agents.remove(c);
@@ -411,7 +433,6 @@ class OrchestratorTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theRotationAfterADepartureWaitsForAWorkerThatReachesNoManager(boolean returns) {
-        swarm.commit(swarm.leader, new Command.RaiseLevel(ClusterState.EXTENDED_LEVEL));
         swarm.commit(swarm.leader, new Command.AddTemporaryNode(NodeEntry.of("t", "laptop", Role.WORKER, 7, 0)));
         swarm.commit(swarm.leader, new Command.RemoveTemporaryNode("t"));
         c.cutOff(true);

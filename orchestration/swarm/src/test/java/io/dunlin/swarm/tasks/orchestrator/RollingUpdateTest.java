@@ -3,7 +3,6 @@ package io.dunlin.swarm.tasks.orchestrator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.cluster.state.Availability;
-import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.ServiceKeys;
 import io.dunlin.cluster.state.TaskDetails;
 import io.dunlin.cluster.state.TaskEntry;
@@ -150,23 +149,6 @@ class RollingUpdateTest {
         agents.run(25);
         assertThat(agents.programs()).containsExactly("broken", "v1");
         assertThat(agents.nodesInUse()).doesNotContain(lost);
-    }
-
-    @Test
-    void anUpdatePausesAndCompletesInASwarmWithEarlierManagers() {
-        var mixed = new ScriptedAgents(new SteppedSwarm(ClusterState.EXTENDED_LEVEL - 1));
-        mixed.swarm.createService(TaskSpec.program("v1"), Replicas.of(2));
-        mixed.run(2);
-        mixed.swarm.updateService(TaskSpec.program("broken"), Replicas.of(2));
-        mixed.run(20);
-        assertThat(mixed.programs()).containsExactly("broken", "v1");
-        assertThat(mixed.progress().state()).isEqualTo(State.PAUSED);
-
-        mixed.swarm.updateService(TaskSpec.program("v3"), Replicas.of(2));
-        mixed.run(15);
-        assertThat(mixed.programs()).containsExactly("v3", "v3");
-        assertThat(mixed.progress().state()).isEqualTo(State.COMPLETED);
-        assertThat(mixed.swarm.read(ClusterState::isExtended)).isFalse();
     }
 
     @Test
