@@ -25,11 +25,8 @@ import java.util.function.LongSupplier;
  * </ol>
  */
 final class PortProver {
-    /**
-     * Covers the kernel's second SYN, which follows after a second. Linux disregards a rejection by ICMP that arrives while
-     * the first is still being sent, as it does from a pod on the same node.
-     */
-    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1500);
+    /** The next attempt takes the place of the kernel's second SYN, which would follow after a second. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(900);
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(1);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);

@@ -169,7 +169,7 @@ class PodNamespaceTest {
     void theKernelDecidesOnEachPortAndTheProgramSeesNoProof(String mode) throws IOException {
         Lab.assumeNamespaces("nft");
         prepare(mode);
-        filter("tcp dport 8085 drop; tcp dport 8086 reject");
+        filter("tcp dport 8085 drop; tcp dport 8086 reject with tcp reset");
         Child server = member(web, mode).start();
         Child caller = member(client, "permissive").start();
         List<String> kinds = List.of("socket", "channel", "asynchronous", "selector", "late", "socket", "socket");
@@ -208,7 +208,7 @@ class PodNamespaceTest {
         assertThat(ask(client.java(PodProgram.class).start(), "call socket " + WEB + ":8080 /"))
                 .endsWith("unknown at " + CLIENT);
 
-        filter("tcp dport 8080 reject");
+        filter("tcp dport 8080 reject with tcp reset");
 
         Await.await(
                 Duration.ofMinutes(1),
