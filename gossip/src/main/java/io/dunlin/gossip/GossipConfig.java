@@ -169,36 +169,16 @@ public record GossipConfig(
 
     /** Returns a copy that binds the given address, written as {@code HOST:PORT} or {@code HOST}. */
     public GossipConfig listen(String address) {
-        return new GossipConfig(
-                name,
-                HostPort.parse(address, DEFAULT_PORT),
-                advertise,
-                seeds,
-                profile,
-                label,
-                keyRing,
-                compression,
-                meta,
-                protocol,
-                tables,
-                isPlaintext);
+        var draft = new Draft(this);
+        draft.listen = HostPort.parse(address, DEFAULT_PORT);
+        return draft.build();
     }
 
     /** Returns a copy that advertises the given address to other members. The port defaults to the listen port. */
     public GossipConfig advertise(String address) {
-        return new GossipConfig(
-                name,
-                listen,
-                HostPort.parse(address, 0),
-                seeds,
-                profile,
-                label,
-                keyRing,
-                compression,
-                meta,
-                protocol,
-                tables,
-                isPlaintext);
+        var draft = new Draft(this);
+        draft.advertise = HostPort.parse(address, 0);
+        return draft.build();
     }
 
     /** Returns a copy with the given seeds added. */
@@ -212,36 +192,16 @@ public record GossipConfig(
 
     /** Returns a copy with the protocol's intervals and timeouts. Use one profile on all members. */
     public GossipConfig profile(Profile profile) {
-        return new GossipConfig(
-                name,
-                listen,
-                advertise,
-                seeds,
-                profile,
-                label,
-                keyRing,
-                compression,
-                meta,
-                protocol,
-                tables,
-                isPlaintext);
+        var draft = new Draft(this);
+        draft.profile = profile;
+        return draft.build();
     }
 
     /** Returns a copy with the cluster's name. Packets with a different label are rejected. */
     public GossipConfig label(String label) {
-        return new GossipConfig(
-                name,
-                listen,
-                advertise,
-                seeds,
-                profile,
-                label,
-                keyRing,
-                compression,
-                meta,
-                protocol,
-                tables,
-                isPlaintext);
+        var draft = new Draft(this);
+        draft.label = label;
+        return draft.build();
     }
 
     /**
@@ -250,19 +210,9 @@ public record GossipConfig(
      */
     public GossipConfig encrypted(KeyRing keyRing) {
         requireNonNull(keyRing, "keyRing is null: pass a key ring, or call plaintext() instead");
-        return new GossipConfig(
-                name,
-                listen,
-                advertise,
-                seeds,
-                profile,
-                label,
-                keyRing,
-                compression,
-                meta,
-                protocol,
-                tables,
-                isPlaintext);
+        var draft = new Draft(this);
+        draft.keyRing = keyRing;
+        return draft.build();
     }
 
     /**
@@ -272,80 +222,98 @@ public record GossipConfig(
      * @since 0.8.0
      */
     public GossipConfig plaintext() {
-        return new GossipConfig(
-                name, listen, advertise, seeds, profile, label, keyRing, compression, meta, protocol, tables, true);
+        var draft = new Draft(this);
+        draft.isPlaintext = true;
+        return draft.build();
     }
 
     public GossipConfig compression(boolean wanted) {
-        return new GossipConfig(
-                name, listen, advertise, seeds, profile, label, keyRing, wanted, meta, protocol, tables, isPlaintext);
+        var draft = new Draft(this);
+        draft.compression = wanted;
+        return draft.build();
     }
 
     /** Returns a copy with the metadata that is announced to all other members. */
     public GossipConfig meta(Bytes meta) {
-        return new GossipConfig(
-                name,
-                listen,
-                advertise,
-                seeds,
-                profile,
-                label,
-                keyRing,
-                compression,
-                meta,
-                protocol,
-                tables,
-                isPlaintext);
+        var draft = new Draft(this);
+        draft.meta = meta;
+        return draft.build();
     }
 
     /** Returns a copy that sends messages in the given memberlist protocol version. */
     public GossipConfig protocol(int version) {
-        return new GossipConfig(
-                name,
-                listen,
-                advertise,
-                seeds,
-                profile,
-                label,
-                keyRing,
-                compression,
-                meta,
-                version,
-                tables,
-                isPlaintext);
+        var draft = new Draft(this);
+        draft.protocol = version;
+        return draft.build();
     }
 
     /** Returns a copy with replicated tables enabled, subject to the given limits. */
     public GossipConfig tables(TableLimits limits) {
-        return new GossipConfig(
-                name,
-                listen,
-                advertise,
-                seeds,
-                profile,
-                label,
-                keyRing,
-                compression,
-                meta,
-                protocol,
-                limits,
-                isPlaintext);
+        var draft = new Draft(this);
+        draft.tables = limits;
+        return draft.build();
     }
 
     /** Returns a copy with the seeds replaced by {@code seeds}. */
     public GossipConfig seeds(List<HostPort> seeds) {
-        return new GossipConfig(
-                name,
-                listen,
-                advertise,
-                seeds,
-                profile,
-                label,
-                keyRing,
-                compression,
-                meta,
-                protocol,
-                tables,
-                isPlaintext);
+        var draft = new Draft(this);
+        draft.seeds = seeds;
+        return draft.build();
+    }
+
+    /** A copy of the components, in which a method changes one. */
+    private static final class Draft {
+        String name;
+        HostPort listen;
+
+        @Nullable
+        HostPort advertise;
+
+        List<HostPort> seeds;
+        Profile profile;
+        String label;
+
+        @Nullable
+        KeyRing keyRing;
+
+        boolean compression;
+        Bytes meta;
+        int protocol;
+
+        @Nullable
+        TableLimits tables;
+
+        boolean isPlaintext;
+
+        Draft(GossipConfig from) {
+            name = from.name;
+            listen = from.listen;
+            advertise = from.advertise;
+            seeds = from.seeds;
+            profile = from.profile;
+            label = from.label;
+            keyRing = from.keyRing;
+            compression = from.compression;
+            meta = from.meta;
+            protocol = from.protocol;
+            tables = from.tables;
+            isPlaintext = from.isPlaintext;
+        }
+
+        GossipConfig build() {
+            return new GossipConfig(
+                    name,
+                    listen,
+                    advertise,
+                    seeds,
+                    profile,
+                    label,
+                    keyRing,
+                    compression,
+                    meta,
+                    protocol,
+                    tables,
+                    isPlaintext);
+        }
     }
 }

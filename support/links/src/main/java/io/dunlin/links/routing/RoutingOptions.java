@@ -25,16 +25,6 @@ public record RoutingOptions(
         boolean pinned,
         boolean relays,
         ClusterScope scope) {
-    /** Creates options with the default scope. */
-    public RoutingOptions(
-            Routing.Host host,
-            LinkSettings links,
-            Supplier<List<HostPort>> extraSeeds,
-            boolean pinned,
-            boolean relays) {
-        this(host, links, extraSeeds, pinned, relays, ClusterScope.DEFAULT);
-    }
-
     /** Returns the options of a member that has no data path, and only looks at the cluster. */
     public static RoutingOptions withoutDataPath(LinkSettings links) {
         return new RoutingOptions(

@@ -61,14 +61,6 @@ public final class BfdHeader {
 
     private BfdHeader() {}
 
-    /**
-     * Returns whether {@code available} bytes are enough for a BFD packet. Call this first: the accessors do not check
-     * the packet length.
-     */
-    public static boolean checkLength(int available) {
-        return available >= LENGTH;
-    }
-
     /** Returns whether the packet is valid (RFC 5880 section 6.8.6). Trailing padding is allowed (RFC 9764). */
     public static boolean isRight(Memory memory, int at) {
         return memory.u8(at + VERSION_DIAGNOSTIC) >>> 5 == VERSION

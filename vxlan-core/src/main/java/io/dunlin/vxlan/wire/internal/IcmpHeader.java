@@ -32,7 +32,6 @@ public final class IcmpHeader {
 
     public static final int ECHO_REPLY = 0;
     public static final int UNREACHABLE = 3;
-    public static final int REDIRECT = 5;
     public static final int ECHO_REQUEST = 8;
     public static final int TIME_EXCEEDED = 11;
     public static final int PARAMETER_PROBLEM = 12;

@@ -145,15 +145,6 @@ public final class SocketStack extends SocketHost {
         return nanoClock.getAsLong() - origin;
     }
 
-    /**
-     * Moves the TCP timers from a virtual thread to a platform daemon thread, so that retransmissions are not delayed
-     * when the application's virtual threads keep all carrier threads busy. Idempotent, and needed only with
-     * {@code -Dio.dunlin.virtualThreads=true}.
-     */
-    public void usePlatformTimerThread() {
-        timer.moveToPlatformThread();
-    }
-
     // ------------------------------------------------------------------ called by the device, under the lock
 
     PacketInput input() {

@@ -21,7 +21,7 @@ final class TimerThread {
 
     private final SocketStack host;
     private final Lock mutex;
-    private volatile Loop loop;
+    private final Loop loop;
 
     /** The time at which the thread is scheduled to wake up. Guarded by the mutex. */
     private long wakeupTime;
@@ -30,32 +30,13 @@ final class TimerThread {
     TimerThread(String name, SocketStack host, Lock mutex) {
         this.host = host;
         this.mutex = mutex;
-        this.loop = prepare(host.supervisor().loop(name, Loop.OnFailure.RESTART, this::step));
-    }
-
-    /**
-     * The loop is only unparked, because an interrupt would close a channel to which a timer's callback writes. When it
-     * ends, a successor must schedule its wakeup again, which this thread may have replaced.
-     */
-    private Loop prepare(Loop unstarted) {
-        return unstarted.wakeWith(() -> {}).onExit(this::wake);
+        // The loop is only unparked, because an interrupt would close a channel to which a timer's callback writes.
+        this.loop =
+                host.supervisor().loop(name, Loop.OnFailure.RESTART, this::step).wakeWith(() -> {});
     }
 
     void start() {
         loop.start();
-    }
-
-    /** Replaces the virtual thread with a platform daemon thread. Idempotent. */
-    synchronized void moveToPlatformThread() {
-        Loop previous = loop;
-        if (previous.thread().isVirtual() && !host.isDetached()) {
-            Loop next = prepare(host.supervisor().platformLoop(previous.name(), Loop.OnFailure.RESTART, this::step));
-            next.thread().setContextClassLoader(previous.thread().getContextClassLoader());
-            next.start(); // If this fails, the previous thread continues.
-            loop = next;
-            wake();
-            previous.stop();
-        }
     }
 
     /**

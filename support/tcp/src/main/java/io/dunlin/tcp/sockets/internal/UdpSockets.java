@@ -34,21 +34,6 @@ public final class UdpSockets {
     }
 
     /**
-     * Binds a socket.
-     *
-     * @param address the local address, 0.0.0.0 for all IPv4 addresses, or null for all addresses
-     * @param port the local port, or 0 for any free port
-     * @param isShared the value of SO_REUSEADDR
-     * @param changed called with the socket stack's lock held when the socket becomes readable, writable or closed. It
-     *     must not block
-     * @throws BindException if the address is not a local address, or the port is in use
-     */
-    public UdpSocket bind(@Nullable InetAddress address, int port, boolean isShared, Runnable changed)
-            throws SocketException {
-        return bind(address, port, isShared, newMulticastState(), changed);
-    }
-
-    /**
      * Binds a socket like the other method, with memberships and options that the caller controls and must close. On a
      * network with multicast, the address may also be a group or a broadcast address, to receive only what is sent there.
      */

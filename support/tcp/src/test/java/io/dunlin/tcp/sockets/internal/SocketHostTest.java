@@ -101,9 +101,8 @@ class SocketHostTest {
     }
 
     @Test
-    void aPlatformTimerThreadSurvivesAnErrorAndRetransmits() throws Exception {
-        victim.set(thread -> !thread.isVirtual() && thread.getName().equals("dunlin-sockets-near-of-test"));
-        near.usePlatformTimerThread();
+    void theTimerThreadSurvivesAnErrorAndRetransmits() throws Exception {
+        victim.set(thread -> thread.getName().equals("dunlin-sockets-near-of-test"));
         near.tcpSockets().connect(SERVICE, null, () -> {});
         assertThat(here.receive(batch)).as("the SYN, which is lost").isOne();
         // Nothing takes the stack's lock while the test waits, so only the timer thread can send the SYN again.

@@ -1,7 +1,6 @@
 package io.dunlin.vxlan.io.linux.internal;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -146,15 +145,6 @@ public final class SocketCalls {
     /** Sets an option whose value is the structure at {@code address}. */
     public static int setsockopt(CallState state, int socket, int level, int option, long address, int bytes) {
         return SETSOCKOPT.call(state, socket, level, option, address, bytes);
-    }
-
-    /** Sets the timeout in seconds after which {@link #recv} fails with EAGAIN. */
-    public static int setReceiveTimeout(CallState state, int socket, int seconds) {
-        try (var arena = Arena.ofConfined()) {
-            var time = arena.allocate(2 * Long.BYTES, Long.BYTES); // struct timeval: seconds, then microseconds
-            time.set(JAVA_LONG, 0, seconds);
-            return SETSOCKOPT.call(state, socket, SOL_SOCKET, SO_RCVTIMEO, time.address(), time.byteSize());
-        }
     }
 
     /**
