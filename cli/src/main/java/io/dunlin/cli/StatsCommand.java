@@ -67,10 +67,8 @@ final class StatsCommand extends ClientCommand {
         return lines;
     }
 
-    private static String text(@Nullable Traffic traffic) {
-        return traffic == null
-                ? ""
-                : String.format(
+    private static String text(Traffic traffic) {
+        return String.format(
                         Locale.ROOT, ", sent %,d bytes, received %,d", traffic.sentBytes(), traffic.receivedBytes());
     }
 

@@ -2,6 +2,7 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.daemon.api.reply.PublishedPorts;
 import io.dunlin.daemon.api.reply.KeysReply;
 import io.dunlin.daemon.api.reply.PathReply;
 import io.dunlin.daemon.api.reply.ReachabilityReply;
@@ -40,7 +41,7 @@ class StatusCommandTest {
                 "host1",
                 List.of("host1"),
                 List.of(),
-                null,
+                new PublishedPorts(List.of()),
                 null,
                 null,
                 Map.of(),

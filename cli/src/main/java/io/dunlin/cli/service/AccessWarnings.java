@@ -43,8 +43,7 @@ public final class AccessWarnings {
         }
         var warnings = new ArrayList<String>();
         PublishedPorts published = service.endpoint();
-        if (published != null
-                && !published.format().isEmpty()
+        if (!published.format().isEmpty()
                 && access.allowFrom().stream().noneMatch(AccessWarnings::mayAdmitOutside)) {
             warnings.add("warning: service " + service.name() + " publishes " + published.format()
                     + ", but no access rule admits the clients of published ports: add the rule \"outside\"");
@@ -76,12 +75,10 @@ public final class AccessWarnings {
         var targets = new TreeMap<Integer, Integer>();
         service.ports().stream().map(ServicePort::parse).forEach(port -> targets.put(port.port(), port.target()));
         var backendPorts = new TreeSet<>(targets.values());
-        if (service.endpoint() != null) {
-            service.endpoint().ports().forEach(port -> {
-                targets.putIfAbsent(port.published(), port.target());
-                backendPorts.add(port.target());
-            });
-        }
+        service.endpoint().ports().forEach(port -> {
+            targets.putIfAbsent(port.published(), port.target());
+            backendPorts.add(port.target());
+        });
         if (rule.firstPort() == 0
                 || !backendPorts
                         .subSet(rule.firstPort(), true, rule.lastPort(), true)

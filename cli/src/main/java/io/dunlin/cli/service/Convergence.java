@@ -156,8 +156,7 @@ public final class Convergence {
     }
 
     private Verdict monitor(ServiceTasks service, String status, Duration unchanged) {
-        ServiceTasks.Policy policy = service.updatePolicy();
-        Duration period = Duration.ofMillis(policy == null ? 0 : policy.monitorMillis());
+        Duration period = Duration.ofMillis(service.updatePolicy().monitorMillis());
         boolean isDone = !needsMonitoring
                 || service.runsToCompletion()
                 || service.desired() == 0

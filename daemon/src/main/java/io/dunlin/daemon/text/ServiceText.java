@@ -16,7 +16,7 @@ public final class ServiceText {
 
     /** Returns the one line that {@code service ls} prints for a service, unless it prints to a terminal. */
     public static String summary(ServicesReply.Service service) {
-        String published = published(service);
+        String published = service.endpoint().format();
         ServiceTasks tasks = service.tasks();
         return service.network() + "/" + service.name() + ": "
                 + (service.vips().isEmpty() ? service.mode() : String.join(", ", service.vips())) + ", "
@@ -42,8 +42,8 @@ public final class ServiceText {
                             .timeout(Duration.ofMillis(health.timeoutMillis()))
                             .retries(health.retries()));
         }
-        if (!published(service).isEmpty()) {
-            lines.add("  published: " + published(service));
+        if (!service.endpoint().format().isEmpty()) {
+            lines.add("  published: " + service.endpoint().format());
         }
         ServiceAccess access = service.access();
         if (access != null) {
@@ -92,11 +92,6 @@ public final class ServiceText {
         return service.maker().equals(ServicesReply.SWARM) ? "" : ", not announced by any node";
     }
 
-    private static String published(ServicesReply.Service service) {
-        PublishedPorts ports = service.endpoint();
-        return ports == null ? "" : ports.format();
-    }
-
     private static String completed(ServiceTasks tasks) {
         return tasks.runsToCompletion() ? tasks.completed() + "/" + tasks.desired() + " completed, " : "";
     }
@@ -115,10 +110,10 @@ public final class ServiceText {
             table.row(
                     Objects.requireNonNullElse(service.id(), ""),
                     service.name(),
-                    tasks == null ? "" : Objects.requireNonNullElse(tasks.mode(), ""),
+                    tasks == null ? "" : tasks.mode(),
                     tasks == null ? healthy(service) + "/" + service.backends().size() + " backends" : replicas(tasks),
                     tasks == null ? "" : tasks.runs().stream().findFirst().orElse(""),
-                    published(service),
+                    service.endpoint().format(),
                     networks.isEmpty() ? service.network() : String.join(",", networks));
         }
         return table.lines("");

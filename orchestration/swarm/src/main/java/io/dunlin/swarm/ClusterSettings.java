@@ -20,9 +20,7 @@ public interface ClusterSettings {
     Duration certificateLifetime();
 
     /** Returns the {@linkplain Swarm#setDispatcherHeartbeat dispatcher heartbeat}. */
-    default Duration dispatcherHeartbeat() {
-        return Heartbeat.DEFAULT;
-    }
+    Duration dispatcherHeartbeat();
 
     /** Returns the root CA certificates in PEM format: one, or during a CA rotation the old one and the new one. A {@link MemorySwarm} has none. */
     List<String> rootCertificates();

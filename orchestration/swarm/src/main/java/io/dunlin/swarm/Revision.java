@@ -12,9 +12,6 @@ import java.time.Instant;
  * @param updated when the object was last changed
  */
 public record Revision(long index, Instant created, Instant updated) {
-    /** The revision of an object whose history is not known. */
-    static final Revision UNKNOWN = first(Instant.EPOCH);
-
     public Revision {
         if (index < 1) {
             throw new IllegalArgumentException("revision index " + index + ": expected a positive number");

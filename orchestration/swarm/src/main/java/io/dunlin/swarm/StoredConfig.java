@@ -20,7 +20,5 @@ public interface StoredConfig {
 
     Instant created();
 
-    default Revision revision() {
-        return Revision.first(created());
-    }
+    Revision revision();
 }

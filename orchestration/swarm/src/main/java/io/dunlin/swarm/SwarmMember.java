@@ -39,59 +39,37 @@ public interface SwarmMember {
     Instant since();
 
     /** Returns the name of the node's host, or the node's name if it has not reported one. */
-    default String hostname() {
-        return name();
-    }
+    String hostname();
 
     /** Returns the host's operating system, such as {@code linux}, or an empty string if it has not been reported. */
-    default String os() {
-        return "";
-    }
+    String os();
 
     /** Returns the host's architecture, such as {@code x86_64}, or an empty string if it has not been reported. */
-    default String architecture() {
-        return "";
-    }
+    String architecture();
 
     /** Returns the labels of the node's container engine. */
-    default Map<String, String> engineLabels() {
-        return Map.of();
-    }
+    Map<String, String> engineLabels();
 
     /** Returns the node's address in the underlay, or empty if the queried node does not know it. For a node behind NAT,
      * this is the address from which it connects, which several nodes can share.
      */
-    default Optional<IpAddress> ipAddress() {
-        return Optional.empty();
-    }
+    Optional<IpAddress> ipAddress();
 
     /** Returns the node's version of Dunlin, or an empty string if it has not been reported. */
-    default String version() {
-        return "";
-    }
+    String version();
 
     /** Returns the processors that tasks can reserve, in billionths of a CPU, or 0 if they have not been reported. */
-    default long nanoCpus() {
-        return 0;
-    }
+    long nanoCpus();
 
     /** Returns the memory that tasks can reserve, in bytes, or 0 if it has not been reported. */
-    default long memoryBytes() {
-        return 0;
-    }
+    long memoryBytes();
 
     /** Returns whether the node is {@linkplain SwarmConfig#temporary temporary}: it is removed when its program ends. */
-    default boolean isTemporary() {
-        return false;
-    }
+    boolean isTemporary();
 
     /** Returns whether the node cannot be dialed, usually because it is behind NAT. Such a node cannot be a manager. */
-    default boolean isOutboundOnly() {
-        return false;
-    }
+    boolean isOutboundOnly();
 
     /** Returns the revision of the node's role, availability and labels. */
-    default Revision revision() {
-        return Revision.first(since());
-    }
+    Revision revision();
 }

@@ -20,14 +20,10 @@ public interface SwarmNetwork {
     List<Cidr> subnets();
 
     /** Returns the gateway address of each subnet, in the same order. */
-    default List<IpAddress> gateways() {
-        return subnets().stream().map(subnet -> subnet.address(1)).toList();
-    }
+    List<IpAddress> gateways();
 
     /** Returns the parts of the subnets to which automatic address allocation is restricted, if any. */
-    default List<Cidr> ranges() {
-        return List.of();
-    }
+    List<Cidr> ranges();
 
     boolean isEncrypted();
 
@@ -49,9 +45,7 @@ public interface SwarmNetwork {
     boolean isInternal();
 
     /** Returns whether the network carries multicast and broadcast. */
-    default boolean hasMulticast() {
-        return false;
-    }
+    boolean hasMulticast();
 
     /** Returns whether endpoints other than tasks may be attached. */
     boolean isAttachable();
@@ -68,9 +62,7 @@ public interface SwarmNetwork {
     List<Attached> attached();
 
     /** Returns the network's revision. A network cannot be changed. */
-    default Revision revision() {
-        return Revision.UNKNOWN;
-    }
+    Revision revision();
 
     /** An endpoint and the addresses allocated to it. */
     interface Attached {

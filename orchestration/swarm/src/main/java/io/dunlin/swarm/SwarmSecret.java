@@ -17,11 +17,7 @@ public interface SwarmSecret {
 
     Instant created();
 
-    default Map<String, String> labels() {
-        return Map.of();
-    }
+    Map<String, String> labels();
 
-    default Revision revision() {
-        return Revision.first(created());
-    }
+    Revision revision();
 }

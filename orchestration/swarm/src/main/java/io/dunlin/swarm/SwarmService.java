@@ -38,43 +38,31 @@ public interface SwarmService {
     ServiceSpec spec();
 
     /** Returns the published ports, including the port numbers that the managers assigned. */
-    default List<PublishedPort> published() {
-        return List.of();
-    }
+    List<PublishedPort> published();
 
     /**
      * Returns the task specification, or empty if the swarm runs no tasks for this service and its backends are
      * attached externally.
      */
-    default Optional<TaskSpec> tasks() {
-        return Optional.empty();
-    }
+    Optional<TaskSpec> tasks();
 
     /** Returns the desired replica count and placement. Meaningful only if {@link #tasks} is present. */
-    default Replicas replicas() {
-        return Replicas.of(0);
-    }
+    Replicas replicas();
 
     /** Returns the number of running tasks. */
-    default int running() {
-        return 0;
-    }
+    int running();
 
     /**
      * Returns why some tasks cannot be scheduled, or an empty string if all can. Only managers have this information.
      */
-    default String waitsFor() {
-        return "";
-    }
+    String waitsFor();
 
     /**
      * Returns the parse error if the service's stored settings are unreadable, or an empty string otherwise. A service
      * with unreadable settings can be listed and removed, but not updated or scheduled. The other methods return
      * default values for those settings.
      */
-    default String error() {
-        return "";
-    }
+    String error();
 
     /**
      * Returns the nodes that announce this service, as seen by the queried node. That node must have joined the
@@ -88,59 +76,39 @@ public interface SwarmService {
     List<BackendStatus> backends();
 
     /** Returns all networks of the service. */
-    default List<Network> networks() {
-        return List.of(new Network(network(), List.of(), spec().vips()));
-    }
+    List<Network> networks();
 
-    default Map<String, String> labels() {
-        return Map.of();
-    }
+    Map<String, String> labels();
 
     /** Returns the number of tasks that should be running, or for a job the number that should complete. */
-    default int desired() {
-        return replicas().count();
-    }
+    int desired();
 
     /** Returns the number of tasks of a job's current run that have exited with code 0. */
-    default int completed() {
-        return 0;
-    }
+    int completed();
 
     /** Returns the status of the latest rolling update, or empty if there has been none. Only managers have it. */
-    default Optional<UpdateStatus> update() {
-        return Optional.empty();
-    }
+    Optional<UpdateStatus> update();
 
     /** Returns the service's {@linkplain ServiceDefinition#annotations(Map) annotations}. Only managers have them. */
-    default Map<String, String> annotations() {
-        return Map.of();
-    }
+    Map<String, String> annotations();
 
     /** Returns the service's revision. Only managers have it. */
-    default Revision revision() {
-        return Revision.UNKNOWN;
-    }
+    Revision revision();
 
     /**
      * Returns the definition that the service had before its last update, or empty if it has not been updated or has
      * been rolled back automatically. Only managers have it.
      */
-    default Optional<ServiceDefinition> previous() {
-        return Optional.empty();
-    }
+    Optional<ServiceDefinition> previous();
 
     /**
      * Returns when the task specification was last replaced, which starts another run of a job, or empty if it never was.
      * Only managers have it.
      */
-    default Optional<Instant> tasksChanged() {
-        return Optional.empty();
-    }
+    Optional<Instant> tasksChanged();
 
     /** Returns the rules that say who may call the service. */
-    default AccessPolicy policy() {
-        return AccessPolicy.OPEN;
-    }
+    AccessPolicy policy();
 
     /** Returns the service's settings. */
     default ServiceDefinition definition() {

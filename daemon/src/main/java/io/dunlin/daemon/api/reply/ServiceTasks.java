@@ -47,9 +47,9 @@ public record ServiceTasks(
         String mode,
         int desired,
         int completed,
-        @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> variables,
-        @JsonSetter(nulls = Nulls.AS_EMPTY) Map<String, List<String>> settings,
-        @Nullable Policy updatePolicy,
+        List<String> variables,
+        Map<String, List<String>> settings,
+        Policy updatePolicy,
         @Nullable Policy rollbackPolicy,
         @Nullable Update update) {
     public ServiceTasks {

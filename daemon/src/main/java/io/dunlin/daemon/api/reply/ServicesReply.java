@@ -45,7 +45,7 @@ public record ServicesReply(List<Service> services) {
      * @param health the health check, or null if every attached backend counts as healthy
      * @param maker the node that created the service, or {@link #SWARM}
      * @param nodes the nodes that announce the service
-     * @param endpoint the published ports, or null if the replying node's version does not report them
+     * @param endpoint the published ports
      * @param tasks the tasks that the swarm runs for the service, or null if there are none
      * @param id the ID of a swarm service, or null outside a swarm
      * @param networks all networks of a swarm service, starting with {@code network}
@@ -63,7 +63,7 @@ public record ServicesReply(List<Service> services) {
             String maker,
             List<String> nodes,
             List<Backend> backends,
-            @JsonProperty(PublishedPorts.NAME) @Nullable PublishedPorts endpoint,
+            @JsonProperty(PublishedPorts.NAME) PublishedPorts endpoint,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             ServiceTasks tasks,

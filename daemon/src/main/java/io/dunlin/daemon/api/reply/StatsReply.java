@@ -37,8 +37,8 @@ public record StatsReply(
      * @param endpoints the names of the local endpoints
      * @param remotes the number of statically configured remote endpoints, which are behind other VTEPs
      * @param traffic the total traffic of all local workloads, including detached ones, since the node joined the
-     *     network; null if the node's version does not report it
-     * @param workloads the per-endpoint traffic; null if the node's version does not report it
+     *     network
+     * @param workloads the per-endpoint traffic
      */
     public record Network(
             String name,
@@ -46,11 +46,7 @@ public record StatsReply(
             int mtu,
             List<String> endpoints,
             int remotes,
-
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             Traffic traffic,
-
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             List<Workload> workloads) {
         static Network of(OverlayNetwork network) {
             List<Endpoint> endpoints = network.endpoints();

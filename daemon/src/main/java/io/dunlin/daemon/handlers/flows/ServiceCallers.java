@@ -149,8 +149,7 @@ final class ServiceCallers {
             notes.add("Calls may be missing, so these rules may refuse real callers: add --allow-mode audit at first.");
         }
         PublishedPorts published = service.endpoint();
-        if (published != null
-                && !published.format().isEmpty()
+        if (!published.format().isEmpty()
                 && unadmitted.stream().noneMatch(flow -> nameOf(flow).equals(OUTSIDE))) {
             notes.add("No client of a published port has been seen, so these rules close the published ports.");
         }
