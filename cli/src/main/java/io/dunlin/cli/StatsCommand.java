@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 /** {@code overlay-node stats}: shows a running node's counters. */
@@ -69,7 +68,7 @@ final class StatsCommand extends ClientCommand {
 
     private static String text(Traffic traffic) {
         return String.format(
-                        Locale.ROOT, ", sent %,d bytes, received %,d", traffic.sentBytes(), traffic.receivedBytes());
+                Locale.ROOT, ", sent %,d bytes, received %,d", traffic.sentBytes(), traffic.receivedBytes());
     }
 
     private static String row(long count, String name, String description) {

@@ -2,9 +2,9 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.daemon.api.reply.PublishedPorts;
 import io.dunlin.daemon.api.reply.KeysReply;
 import io.dunlin.daemon.api.reply.PathReply;
+import io.dunlin.daemon.api.reply.PublishedPorts;
 import io.dunlin.daemon.api.reply.ReachabilityReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.reply.StatusReply;

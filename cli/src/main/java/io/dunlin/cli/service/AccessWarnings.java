@@ -43,8 +43,7 @@ public final class AccessWarnings {
         }
         var warnings = new ArrayList<String>();
         PublishedPorts published = service.endpoint();
-        if (!published.format().isEmpty()
-                && access.allowFrom().stream().noneMatch(AccessWarnings::mayAdmitOutside)) {
+        if (!published.format().isEmpty() && access.allowFrom().stream().noneMatch(AccessWarnings::mayAdmitOutside)) {
             warnings.add("warning: service " + service.name() + " publishes " + published.format()
                     + ", but no access rule admits the clients of published ports: add the rule \"outside\"");
         }

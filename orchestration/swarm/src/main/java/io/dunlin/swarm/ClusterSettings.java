@@ -1,6 +1,5 @@
 package io.dunlin.swarm;
 
-import io.dunlin.cluster.state.Heartbeat;
 import io.dunlin.ipam.IpamConfig;
 import java.time.Duration;
 import java.util.List;

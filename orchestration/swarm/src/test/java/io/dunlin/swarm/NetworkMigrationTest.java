@@ -1,6 +1,7 @@
 package io.dunlin.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.MemoryClusterMember;
@@ -8,6 +9,7 @@ import io.dunlin.cluster.manager.MemoryManagers;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
+import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.ipam.IpamConfig;
@@ -21,6 +23,7 @@ import io.dunlin.node.Problem;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.swarm.assembly.SystemHost;
 import io.dunlin.swarm.health.SwarmProblems;
+import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
@@ -29,6 +32,7 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +80,22 @@ class NetworkMigrationTest {
                 .filter(problem -> problem.kind().equals(Problem.SECURITY))
                 .map(Problem::subject)
                 .toList();
+    }
+
+    @Test
+    void healthAndRefusedChangesNameAManagerThatBlocksTheRaise() throws IOException {
+        commit(new Command.AddNode(NodeEntry.of("x", "lost", Role.MANAGER, ClusterState.MIN_LEVEL - 1, 0), ""));
+        Swarm swarm = new ManagedSwarm(manager, host, node, Map::of);
+
+        assertThat(node.health().problems())
+                .anyMatch(each ->
+                        each.subject().equals("manager lost") && each.detail().contains("node demote lost"));
+        assertThatThrownBy(() -> swarm.removeNetwork("old", false)).hasMessageContaining("upgrade \"lost\"");
+        assertThatThrownBy(() -> swarm.createSecret("word", new byte[1])).hasMessageContaining("upgrade \"lost\"");
+
+        swarm.setRole("lost", SwarmRole.WORKER);
+        swarm.createSecret("word", new byte[1]);
+        assertThat(node.health().problems()).noneMatch(each -> each.subject().equals("manager lost"));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
+import io.dunlin.swarm.tasks.logs.TaskOutput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -87,6 +88,20 @@ class ContainerLogTest {
             page.lines().forEach(line -> text.append(line.text()));
         }
         return text.toString();
+    }
+
+    @Test
+    void plainTextHasTheEndOfALongLogAndContinuesFromThere() throws IOException {
+        var run = new Run();
+        for (int i = 0; i < 1000; i++) {
+            run.print("x".repeat(1000) + i + "\n");
+        }
+        TaskOutput end = TaskOutput.read(this::read, "", 10_000, 1500);
+        assertThat(end.text()).isEqualTo("x".repeat(1000) + "999\n");
+
+        run.print("next\n");
+        assertThat(TaskOutput.read(this::read, end.position(), 10_000, 1500).text())
+                .isEqualTo("next\n");
     }
 
     /** Writes one stream in pieces that end at any byte, and that reach the log some time after they were stamped. */
