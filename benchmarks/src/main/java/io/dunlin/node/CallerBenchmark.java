@@ -77,7 +77,7 @@ public class CallerBenchmark {
 
     private void announce(int host, List<IpAddress> addresses) {
         String owner = "host" + host;
-        var at = new NodeRecord(PORT, List.of(IpAddress.parse("127.0.203." + (100 + host))));
+        var at = new NodeRecord(PORT, List.of(IpAddress.parse("127.0.203." + (100 + host))), 1, null, null);
         put(NodeRecord.TABLE, owner, at.encode(), owner);
         for (int i = 1; i <= ENDPOINTS; i++) {
             var address = IpAddress.parse(ipVersion == 4 ? "10.0." + host + "." + i : "fd00:a::" + host + ":" + i);

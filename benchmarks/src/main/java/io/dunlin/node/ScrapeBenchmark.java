@@ -69,7 +69,7 @@ public class ScrapeBenchmark {
 
     private void announce(int host) {
         String owner = "host" + host;
-        var at = new NodeRecord(PORT, List.of(IpAddress.parse("127.0.98." + (host + 1))));
+        var at = new NodeRecord(PORT, List.of(IpAddress.parse("127.0.98." + (host + 1))), 1, null, null);
         put(NodeRecord.TABLE, owner, at.encode(), owner);
         for (int i = 1; i <= ENDPOINTS; i++) {
             var role = i % 2 == 0 ? new ServiceRole("web", 1, Backend.State.HEALTHY, Duration.ZERO) : null;

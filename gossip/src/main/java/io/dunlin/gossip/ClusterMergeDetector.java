@@ -10,7 +10,7 @@ import java.util.List;
  * where both sides have or once had peers.
  *
  * <p>The caller's {@link JoinGuard} decides whether to merge. The merge is still reported, because the caller may be a
- * memberlist agent or an earlier version, which joins any node that responds.
+ * memberlist agent, which joins any node that responds.
  */
 final class ClusterMergeDetector {
     /**

@@ -235,7 +235,7 @@ public final class Gossip implements AutoCloseable {
      * Returns a number that identifies the current run of a member. It changes when the member restarts, and not when it
      * refutes a suspicion, updates its metadata or returns from a partition. Compare it only for equality.
      *
-     * @return empty if the member is unknown, or is a memberlist agent or of a version before 0.7.0. Those also do not relay
+     * @return empty if the member is unknown, or is a memberlist agent. Those also do not relay
      *     the number, so beside them it can arrive some time after the member has joined
      * @since 0.7.0
      */

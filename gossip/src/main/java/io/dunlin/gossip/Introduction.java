@@ -66,7 +66,7 @@ record Introduction(
         digests.stream().limit(MAX_DIGESTS).forEach(out::putInt);
     }
 
-    /** Returns null for the state of a memberlist agent, or of a node up to version 0.5.0. */
+    /** Returns null for the state of a memberlist agent. */
     static @Nullable Introduction decode(Bytes userState) {
         var in = ByteBuffer.wrap(userState.array());
         if (in.remaining() < FIXED_LENGTH || in.getInt() != MAGIC) {

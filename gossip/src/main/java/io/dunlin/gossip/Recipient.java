@@ -10,7 +10,7 @@ import io.dunlin.gossip.wire.internal.MessageCodec;
  * Names the member that a packet is meant for, so that the next owner of its address does not apply the updates in it.
  * A ping has that name anyway. Other packets begin with a marker: a suspect message about the empty name, whose
  * incarnation is the {@link String#hashCode} of the recipient's name, and whose accuser is the cluster's name. Like any
- * suspicion of an unknown member, memberlist and earlier versions ignore it silently.
+ * suspicion of an unknown member, memberlist ignores it silently.
  */
 final class Recipient {
     private Recipient() {}

@@ -95,11 +95,10 @@ final class TablePeers {
 
     /**
      * Returns whether a member accepts table messages. A member without table support would pass them to its
-     * application, which logs them as errors. Dunlin 0.1.0 does not advertise table support, so a member also qualifies
-     * if table data written by it has been received.
+     * application, which logs them as errors.
      */
     boolean supportsTables(Member member) {
-        return DelegateVersions.supportsTables(member.versions()) || store.isPresent(member.name());
+        return DelegateVersions.supportsTables(member.versions());
     }
 
     boolean supportsTables(String name) {

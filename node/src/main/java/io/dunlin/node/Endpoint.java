@@ -114,7 +114,7 @@ public final class Endpoint implements AutoCloseable {
      * source addresses of external clients, and receives the replies that are addressed to those clients. Calling this
      * method on another endpoint of the network replaces the ingress endpoint.
      */
-    public void speakForClients() {
+    public void actAsIngress() {
         network.endpoints().setIngress(attachment);
     }
 

@@ -24,7 +24,7 @@ public final class EndpointOptions {
     private final Gateway gateway;
     private final @Nullable String looseDevice;
     private final @Nullable String reservation;
-    private final boolean isAnsweredAnywhere;
+    private final boolean interceptsAllDns;
     private final boolean isIsolated;
     private final Map<String, String> labels;
     private final Lifetime lifetime;
@@ -46,7 +46,7 @@ public final class EndpointOptions {
             Gateway gateway,
             @Nullable String looseDevice,
             @Nullable String reservation,
-            boolean isAnsweredAnywhere,
+            boolean interceptsAllDns,
             boolean isIsolated,
             Map<String, String> labels,
             Lifetime lifetime,
@@ -54,7 +54,7 @@ public final class EndpointOptions {
         this.gateway = gateway;
         this.looseDevice = looseDevice;
         this.reservation = reservation;
-        this.isAnsweredAnywhere = isAnsweredAnywhere;
+        this.interceptsAllDns = interceptsAllDns;
         this.isIsolated = isIsolated;
         this.labels = labels;
         this.lifetime = lifetime;
@@ -72,7 +72,7 @@ public final class EndpointOptions {
                 Gateway.ALWAYS,
                 looseDevice,
                 reservation,
-                isAnsweredAnywhere,
+                interceptsAllDns,
                 isIsolated,
                 labels,
                 lifetime,
@@ -85,7 +85,7 @@ public final class EndpointOptions {
                 Gateway.UNLESS_ROUTED,
                 looseDevice,
                 reservation,
-                isAnsweredAnywhere,
+                interceptsAllDns,
                 isIsolated,
                 labels,
                 lifetime,
@@ -104,7 +104,7 @@ public final class EndpointOptions {
                 gateway,
                 Objects.requireNonNull(name),
                 reservation,
-                isAnsweredAnywhere,
+                interceptsAllDns,
                 isIsolated,
                 labels,
                 lifetime,
@@ -118,7 +118,7 @@ public final class EndpointOptions {
     public EndpointOptions reservation(String name) {
         LegalName.check("reservation", name);
         return new EndpointOptions(
-                gateway, looseDevice, name, isAnsweredAnywhere, isIsolated, labels, lifetime, awaitsServices);
+                gateway, looseDevice, name, interceptsAllDns, isIsolated, labels, lifetime, awaitsServices);
     }
 
     /**
@@ -127,7 +127,7 @@ public final class EndpointOptions {
      * which forwards queries to the host's DNS servers. The queries must leave through the endpoint's interface, so a
      * default route is added if the workload has none.
      */
-    public EndpointOptions answeredAnywhere() {
+    public EndpointOptions interceptAllDns() {
         return new EndpointOptions(
                 gateway, looseDevice, reservation, true, isIsolated, labels, lifetime, awaitsServices);
     }
@@ -138,7 +138,7 @@ public final class EndpointOptions {
      */
     public EndpointOptions isolated() {
         return new EndpointOptions(
-                gateway, looseDevice, reservation, isAnsweredAnywhere, true, labels, lifetime, awaitsServices);
+                gateway, looseDevice, reservation, interceptsAllDns, true, labels, lifetime, awaitsServices);
     }
 
     /**
@@ -153,7 +153,7 @@ public final class EndpointOptions {
                 gateway,
                 looseDevice,
                 reservation,
-                isAnsweredAnywhere,
+                interceptsAllDns,
                 isIsolated,
                 labels,
                 isPersistent() ? lifetime : Lifetime.OUTLIVING,
@@ -185,7 +185,7 @@ public final class EndpointOptions {
                 gateway,
                 looseDevice,
                 reservation,
-                isAnsweredAnywhere,
+                interceptsAllDns,
                 isIsolated,
                 labels,
                 Lifetime.PERSISTENT,
@@ -211,7 +211,7 @@ public final class EndpointOptions {
      */
     public EndpointOptions awaitingServices() {
         return new EndpointOptions(
-                gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, lifetime, true);
+                gateway, looseDevice, reservation, interceptsAllDns, isIsolated, labels, lifetime, true);
     }
 
     /**
@@ -248,7 +248,7 @@ public final class EndpointOptions {
                 gateway,
                 looseDevice,
                 reservation,
-                isAnsweredAnywhere,
+                interceptsAllDns,
                 isIsolated,
                 EndpointLabels.checked(labels),
                 lifetime,
@@ -292,8 +292,8 @@ public final class EndpointOptions {
     }
 
     /** Returns whether all of the workload's DNS queries are intercepted, regardless of their destination. */
-    public boolean isAnsweredAnywhere() {
-        return isAnsweredAnywhere;
+    public boolean interceptsAllDns() {
+        return interceptsAllDns;
     }
 
     @Override
@@ -302,7 +302,7 @@ public final class EndpointOptions {
                 && gateway == that.gateway
                 && Objects.equals(looseDevice, that.looseDevice)
                 && Objects.equals(reservation, that.reservation)
-                && isAnsweredAnywhere == that.isAnsweredAnywhere
+                && interceptsAllDns == that.interceptsAllDns
                 && isIsolated == that.isIsolated
                 && lifetime == that.lifetime
                 && awaitsServices == that.awaitsServices
@@ -312,7 +312,7 @@ public final class EndpointOptions {
     @Override
     public int hashCode() {
         return Objects.hash(
-                gateway, looseDevice, reservation, isAnsweredAnywhere, isIsolated, labels, lifetime, awaitsServices);
+                gateway, looseDevice, reservation, interceptsAllDns, isIsolated, labels, lifetime, awaitsServices);
     }
 
     @Override
@@ -325,7 +325,7 @@ public final class EndpointOptions {
         return text
                 + (looseDevice == null ? "" : ", loose device " + looseDevice)
                 + (reservation == null ? "" : ", reservation " + reservation)
-                + (isAnsweredAnywhere ? ", answered anywhere" : "")
+                + (interceptsAllDns ? ", answered anywhere" : "")
                 + (isIsolated ? ", isolated" : "")
                 + (lifetime == Lifetime.OUTLIVING ? ", outliving its node" : "")
                 + (isPersistent() ? ", persistent" : "")

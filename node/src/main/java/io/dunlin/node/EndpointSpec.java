@@ -37,12 +37,6 @@ public record EndpointSpec(
     public static final String DEFAULT_DEVICE = "dunlin0";
 
     /**
-     * A sentinel value that marks a specification created by {@link #sockets}. It is compared by identity. Adding a
-     * record component or a {@link Place} subtype instead would break compatibility with released versions.
-     */
-    private static final Place FOR_SOCKETS = new Place.InMemory();
-
-    /**
      * The location of an endpoint's device: either in a network namespace, or in memory within the embedding
      * application.
      */
@@ -59,8 +53,10 @@ public record EndpointSpec(
         /**
          * An in-memory device instead of a TUN device. The embedding application reads and writes the IP packets.
          * Requires no privileges.
+         *
+         * @param hasSockets whether a socket stack reads and writes the packets from the start
          */
-        record InMemory() implements Place {}
+        record InMemory(boolean hasSockets) implements Place {}
     }
 
     /**
@@ -128,7 +124,7 @@ public record EndpointSpec(
      * through {@link Endpoint#packets}.
      */
     public EndpointSpec inMemory() {
-        return new EndpointSpec(name, addresses, device, new Place.InMemory(), routes, service, weight);
+        return new EndpointSpec(name, addresses, device, new Place.InMemory(false), routes, service, weight);
     }
 
     /**
@@ -138,12 +134,11 @@ public record EndpointSpec(
      * refused, instead of having their packets queued.
      */
     public EndpointSpec sockets() {
-        return new EndpointSpec(name, addresses, device, FOR_SOCKETS, routes, service, weight);
+        return new EndpointSpec(name, addresses, device, new Place.InMemory(true), routes, service, weight);
     }
 
-    @SuppressWarnings("ReferenceEquality") // FOR_SOCKETS is a sentinel that is compared by identity.
     boolean isForSockets() {
-        return place == FOR_SOCKETS;
+        return place instanceof Place.InMemory memory && memory.hasSockets();
     }
 
     /** Makes the endpoint a backend of the given service. */

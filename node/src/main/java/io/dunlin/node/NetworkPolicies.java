@@ -29,9 +29,8 @@ public final class NetworkPolicies {
      *
      * @param policy the new policy, or {@link AccessPolicy#OPEN} to remove all rules
      * @throws IllegalArgumentException if the name is invalid
-     * @throws IllegalStateException if a node whose version ignores rules is attached to the network, the service
-     *     belongs to a swarm, this node has its own policy for it, the network has too many rules,
-     *     or the network is closed
+     * @throws IllegalStateException if the service belongs to a swarm, this node has its own policy for it, the network
+     *     has too many rules, or the network is closed
      */
     public void set(String service, AccessPolicy policy) {
         enforced.set(service, policy);

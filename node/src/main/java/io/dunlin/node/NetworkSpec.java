@@ -159,7 +159,7 @@ public record NetworkSpec(
      * Returns whether the specification is complete, that is, has both a VNI and a subnet. Missing values are copied
      * from the cluster's existing network with the same name, or allocated from the VNI and subnet pools.
      */
-    public boolean isWhole() {
+    public boolean isComplete() {
         return vni != null && !subnets.isEmpty();
     }
 

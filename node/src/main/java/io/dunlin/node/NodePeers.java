@@ -46,10 +46,9 @@ public final class NodePeers {
      * Adds a listener of the swarm module. Applications cannot call this method.
      *
      * @return an action that removes the listener
-     * @deprecated Its listener is not exported. Use {@link #subscribe}.
+     * @hidden
      */
-    @Deprecated(since = "0.7.0")
-    @SuppressWarnings("exports")
+    @SuppressWarnings({"exports", "InvalidBlockTag"})
     public Runnable watch(PeerListener listener) {
         return membership.watch(Objects.requireNonNull(listener, "listener"));
     }

@@ -22,7 +22,7 @@ public interface OpenPort extends AutoCloseable {
      * Returns the port's current error, or empty if there is none. An error means that the port must be reopened, for
      * example because it is in use by another process.
      */
-    Optional<String> trouble();
+    Optional<String> error();
 
     /** Stops listening and resets the connections that were accepted on this port. */
     @Override

@@ -85,7 +85,7 @@ public final class OverlayNetwork implements AutoCloseable {
     /**
      * Declares whether an endpoint uses external name servers of its own. If it does, the node answers its UDP queries
      * to those servers for overlay names, and lets all other queries pass, unless the {@link GatewayRules} block the server. This overrides {@link
-     * EndpointOptions#answeredAnywhere}. The endpoint need not be attached, and the setting lasts until it is cleared.
+     * EndpointOptions#interceptAllDns}. The endpoint need not be attached, and the setting lasts until it is cleared.
      */
     public void useOwnDnsServers(String endpoint, boolean hasOwnServers) {
         network.endpoints().useOwnDnsServers(endpoint, hasOwnServers);
@@ -182,7 +182,7 @@ public final class OverlayNetwork implements AutoCloseable {
     /**
      * Reserves addresses for an endpoint whose name is not yet known. Blocks until the network's owner node has
      * allocated them. To use the addresses, attach the endpoint with {@link EndpointOptions#reservation(String)}. The
-     * reservation lasts until {@link #returnAddresses} is called, and repeating the call with the same name returns the
+     * reservation lasts until {@link #releaseAddresses} is called, and repeating the call with the same name returns the
      * same addresses.
      *
      * @param reservation the reservation name, which must be unique among this node's endpoints and reservations
@@ -195,8 +195,8 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /** Releases the addresses reserved by {@link #reserveAddresses}. Does nothing if there is no such reservation. */
-    public void returnAddresses(String reservation) {
-        network.reservations().returnAddresses(reservation);
+    public void releaseAddresses(String reservation) {
+        network.reservations().releaseAddresses(reservation);
     }
 
     /**

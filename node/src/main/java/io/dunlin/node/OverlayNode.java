@@ -72,24 +72,10 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node that belongs to a swarm.
+     * Starts a node for the swarm module. The types of the managers and the platform are not exported.
      *
-     * @throws IllegalArgumentException as for {@link #start(NodeConfig, NodeOptions)}
-     * @deprecated Applications cannot implement the managers. Use {@code io.dunlin.overlay.Overlay} with a token, or
-     *     {@code io.dunlin.swarm.SwarmNode}.
+     * @hidden
      */
-    @Deprecated(since = "0.4.0")
-    @SuppressWarnings("exports")
-    public static OverlayNode start(NodeConfig config, NodeOptions options, Managers managers) throws IOException {
-        return new OverlayNode(config, options, managers, Platform.choose(config), System::nanoTime);
-    }
-
-    /**
-     * Starts a swarm node on the given platform, such as the in-memory one.
-     *
-     * @deprecated Applications cannot implement the managers or a platform. Use {@code io.dunlin.swarm.MemorySwarm}.
-     */
-    @Deprecated(since = "0.4.0")
     @SuppressWarnings("exports")
     public static OverlayNode start(NodeConfig config, NodeOptions options, Managers managers, Platform platform)
             throws IOException {

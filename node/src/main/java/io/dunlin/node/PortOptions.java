@@ -24,7 +24,7 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
      * The maximum number of trusted load balancer address ranges per published port. The limit bounds the state that
      * the swarm managers store for each port.
      */
-    public static final int MOST_BALANCERS = 32;
+    public static final int MAX_BALANCERS = 32;
 
     /** A version of the PROXY protocol. */
     public enum Proxy {
@@ -43,9 +43,9 @@ public record PortOptions(Proxy proxy, boolean snat, List<Cidr> balancers) {
      */
     public PortOptions {
         balancers = List.copyOf(balancers);
-        if (balancers.size() > MOST_BALANCERS) {
+        if (balancers.size() > MAX_BALANCERS) {
             throw new IllegalArgumentException(
-                    "too many balancer ranges (" + balancers.size() + "): expected at most " + MOST_BALANCERS);
+                    "too many balancer ranges (" + balancers.size() + "): expected at most " + MAX_BALANCERS);
         }
     }
 

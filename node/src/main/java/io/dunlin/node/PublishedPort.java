@@ -28,7 +28,7 @@ public record PublishedPort(
      * The maximum number of published ports per service. The limit exists because each published port uses a socket on
      * every host.
      */
-    public static final int MOST = 1000;
+    public static final int MAX_PER_SERVICE = 1000;
 
     private static final int MAX_PORT = 65_535;
 
@@ -76,14 +76,9 @@ public record PublishedPort(
         };
     }
 
-    /** Creates a published port with the default options. */
-    public PublishedPort(int protocol, @Nullable IpAddress address, int published, int target, boolean isOnHost) {
-        this(protocol, address, published, target, isOnHost, PortOptions.DEFAULT);
-    }
-
     /** Returns a TCP port that is published on all addresses of all hosts. */
     public static PublishedPort tcp(int published, int target) {
-        return new PublishedPort(IpProtocol.TCP, null, published, target, false);
+        return new PublishedPort(IpProtocol.TCP, null, published, target, false, PortOptions.DEFAULT);
     }
 
     /**
@@ -107,9 +102,9 @@ public record PublishedPort(
      */
     public static void check(ServiceSpec service, List<PublishedPort> ports) {
         String subject = "service \"" + service.name() + "\": ";
-        if (ports.size() > MOST) {
+        if (ports.size() > MAX_PER_SERVICE) {
             throw new IllegalArgumentException(
-                    subject + "too many published ports (" + ports.size() + "): expected at most " + MOST);
+                    subject + "too many published ports (" + ports.size() + "): expected at most " + MAX_PER_SERVICE);
         }
         var seen = new HashSet<List<Integer>>();
         for (PublishedPort port : ports) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param mappedAddresses the addresses and ports from which other members receive this node's data-path packets
  * @param homes the home nodes with which this node has a link; empty unless it is {@link State#OUTBOUND_ONLY}
  * @param links the open TCP links with other members, in either direction
- * @param membersWithoutSupport the members whose version cannot reach a node behind NAT
+ * @param membersWithoutSupport the members without links, such as memberlist agents, which cannot reach a node behind NAT
  */
 public record Reachability(
         State state,

@@ -48,9 +48,16 @@ class BackendReadinessTest {
             Callable<Socket> mesh = () -> new Socket(HOST, MESH_PORT);
             Callable<Socket> host = () -> new Socket(HOST, HOST_PORT);
             IpAddress address = IpAddress.parse(HOST);
-            try (var _ = here.ports().open("web", new PublishedPort(IpProtocol.TCP, address, MESH_PORT, 443, false));
+            try (var _ = here.ports()
+                            .open(
+                                    "web",
+                                    new PublishedPort(
+                                            IpProtocol.TCP, address, MESH_PORT, 443, false, PortOptions.DEFAULT));
                     var _ = here.ports()
-                            .open("web", new PublishedPort(IpProtocol.TCP, address, HOST_PORT, 443, true))) {
+                            .open(
+                                    "web",
+                                    new PublishedPort(
+                                            IpProtocol.TCP, address, HOST_PORT, 443, true, PortOptions.DEFAULT))) {
                 start(here, "a");
                 start(there, "b");
                 awaitReadiness(here, Readiness.STARTING, Readiness.STARTING);

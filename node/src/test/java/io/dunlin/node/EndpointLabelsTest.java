@@ -20,7 +20,7 @@ class EndpointLabelsTest {
                 .gatewayUnlessRouted()
                 .looseDevice("d")
                 .reservation("r")
-                .answeredAnywhere()
+                .interceptAllDns()
                 .isolated();
 
         assertThat(all.labels()).isEqualTo(Map.of("team", "ops", "example.com/a_b-c", ""));

@@ -111,7 +111,7 @@ class ExternalDatagramsTest {
                     .address("10.0.0.2")
                     .address("fd00::2")
                     .sockets());
-            ingress.speakForClients();
+            ingress.actAsIngress();
             Endpoint names = onTwo.attach(EndpointSpec.named("names.1")
                     .address("10.0.0.3")
                     .address("fd00::3")
@@ -140,7 +140,7 @@ class ExternalDatagramsTest {
             OverlayNetwork network = one.network(network(false));
             Endpoint ingress = network.attach(
                     EndpointSpec.named("ingress-n1").address("10.0.0.2").sockets());
-            ingress.speakForClients();
+            ingress.actAsIngress();
             Endpoint names = network.attach(EndpointSpec.named("names.1")
                     .address("10.0.0.3")
                     .service("names")

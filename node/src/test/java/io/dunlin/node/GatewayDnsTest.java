@@ -130,7 +130,7 @@ class GatewayDnsTest {
     void aWorkloadBehindAnEnginesResolverIsAnsweredWhicheverServerItAsks() throws IOException, InterruptedException {
         Endpoint container = backend.attach(
                 EndpointSpec.named("container").address("10.0.0.3").inMemory(),
-                EndpointOptions.DEFAULT.answeredAnywhere());
+                EndpointOptions.DEFAULT.interceptAllDns());
 
         assertThat(addresses(receive(container, send(container, "192.0.2.53", "web"))))
                 .containsExactly("10.0.0.2");
@@ -146,7 +146,7 @@ class GatewayDnsTest {
         backend.useOwnDnsServers("container", true);
         Endpoint container = backend.attach(
                 EndpointSpec.named("container").address("10.0.0.3").inMemory(),
-                EndpointOptions.DEFAULT.answeredAnywhere());
+                EndpointOptions.DEFAULT.interceptAllDns());
         backend.useOwnDnsServers("web", true);
 
         for (Endpoint client : List.of(container, web)) {

@@ -119,7 +119,7 @@ class IdentitiesPropertyTest {
         }
 
         static Row nodeRow(int host) {
-            var record = new NodeRecord(4789, List.of(IpAddress.parse("192.0.2.1" + host)));
+            var record = new NodeRecord(4789, List.of(IpAddress.parse("192.0.2.1" + host)), 1, null, null);
             return new Row(NodeRecord.TABLE, "n" + host, record.encode(), "n" + host, 1, 1);
         }
 

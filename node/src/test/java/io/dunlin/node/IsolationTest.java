@@ -189,6 +189,6 @@ class IsolationTest {
     }
 
     private static PublishedPort published(String host, int port) {
-        return new PublishedPort(IpProtocol.TCP, IpAddress.parse(host), port, 80, false);
+        return new PublishedPort(IpProtocol.TCP, IpAddress.parse(host), port, 80, false, PortOptions.DEFAULT);
     }
 }

@@ -16,7 +16,6 @@ import io.dunlin.gossip.Table;
 import io.dunlin.gossip.TableLimits;
 import io.dunlin.lb.Backend;
 import io.dunlin.node.state.records.NetworkRecord;
-import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
@@ -26,7 +25,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -272,43 +270,5 @@ class NetworkPoliciesTest {
                     .anyMatch(
                             row -> row.owner().equals(heir.name()) && row.key().endsWith("/db/0")));
         }
-    }
-
-    @Test
-    void aNodeThatWouldIgnoreRulesIsReportedAndBlocksNewOnes() throws IOException {
-        OverlayNode node = nodes.start(1);
-        OverlayNetwork network = node.network(NETWORK);
-        try (Gossip old = Gossip.start(nodes.gossip("old").tables(TableLimits.DEFAULT))) {
-            var record = new NodeRecord(node.dataPathPort(), List.of(IpAddress.parse(nodes.address(9))));
-            old.tables().table(NodeRecord.TABLE).put("old", record.encode()).join();
-            await(() -> node.peers().find("old").isPresent());
-            network.policies().set("db", API); // The old node is not attached to the network yet.
-            assertThat(policyProblems(node)).isEmpty();
-
-            var attached = new NetworkRecord(
-                    network.vni(), NETWORK.subnets(), false, false, false, "n1", Long.MAX_VALUE >> 16);
-            old.tables()
-                    .table(NetworkRecord.TABLE)
-                    .put("backend", attached.encode())
-                    .join();
-            await(() -> !policyProblems(node).isEmpty());
-            assertThat(policyProblems(node)).singleElement().asString().contains("ignores rules", ": old;");
-            assertThatIllegalStateException()
-                    .isThrownBy(() -> network.service(ServiceSpec.named("web").policy(API)))
-                    .withMessageContainingAll("service \"web\"", ": old; upgrade them");
-            assertThat(network.services().all()).isEmpty();
-            network.policies().set("db", API);
-            assertThat(network.policies().all()).isEqualTo(Map.of("db", API));
-            old.leave(Duration.ofSeconds(1)).join();
-        }
-        await(() -> policyProblems(node).isEmpty());
-        network.policies().set("web", API);
-    }
-
-    private static List<String> policyProblems(OverlayNode node) {
-        return node.health().problems().stream()
-                .filter(problem -> problem.subject().equals("policies of network backend"))
-                .map(Problem::detail)
-                .toList();
     }
 }

@@ -135,7 +135,7 @@ class NodePeersTest {
     }
 
     @Test
-    @SuppressWarnings({"NullAway", "deprecation"})
+    @SuppressWarnings("NullAway")
     void nullIsRejected() throws Exception {
         try (var a = OverlayNode.start(loopback.config("a", "127.0.17.1").join())) {
             NetworkPeers endpoints = a.network(BACKEND).peers();

@@ -270,7 +270,8 @@ class PolicyEnforcementTest {
     void onlyOutsideAdmitsTheClientsOfAPublishedPort(int node, boolean isOnHost) throws IOException {
         String address = nodes.address(node);
         int port = FreePort.find();
-        var published = new PublishedPort(IpProtocol.TCP, IpAddress.parse(address), port, PORT, isOnHost);
+        var published =
+                new PublishedPort(IpProtocol.TCP, IpAddress.parse(address), port, PORT, isOnHost, PortOptions.DEFAULT);
         try (var _ = (node == 1 ? here : there).ports().open("db", published)) {
             PolicyNodes.awaitEndpoints(here, there);
             allow("10.0.0.0/24", "fd00::/64", "endpoint=ingress-n" + node, "outside:443");
@@ -290,7 +291,7 @@ class PolicyEnforcementTest {
     void aSubnetMatchesThePreservedAddressOfAnExternalClient(boolean isLocal) throws IOException {
         allow("203.0.113.0/24:53");
         Endpoint ingress = isLocal ? near : far;
-        ingress.speakForClients();
+        ingress.actAsIngress();
         try (OverlayDatagramSocket server = db.datagramSocket(53)) {
             long before = here.policies().denied("db");
             sendAs(ingress, "198.51.100.10");

@@ -110,7 +110,7 @@ class PublishedPortTest {
 
     @Test
     void aPortTrustsABoundedNumberOfBalancers() {
-        String most = "target=80" + ",balancer=192.0.2.1".repeat(PortOptions.MOST_BALANCERS);
+        String most = "target=80" + ",balancer=192.0.2.1".repeat(PortOptions.MAX_BALANCERS);
         assertThat(PublishedPort.parse(most)).hasSize(1);
         assertThatThrownBy(() -> PublishedPort.parse(most + ",balancer=192.0.2.1"))
                 .hasMessageContaining("too many balancer ranges (33): expected at most 32");
@@ -119,7 +119,8 @@ class PublishedPortTest {
     @Test
     void factoryMethodsMatchTheParsedForms() {
         assertThat(PublishedPort.parse("192.0.2.1:8080:80"))
-                .containsExactly(new PublishedPort(IpProtocol.TCP, IpAddress.parse("192.0.2.1"), 8080, 80, false));
+                .containsExactly(new PublishedPort(
+                        IpProtocol.TCP, IpAddress.parse("192.0.2.1"), 8080, 80, false, PortOptions.DEFAULT));
         assertThat(PublishedPort.parse("8080:80")).containsExactly(PublishedPort.tcp(8080, 80));
     }
 }

@@ -148,7 +148,12 @@ class StalledClientsTest {
                             .open(
                                     "web",
                                     new PublishedPort(
-                                            IpProtocol.TCP, IpAddress.parse(ENTRY), FreePort.find(), 80, false))) {
+                                            IpProtocol.TCP,
+                                            IpAddress.parse(ENTRY),
+                                            FreePort.find(),
+                                            80,
+                                            false,
+                                            PortOptions.DEFAULT))) {
                 Thread.startVirtualThread(() -> serve(listener));
                 await(() -> answers(port));
                 user.use(one, port.numbers().getFirst());

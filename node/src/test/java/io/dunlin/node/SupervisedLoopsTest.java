@@ -10,13 +10,13 @@ import io.dunlin.gossip.Table;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.node.platform.Platform;
-import io.dunlin.testkit.ThreadShortage;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -158,19 +158,20 @@ class SupervisedLoopsTest {
 
     @Test
     void aNodeThatCannotStartItsThreadsReleasesItsPort() throws IOException {
-        try (var shortage = new ThreadShortage()) {
-            NodeConfig config = loopback.config("limited", "127.0.247.5").gossip(loopback.gossip("limited"));
-            Thread caller = Thread.currentThread();
-            // The node has bound its port by the time that a worker reads the clock.
-            LongSupplier clock = () -> {
-                if (!caller.equals(Thread.currentThread())) {
-                    shortage.begin();
-                }
-                return System.nanoTime();
-            };
-            assertThatThrownBy(() -> OverlayNode.start(config, Platform.choose(config), clock))
-                    .isInstanceOf(OutOfMemoryError.class);
-        }
+        NodeConfig config = loopback.config("limited", "127.0.247.5").gossip(loopback.gossip("limited"));
+        Platform real = Platform.choose(config);
+        // The node has bound the port of its data path by the time that it starts gossip.
+        InvocationHandler limited = (_, method, arguments) -> {
+            if (method.getName().equals("startGossip")) {
+                throw new OutOfMemoryError("unable to create native thread: simulated by the test");
+            }
+            return method.invoke(real, arguments);
+        };
+        var platform = (Platform)
+                Proxy.newProxyInstance(Platform.class.getClassLoader(), new Class<?>[] {Platform.class}, limited);
+
+        assertThatThrownBy(() -> OverlayNode.start(config, platform, System::nanoTime))
+                .isInstanceOf(OutOfMemoryError.class);
         start("limited", 5).close();
     }
 }

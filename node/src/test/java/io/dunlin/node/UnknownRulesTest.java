@@ -117,7 +117,8 @@ class UnknownRulesTest {
             Row digest = policies.rows().first();
             Row policy = policies.rows().last();
             assertThat(digest.key()).endsWith("/digest");
-            var record = new NodeRecord(writer.dataPathPort(), List.of(IpAddress.parse(nodes.address(9))));
+            var record =
+                    new NodeRecord(writer.dataPathPort(), List.of(IpAddress.parse(nodes.address(9))), 1, null, null);
             heir.tables().table(NodeRecord.TABLE).put("heir", record.encode()).join();
             policies.put(digest.key(), digest.value()).join();
             writer.close();

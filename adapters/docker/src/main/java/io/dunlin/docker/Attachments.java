@@ -201,7 +201,7 @@ final class Attachments {
         try {
             state.save();
         } finally { // release the addresses even if saving fails, for example on a full disk
-            networks.overlay(attachment.network()).returnAddresses(attachment.reservation());
+            networks.overlay(attachment.network()).releaseAddresses(attachment.reservation());
         }
     }
 }

@@ -90,8 +90,7 @@ final class Containers {
                 joined,
                 overlay,
                 overlay.attach(
-                        spec(joined),
-                        options(joined, overlay).answeredAnywhere().looseDevice(device)));
+                        spec(joined), options(joined, overlay).interceptAllDns().looseDevice(device)));
         state.put(joined);
         state.save();
         dns.join(joined.reservation(), member(joined, overlay));
@@ -338,7 +337,7 @@ final class Containers {
         // Answering anywhere adds a default route, which an internal network must not take from another that is
         // restored later.
         boolean leavesRoute = overlay.spec().isInternal() && hasExternalNetwork(joined.sandbox());
-        options = leavesRoute ? options : options.answeredAnywhere();
+        options = leavesRoute ? options : options.interceptAllDns();
         boolean isMesh = networks.require(joined.network()).isMesh();
         register(joined, overlay, ContainerServices.reattach(overlay, joined, isMesh, place, options));
         dns.join(joined.reservation(), member(joined, overlay));
@@ -346,7 +345,7 @@ final class Containers {
             detach(joined);
             if (state.find(each -> each.reservation().equals(joined.reservation()))
                     .isEmpty()) {
-                overlay.returnAddresses(joined.reservation());
+                overlay.releaseAddresses(joined.reservation());
             }
             return;
         }

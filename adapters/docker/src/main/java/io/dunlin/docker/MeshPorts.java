@@ -7,6 +7,7 @@ import io.dunlin.common.threads.Supervisor;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.node.OpenPort;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.PortOptions;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
@@ -82,7 +83,13 @@ final class MeshPorts {
      * @throws IllegalArgumentException if the port cannot be published
      */
     static ServiceSpec service(PortMapping port) {
-        var _ = new PublishedPort(port.protocol(), null, port.published(), port.target(), false); // validates the port
+        var _ = new PublishedPort(
+                port.protocol(),
+                null,
+                port.published(),
+                port.target(),
+                false,
+                PortOptions.DEFAULT); // validates the port
         String protocol = port.protocol() == IpProtocol.UDP ? "udp" : "tcp";
         return ServiceSpec.named("published-" + port.published() + "-" + protocol)
                 .port(ServicePort.parse(port.target() + "/" + protocol));
@@ -116,7 +123,7 @@ final class MeshPorts {
         }
         Map.copyOf(open).forEach((service, port) -> {
             boolean isCurrent = port.port().equals(desired.get(service)); // the target port may have changed
-            if (!isCurrent || port.trouble().isPresent()) {
+            if (!isCurrent || port.error().isPresent()) {
                 close(service);
             }
         });
@@ -134,8 +141,8 @@ final class MeshPorts {
         }
         ServicePort port = service.ports().getFirst();
         try {
-            return Optional.of(
-                    new PublishedPort(port.protocol(), null, Integer.parseInt(name.group(1)), port.port(), false));
+            return Optional.of(new PublishedPort(
+                    port.protocol(), null, Integer.parseInt(name.group(1)), port.port(), false, PortOptions.DEFAULT));
         } catch (IllegalArgumentException e) {
             return Optional.empty(); // the name does not denote a valid port
         }

@@ -3,6 +3,7 @@ package io.dunlin.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.node.PortOptions;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.LinkedHashSet;
@@ -41,7 +42,7 @@ record PortMapping(int protocol, String address, int published, int target) {
      */
     PublishedPort onHost() {
         @Nullable IpAddress at = address.isEmpty() ? null : IpAddress.parse(address);
-        return new PublishedPort(protocol, at, published, target, true);
+        return new PublishedPort(protocol, at, published, target, true, PortOptions.DEFAULT);
     }
 
     ObjectNode toJson() {

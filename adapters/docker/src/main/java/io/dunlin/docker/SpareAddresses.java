@@ -36,7 +36,7 @@ final class SpareAddresses {
         try {
             var _ = network.reserveAddresses(reservation, List.of());
         } catch (IOException | RuntimeException e) {
-            network.returnAddresses(reservation); // The cluster may have allocated them nevertheless.
+            network.releaseAddresses(reservation); // The cluster may have allocated them nevertheless.
             throw e;
         }
         synchronized (this) {
@@ -63,6 +63,6 @@ final class SpareAddresses {
                 return pool.starting == 0 ? null : pool;
             });
         }
-        surplus.forEach(network::returnAddresses);
+        surplus.forEach(network::releaseAddresses);
     }
 }

@@ -30,7 +30,6 @@ final class MemberHosts implements AutoCloseable {
     private volatile LocalHost local = LocalHost.UNKNOWN;
 
     /** Announces this host's addresses, and starts to follow the node's peers. */
-    @SuppressWarnings("deprecation") // NodePeers.watch is deprecated only for applications.
     MemberHosts(OverlayNode node, OverlayNetwork network, Consumer<String> warnings) {
         this.node = node;
         this.network = network;

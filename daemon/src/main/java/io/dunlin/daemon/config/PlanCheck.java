@@ -377,7 +377,7 @@ public final class PlanCheck {
             case EndpointSpec.Place.NamespacePid(long pid) -> "the namespace of process " + pid;
             case EndpointSpec.Place.OwnNamespace() -> "the node's own namespace";
             // an in-memory endpoint has no device, so its device name cannot conflict
-            case EndpointSpec.Place.InMemory() -> "the memory of " + spec.name();
+            case EndpointSpec.Place.InMemory _ -> "the memory of " + spec.name();
         };
         String other = devices.put(where + " " + spec.device(), spec.name());
         if (other != null) {

@@ -5,10 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
-import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.node.EndpointSpec;
@@ -19,17 +17,13 @@ import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PeerStatus;
-import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.overlay.seeds.DataPathDiscovery;
-import io.dunlin.overlay.settings.Progress;
 import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.swarm.SwarmNetworkSpec;
 import io.dunlin.swarm.SwarmNode;
 import io.dunlin.swarm.SwarmTokenSpec;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -55,7 +49,7 @@ class TemporaryNodeTest {
 
     private static final String CLUSTER_ADDRESS = "127.0.72.1";
     private static final String LOCAL_ADDRESS = "127.0.72.2";
-    private static final String RELEASED_ADDRESS = "127.0.72.3";
+    private static final String SLOW_SEED_ADDRESS = "127.0.72.3";
     private static final LinkOptions NO_PROXY = LinkOptions.DEFAULT.noProxy();
 
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
@@ -215,8 +209,8 @@ class TemporaryNodeTest {
         Socket held;
         // The attempt lasts until the second seed closes its connection.
         try (var slowSeed =
-                new ServerSocket(0, 1, IpAddress.parse(RELEASED_ADDRESS).toInetAddress())) {
-            visit = visit(CLUSTER_ADDRESS, RELEASED_ADDRESS + ":" + slowSeed.getLocalPort());
+                new ServerSocket(0, 1, IpAddress.parse(SLOW_SEED_ADDRESS).toInetAddress())) {
+            visit = visit(CLUSTER_ADDRESS, SLOW_SEED_ADDRESS + ":" + slowSeed.getLocalPort());
             held = slowSeed.accept();
         }
         try (held) {
@@ -267,34 +261,6 @@ class TemporaryNodeTest {
             });
             assertThat(echo(HostPort.parse(lines.take(), 0))).isEqualTo("there and back");
             assertThat(there.peers().freePort("laptop")).isPresent();
-        }
-    }
-
-    /** Starts a member that announces itself as release 0.2.0 does. */
-    private static Gossip startReleasedMember(String... seeds) throws IOException {
-        Gossip old = Gossip.start(
-                gossip("old", RELEASED_ADDRESS, 1).tables(TableLimits.DEFAULT).join(seeds));
-        var record = new NodeRecord(DATA_PATH_PORT, List.of(IpAddress.parse(RELEASED_ADDRESS)), 1);
-        old.tables().table(NodeRecord.TABLE).put("old", record.encode()).join();
-        return old;
-    }
-
-    @Test
-    void needsTheClustersPortIfNoNodeCanReachAFreePort() throws Exception {
-        GossipConfig laptop = gossip("laptop", LOCAL_ADDRESS, 1).join(RELEASED_ADDRESS);
-        var wording = new CommandWording();
-        var progress = Progress.unlimited(wording, System::nanoTime, lines::add);
-        try (Gossip _ = startReleasedMember()) {
-            try (var _ = new DatagramSocket(
-                    DATA_PATH_PORT, IpAddress.parse(LOCAL_ADDRESS).toInetAddress())) {
-                assertThatThrownBy(() -> TemporaryNode.join(laptop, NO_PROXY, null, lines::add))
-                        .isInstanceOf(BadInput.class)
-                        .hasMessageStartingWith("the cluster's data path needs UDP port 14789 on " + LOCAL_ADDRESS)
-                        .hasMessageContaining("omit --join");
-            }
-            assertThat(DataPathDiscovery.find(laptop, NO_PROXY, wording, progress)
-                            .dataPathPort())
-                    .isEqualTo(DATA_PATH_PORT);
         }
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a member that supports routing adds to its metadata. It follows the application's metadata, and precedes the
- * {@link KeyAnnouncement}, which released nodes expect at the end:
+ * {@link KeyAnnouncement}, which must come last:
  * <pre>
  *   flags (1) │ list of node IDs (8 each) │ list of addresses │ [cluster name] │ length of these fields (1) │ "DRte" (4)
  * </pre>

@@ -36,7 +36,7 @@ public final class Limits {
         return of(Problem.LIMIT, subject, detail);
     }
 
-    /** Returns a limit that an earlier release already reports under another kind, on which alerts may depend. */
+    /** Returns a limit whose problem has another kind than {@link Problem#LIMIT}. */
     public Limit of(String kind, String subject, String detail) {
         var declared = new Limit(kind, subject, detail, nanoClock);
         Limit known = bySubject.putIfAbsent(subject, declared);

@@ -14,7 +14,7 @@ public final class CoreLimits {
     public static void watch(BufferBudget budget, Limits limits) {
         String size = budget.limit() < 1 << 20 ? (budget.limit() >> 10) + " KB" : (budget.limit() >> 20) + " MB";
         Limit limit = limits.of(
-                Problem.ERROR, // Released versions report this limit as an error.
+                Problem.ERROR, // Alerts may depend on this kind.
                 "TCP memory",
                 "the budget of " + size + " is used up, so new connections or UDP flows are refused: give the JVM a"
                         + " larger heap (-Xmx), or raise NodeOptions.bufferLimit if it is set");

@@ -156,9 +156,7 @@ public final class NodeTraversal implements PathAgent.Node {
 
     /** Returns the record that describes this node to its peers. */
     public NodeRecord record() {
-        var ordinary = NodeRecord.of(env.config().port(), env.reachedAt(), dataPaths.port(), prober.discriminator())
-                .withPolicies()
-                .withExpeditedKeys();
+        var ordinary = NodeRecord.of(env.config().port(), env.reachedAt(), dataPaths.port(), prober.discriminator());
         PathAgent current = agent;
         return current == null
                 ? ordinary
@@ -336,10 +334,11 @@ public final class NodeTraversal implements PathAgent.Node {
             return List.of(blockedUdp("this node", dataPaths.port()));
         }
         return own.membersWithoutSupport().stream()
-                .map(name -> new Problem(
-                        Problem.NODE,
-                        "node " + name,
-                        "its version cannot reach this node, which is behind NAT or a firewall: upgrade that node"))
+                .map(
+                        name -> new Problem(
+                                Problem.NODE,
+                                "node " + name,
+                                "it has no links, so it cannot reach this node, which is behind NAT or a firewall: remove that member"))
                 .toList();
     }
 

@@ -286,7 +286,7 @@ public final class LocalEndpoints {
         if (endpoint.options().isPersistent()) {
             names.persist(spec);
         }
-        names.attached(network.vni(), network.spec(), spec, endpoint.options().isAnsweredAnywhere(), gateways);
+        names.attached(network.vni(), network.spec(), spec, endpoint.options().interceptsAllDns(), gateways);
         isolated.attached(network, endpoint);
     }
 

@@ -112,7 +112,7 @@ public final class NetworkEgress {
         }
         if (!options.hasGateway()) {
             // With a default route, the workload's DNS queries to any server reach the node.
-            return options.isAnsweredAnywhere() ? withDefaultRoutes(endpoint, true, namespaceInfo) : endpoint;
+            return options.interceptsAllDns() ? withDefaultRoutes(endpoint, true, namespaceInfo) : endpoint;
         }
         boolean hasOtherRoute = namespaceInfo.hasIpv4Route() || namespaceInfo.hasIpv6Route();
         if (request.outlivesNode()

@@ -159,7 +159,7 @@ public final class PublishedPorts {
         }
 
         @Override
-        public Optional<String> trouble() {
+        public Optional<String> error() {
             return ports.isHostAddress(address)
                     ? Optional.of("address " + address + " has been added to this host")
                     : Optional.empty();

@@ -22,7 +22,7 @@ record ReplyPath(boolean isRouted, List<IpAddress> ownAddresses) {
     /** The path of a backend that can answer every client. */
     static final ReplyPath OPEN = new ReplyPath(true, List.of());
 
-    /** The path of a backend whose node cannot report it, such as one of version 0.5.0 or earlier. */
+    /** The path of a backend whose node has refused to report it. */
     static final ReplyPath UNREPORTED = new ReplyPath(false, List.of());
 
     ReplyPath {

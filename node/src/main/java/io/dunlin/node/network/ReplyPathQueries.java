@@ -9,7 +9,6 @@ import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.queries.PeerQueries;
 import io.dunlin.node.state.records.EndpointRecord;
-import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.node.state.records.RecordReader;
 import io.dunlin.node.state.records.RecordWriter;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -44,9 +43,6 @@ public record ReplyPathQueries(
     }
 
     private Optional<ReplyPath> ask(int vni, Backend backend, IpAddress client) {
-        if (mayIgnoreQueries(backend.node())) {
-            return Optional.of(ReplyPath.UNREPORTED);
-        }
         Bytes query = new RecordWriter()
                 .number(vni, VNI_BYTES)
                 .addresses(List.of(backend.addresses().getFirst(), client))
@@ -61,15 +57,6 @@ public record ReplyPathQueries(
                     ? Optional.of(ReplyPath.UNREPORTED)
                     : Optional.empty();
         }
-    }
-
-    /** Returns whether a node is older than 0.5.0. That version refuses the query, which is an answer too. */
-    private boolean mayIgnoreQueries(String node) {
-        return membership.member().stream()
-                .flatMap(member -> member.nodes().stream())
-                .filter(row -> row.key().equals(node) && row.owner().equals(node))
-                .flatMap(row -> NodeRecord.decode(row.value()).stream())
-                .anyMatch(record -> !record.expeditesKeys());
     }
 
     /** Only a node that publishes a port in the network learns a backend's addresses. */

@@ -259,7 +259,7 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
             case EndpointSpec.Place.NamespacePath(var path) -> NetworkNamespace.of(path);
             case EndpointSpec.Place.NamespacePid(long pid) -> NetworkNamespace.ofProcess(pid);
             case EndpointSpec.Place.OwnNamespace() -> NetworkNamespace.current();
-            case EndpointSpec.Place.InMemory() ->
+            case EndpointSpec.Place.InMemory _ ->
                 throw new IllegalArgumentException("an in-memory endpoint has no device");
         };
     }

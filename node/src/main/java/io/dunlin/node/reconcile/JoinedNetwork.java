@@ -209,7 +209,7 @@ final class JoinedNetwork {
             case EndpointSpec.Place.NamespacePath(var path) -> " in " + path;
             case EndpointSpec.Place.NamespacePid(long pid) -> " in the namespace of process " + pid;
             case EndpointSpec.Place.OwnNamespace() -> "";
-            case EndpointSpec.Place.InMemory() -> " in memory";
+            case EndpointSpec.Place.InMemory _ -> " in memory";
         };
     }
 
@@ -254,7 +254,7 @@ final class JoinedNetwork {
 
         @Override
         public Optional<String> staleReason() {
-            return port.trouble();
+            return port.error();
         }
     }
 

@@ -11,7 +11,6 @@ import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.keys.ClusterKeys;
 import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.peers.GossipedPeers;
-import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.List;
@@ -110,14 +109,6 @@ public final class NodeKeyAdapter implements ClusterKeys.Node {
         synchronized (lock) {
             return peers.vtepOf(name);
         }
-    }
-
-    @Override
-    public boolean expeditesKeys(String name) {
-        return member().nodes().stream()
-                .filter(row -> row.owner().equals(name) && row.key().equals(name))
-                .flatMap(row -> NodeRecord.decode(row.value()).stream())
-                .anyMatch(NodeRecord::expeditesKeys);
     }
 
     @Override

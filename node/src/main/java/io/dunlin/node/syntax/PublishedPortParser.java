@@ -124,8 +124,9 @@ public final class PublishedPortParser {
         if (first < 1 || last > MAX_PORT || first > last) {
             throw invalid("invalid port " + ports + ": expected 1 to " + MAX_PORT);
         }
-        if (last - first >= PublishedPort.MOST) {
-            throw invalid("too many ports (" + (last - first + 1) + "): expected at most " + PublishedPort.MOST);
+        if (last - first >= PublishedPort.MAX_PER_SERVICE) {
+            throw invalid(
+                    "too many ports (" + (last - first + 1) + "): expected at most " + PublishedPort.MAX_PER_SERVICE);
         }
         return IntStream.rangeClosed(first, last).toArray();
     }

@@ -78,7 +78,7 @@ class AllocationFilterTest {
     @BeforeEach
     void twoPeers() {
         for (var peer : Map.of("a", "192.0.2.2", "b", "192.0.2.3").entrySet()) {
-            var record = new NodeRecord(4789, List.of(IpAddress.parse(peer.getValue())));
+            var record = new NodeRecord(4789, List.of(IpAddress.parse(peer.getValue())), 1, null, null);
             hear(new RowChange.Added(new Row(NodeRecord.TABLE, peer.getKey(), record.encode(), peer.getKey(), 1, 1)));
         }
     }
@@ -119,7 +119,7 @@ class AllocationFilterTest {
         assertThat(peers.vtepOf("a")).as("the record from before it was listed").isNotNull();
 
         IpAddress moved = IpAddress.parse("192.0.2.9");
-        var record = new NodeRecord(4789, List.of(moved));
+        var record = new NodeRecord(4789, List.of(moved), 1, null, null);
         var unsigned = new RowChange.Added(new Row(NodeRecord.TABLE, "a", record.encode(), "a", 2, 1));
         hear(unsigned);
         advance(GRACE);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.PortOptions;
 import io.dunlin.node.Problem;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
@@ -49,8 +50,8 @@ class EmbeddedRoutingMeshTest {
         manager.swarm()
                 .createService(ServiceDefinition.of(ServiceSpec.named("web").port(80))
                         .network("backend")
-                        .published(
-                                List.of(new PublishedPort(IpProtocol.TCP, IpAddress.parse(WORKER), PORT, 80, false))));
+                        .published(List.of(new PublishedPort(
+                                IpProtocol.TCP, IpAddress.parse(WORKER), PORT, 80, false, PortOptions.DEFAULT))));
     }
 
     /** Attaches a backend of {@code web} that greets each client until the returned socket is closed. */

@@ -34,6 +34,7 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.managers.Managers;
+import io.dunlin.node.platform.Platform;
 import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.addresses.IpamAddresses;
 import io.dunlin.swarm.assembly.SystemHost;
@@ -325,7 +326,6 @@ class ForgedIdentityTest {
         return network;
     }
 
-    @SuppressWarnings("deprecation") // Only this method takes managers that a test implements.
     private OverlayNode startNode(String name, int number, Managers link) throws IOException {
         GossipConfig gossip = GossipConfig.named(name).listen(PREFIX + number);
         NodeConfig config = NodeConfig.named(name)
@@ -333,7 +333,7 @@ class ForgedIdentityTest {
                 .underlayMtu(1500)
                 .socket(NodeConfig.SocketKind.PORTABLE)
                 .gossip(number == 1 ? gossip : gossip.join(PREFIX + 1));
-        nodes.push(OverlayNode.start(config, NodeOptions.DEFAULT, link));
+        nodes.push(OverlayNode.start(config, NodeOptions.DEFAULT, link, Platform.choose(config)));
         return nodes.getFirst();
     }
 

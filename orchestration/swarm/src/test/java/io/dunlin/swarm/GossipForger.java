@@ -124,8 +124,7 @@ final class GossipForger implements AutoCloseable {
         NodeRecord own = NodeRecord.decode(ownRows.getFirst().value()).orElseThrow();
         IpAddress address = IpAddress.of(member.address().getAddress());
         return NodeRecord.of(own.port(), address, own.port(), own.discriminator())
-                .with(Objects.requireNonNull(own.paths()))
-                .withPolicies();
+                .with(Objects.requireNonNull(own.paths()));
     }
 
     private void announceSigned(String owner, long generation, Member at, List<Row> rows) throws IOException {

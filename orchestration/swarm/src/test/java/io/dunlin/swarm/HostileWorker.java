@@ -40,7 +40,6 @@ final class HostileWorker implements AutoCloseable {
      *
      * @param seed the address of the node through which it joins gossip
      */
-    @SuppressWarnings("deprecation") // Only the deprecated start method takes managers that a test implements.
     HostileWorker(SwarmConfig config, String token, String manager, String seed) throws IOException {
         Host host = SystemHost.get();
         String address = config.advertisedAddress();

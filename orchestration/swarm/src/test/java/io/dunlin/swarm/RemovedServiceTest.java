@@ -7,6 +7,7 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.PortOptions;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -121,7 +122,8 @@ class RemovedServiceTest {
                 .network("back")
                 .label("tier", "front")
                 .tasks(TaskSpec.of(KIND, letter).stop(null, Duration.ofMinutes(1)))
-                .published(List.of(new PublishedPort(IpProtocol.TCP, IpAddress.parse(MANAGER), PORT, 80, false))));
+                .published(List.of(new PublishedPort(
+                        IpProtocol.TCP, IpAddress.parse(MANAGER), PORT, 80, false, PortOptions.DEFAULT))));
         await(RemovedServiceTest::askPort, () -> askPort().equals(letter));
     }
 

@@ -9,6 +9,7 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PortOptions;
 import io.dunlin.node.PortPolicy;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
@@ -85,7 +86,8 @@ class SharedAddressSwarmTest {
     void theRoutingMeshConnectsWorkersOnTheManagersAddress() throws IOException {
         try (SwarmNode manager = SwarmNode.init(config("manager"))) {
             manager.swarm().createNetwork(SwarmNetworkSpec.named("backend").encrypted());
-            var port = new PublishedPort(IpProtocol.TCP, IpAddress.parse(HOST), PUBLISHED, 80, false);
+            var port =
+                    new PublishedPort(IpProtocol.TCP, IpAddress.parse(HOST), PUBLISHED, 80, false, PortOptions.DEFAULT);
             manager.swarm()
                     .createService(ServiceDefinition.of(ServiceSpec.named("web").port(80))
                             .network("backend")

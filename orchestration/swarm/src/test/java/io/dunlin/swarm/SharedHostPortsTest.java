@@ -16,6 +16,7 @@ import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskReport;
 import io.dunlin.common.threads.Supervisor;
+import io.dunlin.node.PortOptions;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.reconcile.OfferedService;
@@ -38,7 +39,8 @@ import org.junit.jupiter.api.Test;
 
 /** Several services publish the same port in host mode, on different nodes. */
 class SharedHostPortsTest {
-    private static final PublishedPort ON_HOST = new PublishedPort(IpProtocol.TCP, null, 8443, 80, true);
+    private static final PublishedPort ON_HOST =
+            new PublishedPort(IpProtocol.TCP, null, 8443, 80, true, PortOptions.DEFAULT);
     private static final PublishedPort ON_MESH = PublishedPort.tcp(8443, 80);
 
     private final SteppedSwarm swarm = new SteppedSwarm();

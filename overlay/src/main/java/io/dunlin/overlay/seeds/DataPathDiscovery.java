@@ -14,13 +14,10 @@ import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.Wording;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
-import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Predicate;
 
 /**
  * The cluster's data-path port, which a guest must learn before its node can start. To discover it, the process briefly
@@ -39,14 +36,11 @@ public record DataPathDiscovery(GossipConfig gossip, int dataPathPort) {
      */
     private static final Duration NODE_RECORD_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The time to wait for further records if the first ones are all from nodes that cannot reach a free port. */
-    private static final Duration MORE_RECORDS_TIMEOUT = Duration.ofSeconds(2);
-
     /**
      * Asks a cluster that a {@link SeedSearch} has found.
      *
      * @param gossip the gossip configuration of the new node, including its seeds
-     * @throws BadInput if the cluster needs a data-path port that is not available on this host
+     * @throws BadInput if no member of the cluster has a data path
      */
     public static DataPathDiscovery find(GossipConfig gossip, LinkOptions links, Wording wording, Progress progress)
             throws IOException, InterruptedException {
@@ -59,12 +53,8 @@ public record DataPathDiscovery(GossipConfig gossip, int dataPathPort) {
                     joined = call(member, gossip.seeds());
                 }
                 progress.advance();
-                List<NodeRecord> nodes = awaitNodes(member, gossip.seeds());
-                int port = nodes.getFirst().port();
+                int port = awaitNode(member, gossip.seeds()).port();
                 String host = gossip.listen().host();
-                if (nodes.stream().noneMatch(NodeRecord::reachesFreePorts)) {
-                    requireFree(host, port);
-                }
                 isFound = true;
                 int own = member.boundAddress().getPort();
                 return new DataPathDiscovery(gossip.listen(new HostPort(host, own).toString()), port);
@@ -102,49 +92,21 @@ public record DataPathDiscovery(GossipConfig gossip, int dataPathPort) {
         }
     }
 
-    /** Returns at least one node record, and enough of them to tell whether any node can reach a free port. */
-    private static List<NodeRecord> awaitNodes(Gossip member, List<HostPort> seeds) throws InterruptedException {
-        if (!awaitRecords(member, NODE_RECORD_TIMEOUT, nodes -> !nodes.isEmpty())
-                .isEmpty()) {
-            // A member without a data path has no record, so the wait for all members may time out.
-            List<NodeRecord> found = awaitRecords(
-                    member,
-                    MORE_RECORDS_TIMEOUT,
-                    nodes -> nodes.size() >= member.members().size() - 1
-                            || nodes.stream().anyMatch(NodeRecord::reachesFreePorts));
-            if (!found.isEmpty()) {
-                return found;
-            }
-        }
-        throw new BadInput(
-                "the cluster at " + seeds
-                        + " has no node with a data path: start one with \"overlay-node run\" (\"overlay-node gossip\" has none)");
-    }
-
-    /** Returns the node records once they are sufficient, or when the timeout has elapsed. */
-    private static List<NodeRecord> awaitRecords(
-            Gossip member, Duration timeout, Predicate<List<NodeRecord>> isSufficient) throws InterruptedException {
+    private static NodeRecord awaitNode(Gossip member, List<HostPort> seeds) throws InterruptedException {
         long begin = System.nanoTime();
         while (true) {
-            List<NodeRecord> nodes = member.tables().table(NodeRecord.TABLE).rows().stream()
+            Optional<NodeRecord> node = member.tables().table(NodeRecord.TABLE).rows().stream()
                     .flatMap(row -> NodeRecord.decode(row.value()).stream())
-                    .toList();
-            if (isSufficient.test(nodes) || System.nanoTime() - begin >= timeout.toNanos()) {
-                return nodes;
+                    .findFirst();
+            if (node.isPresent()) {
+                return node.get();
+            }
+            if (System.nanoTime() - begin >= NODE_RECORD_TIMEOUT.toNanos()) {
+                throw new BadInput(
+                        "the cluster at " + seeds
+                                + " has no node with a data path: start one with \"overlay-node run\" (\"overlay-node gossip\" has none)");
             }
             Thread.sleep(POLL_INTERVAL);
-        }
-    }
-
-    private static void requireFree(String host, int port) {
-        try (var _ = new DatagramSocket(new InetSocketAddress(host, port))) {
-            // This only tests the port. The node binds it when it starts.
-        } catch (SocketException e) {
-            throw new BadInput(
-                    "the cluster's data path needs UDP port " + port + " on " + host + ", which is not available ("
-                            + e.getMessage()
-                            + "): omit --join to use the node that runs on this host, or pass another local address with --data-path-addr",
-                    e);
         }
     }
 

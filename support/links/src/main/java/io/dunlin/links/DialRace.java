@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>An attempt that resolves a host name adds attempts for the name's other addresses.
  *   <li>An attempt that connects adds one with the other protocol, TLS or plain. That is how the dialer finds out what
  *       a port speaks.
- *   <li>If a port has rejected both protocols, it probably belongs to an older node. The proxy then gets only 3 s to
+ *   <li>If a port has rejected both protocols, it probably belongs to a member without links. The proxy then gets only 3 s to
  *       open its tunnel, so that one that hangs does not delay an ordinary join.
  * </ol>
  *

@@ -13,7 +13,7 @@ public final class LinkException extends IOException {
     public enum Reason {
         /** No connection could be opened, or the peer did not answer in time. */
         UNREACHABLE,
-        /** Something accepts connections but not links, such as version 0.2.0 or memberlist. */
+        /** Something accepts connections but not links, such as memberlist. */
         UNSUPPORTED,
         /** One of the two ends has reached a limit on connections. */
         BUSY,

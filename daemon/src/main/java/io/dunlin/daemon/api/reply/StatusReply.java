@@ -165,7 +165,7 @@ public record StatusReply(
                 case EndpointSpec.Place.NamespacePath(var path) -> spec.device() + " in " + path;
                 case EndpointSpec.Place.NamespacePid(long pid) -> spec.device() + " of process " + pid;
                 case EndpointSpec.Place.OwnNamespace() -> spec.device();
-                case EndpointSpec.Place.InMemory() -> "in memory";
+                case EndpointSpec.Place.InMemory _ -> "in memory";
             };
             return new EndpointLocation(spec.name(), node, toStrings(spec.addresses()), where);
         }

@@ -4,7 +4,7 @@ import java.net.InetSocketAddress;
 
 /**
  * A member's address, together with the ID of the run that listens there. In an alive message and in a push/pull entry, the
- * ID is the additional field {@code Run}, which memberlist and versions up to 0.6.0 skip and do not relay. It is attached
+ * ID is the additional field {@code Run}, which memberlist skips and does not relay. It is attached
  * to the address because {@link Message.Alive} and {@link Message.NodeState} cannot gain a component. Like any socket
  * address, it is compared only by IP address and port.
  *

@@ -63,8 +63,7 @@ final class FlowCheck {
         Reply<BackendAnswer> reply = Futures.resultOf(asking);
         if (!reply.hasResponded() && path != null) {
             if (path.isAnswered() || roundTrip.isAccepted()) {
-                reply = new Reply<>(
-                        null, false, "node " + peer + " has not answered the query: it may run 0.3.0 or earlier");
+                reply = new Reply<>(null, false, "node " + peer + " has not answered the query in time");
             } else {
                 // A refusal is no sign of life, because this node itself refuses once it notices that the peer is down.
                 roundTrip = Attempt.SKIPPED;

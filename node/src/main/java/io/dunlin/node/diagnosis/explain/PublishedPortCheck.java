@@ -114,11 +114,11 @@ record PublishedPortCheck(NodeView node, String owner, Target target, Report rep
     }
 
     private void addPort(PortAnswer answer, boolean isClosed, Attempt attempt, String dialed) {
-        String trouble = isOwn() ? ownPort().flatMap(OpenPort::trouble).orElse(null) : null;
+        String error = isOwn() ? ownPort().flatMap(OpenPort::error).orElse(null) : null;
         String mapping = "it forwards to port " + target.port().withNumber(answer.target()) + " of service "
                 + answer.service() + (answer.isHostMode() ? " in host mode" : "");
-        if (trouble != null) {
-            report.fail(Stage.PUBLISHED_PORT, "the port is not open: " + trouble, "overlay-node status --check");
+        if (error != null) {
+            report.fail(Stage.PUBLISHED_PORT, "the port is not open: " + error, "overlay-node status --check");
         } else if (isClosed) {
             report.add(Stage.PUBLISHED_PORT, Status.FAILED, mapping + ", but is closed");
         } else if (attempt.hasFailed(target.port())) {

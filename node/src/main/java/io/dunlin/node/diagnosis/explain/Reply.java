@@ -32,7 +32,8 @@ record Reply<T>(@Nullable T answer, boolean hasResponded, String problem) {
                 String reason = String.valueOf(refusal.getMessage());
                 return new Reply<>(null, true, reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH)));
             }
-            return new Reply<>(null, false, "node " + peer + " does not answer: it is down, or runs 0.3.0 or earlier");
+            return new Reply<>(
+                    null, false, "node " + peer + " does not answer: it is down, or gossip does not reach it");
         }
     }
 }

@@ -20,7 +20,7 @@ import java.util.Set;
 
 /**
  * Tracks the workloads whose DNS queries to external servers the node intercepts. A workload that is {@linkplain
- * io.dunlin.node.EndpointOptions#answeredAnywhere answered anywhere} gets all its answers from the node. A workload with its own
+ * io.dunlin.node.EndpointOptions#interceptAllDns answered anywhere} gets all its answers from the node. A workload with its own
  * name servers gets only those for overlay names, unless the gateway's rules block the server. Modified under the node's lock, and read by the worker threads.
  */
 public final class DnsInterception {
@@ -38,7 +38,7 @@ public final class DnsInterception {
         }
     }
 
-    private record Attached(Vni vni, List<IpAddress> addresses, boolean isAnsweredAnywhere) {}
+    private record Attached(Vni vni, List<IpAddress> addresses, boolean interceptsAllDns) {}
 
     private final Map<Key, Attached> attached = new HashMap<>();
 
@@ -54,9 +54,9 @@ public final class DnsInterception {
         this.rules = rules;
     }
 
-    void add(String network, Vni vni, EndpointSpec endpoint, boolean isAnsweredAnywhere) {
+    void add(String network, Vni vni, EndpointSpec endpoint, boolean interceptsAllDns) {
         var key = new Key(network, endpoint.name());
-        var workload = new Attached(vni, endpoint.addresses(), isAnsweredAnywhere);
+        var workload = new Attached(vni, endpoint.addresses(), interceptsAllDns);
         attached.put(key, workload);
         publish(workload, scope(key, workload));
     }
@@ -81,7 +81,7 @@ public final class DnsInterception {
         if (withOwnServers.contains(key)) {
             return Scope.OVERLAY_NAMES;
         }
-        return workload.isAnsweredAnywhere() ? Scope.ALL : Scope.NONE;
+        return workload.interceptsAllDns() ? Scope.ALL : Scope.NONE;
     }
 
     private void publish(Attached workload, Scope scope) {

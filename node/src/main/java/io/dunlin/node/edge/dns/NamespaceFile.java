@@ -233,11 +233,10 @@ final class NamespaceFile {
 
     /**
      * Returns whether the path is a hidden file created by this class: a renamed stale file, or a temporary file left
-     * by a killed node. Also recognizes the file names used by version 0.1.0.
+     * by a killed node.
      */
     static boolean isHidden(Path path) {
-        String name = String.valueOf(path.getFileName());
-        return name.startsWith(HIDDEN) || name.startsWith(".resolv") && name.endsWith(".dunlin");
+        return String.valueOf(path.getFileName()).startsWith(HIDDEN);
     }
 
     /**

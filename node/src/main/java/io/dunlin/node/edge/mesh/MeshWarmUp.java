@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.mesh;
 
+import io.dunlin.node.PortOptions;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.tcp.TcpConnection;
@@ -82,7 +83,9 @@ public final class MeshWarmUp implements AutoCloseable {
         far = new SocketStack("warm-up", farDevice, List.of(FAR), _ -> List.of(), nanoClock, random);
         backend = far.withTcp(tcp -> Objects.requireNonNull(tcp.listen(null, PORT, CLIENTS, () -> {})));
         port = HostPort.tcp(
-                loop, new IngressEndpoint(near, List.of()), new PublishedPort(IpProtocol.TCP, LOOPBACK, 0, PORT, true));
+                loop,
+                new IngressEndpoint(near, List.of()),
+                new PublishedPort(IpProtocol.TCP, LOOPBACK, 0, PORT, true, PortOptions.DEFAULT));
         loop.call(() -> {
             port.open();
             return true;

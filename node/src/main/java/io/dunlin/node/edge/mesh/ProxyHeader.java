@@ -39,7 +39,7 @@ final class ProxyHeader {
     private static final byte[] V1_SIGNATURE = "PROXY ".getBytes(ISO_8859_1);
     private static final byte[] V2_SIGNATURE = "\r\n\r\n\0\r\nQUIT\n".getBytes(ISO_8859_1);
 
-    /** Section 2.1 forbids the sign and the leading zeros, but release 0.2.0 accepts them, as decimal numbers. */
+    /** Section 2.1 forbids a sign and leading zeros, but they are tolerated. The number is always decimal. */
     private static final Pattern V1_PORT = Pattern.compile("\\+?0*[0-9]{1,5}");
 
     private static final Pattern TRAILING_SPACES = Pattern.compile(" +\\z");

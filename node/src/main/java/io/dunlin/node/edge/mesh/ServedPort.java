@@ -205,7 +205,7 @@ public final class ServedPort implements OpenPort, Drainable {
     }
 
     @Override
-    public Optional<String> trouble() {
+    public Optional<String> error() {
         Optional<String> own;
         synchronized (this) {
             own = ports.values().stream().flatMap(each -> each.error().stream()).findFirst();

@@ -78,8 +78,7 @@ final class PeerPaths {
     /**
      * A remote node to be probed.
      *
-     * @param discriminator the BFD discriminator that probes to the node must carry, or 0 if it does not respond to
-     *     probes
+     * @param discriminator the BFD discriminator that probes to the node must carry
      */
     record Peer(String name, IpAddress vtep, int discriminator) {}
 
@@ -119,7 +118,7 @@ final class PeerPaths {
         }
 
         boolean isDue(long nowNanos) {
-            return peer.discriminator != 0 && nowNanos - dueNanos >= 0;
+            return nowNanos - dueNanos >= 0;
         }
     }
 
@@ -183,10 +182,10 @@ final class PeerPaths {
         return number;
     }
 
-    /** Returns a probe with its own identifier, or null if the peer is unknown or does not respond to probes. */
+    /** Returns a probe with its own identifier, or null if the peer is unknown. */
     ProbeStage.@Nullable Probe extraProbe(String name) {
         Path path = paths.get(name);
-        return path == null || path.peer.discriminator == 0
+        return path == null
                 ? null
                 : new ProbeStage.Probe(path.peer.vtep, path.peer.discriminator, unusedNumber(), path.round);
     }

@@ -60,7 +60,7 @@ public record Reservations(NodeLock lock, NodeMembership membership, NetworkStat
         return assignment.allocate(reservation, wanted);
     }
 
-    public void returnAddresses(String reservation) {
+    public void releaseAddresses(String reservation) {
         synchronized (lock) {
             if (!network.isClosed()) {
                 membership.addresses().detach(network.name(), reservation);

@@ -70,7 +70,7 @@ final class EndpointGuards {
     private static boolean isInNodesNamespace(EndpointSpec.Place place) {
         return switch (place) {
             case EndpointSpec.Place.OwnNamespace() -> true;
-            case EndpointSpec.Place.InMemory() -> false;
+            case EndpointSpec.Place.InMemory _ -> false;
             case EndpointSpec.Place.NamespacePath(Path path) -> isNodesNamespace(path);
             case EndpointSpec.Place.NamespacePid(long pid) -> isNodesNamespace(Path.of("/proc/" + pid + "/ns/net"));
         };

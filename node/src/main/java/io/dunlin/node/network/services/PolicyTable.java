@@ -12,7 +12,6 @@ import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.node.state.services.GossipedPolicies;
-import io.dunlin.node.state.services.OutdatedNodes;
 import io.dunlin.node.state.services.OwnPolicies;
 import io.dunlin.node.state.services.Seniority;
 import java.util.List;
@@ -71,27 +70,6 @@ record PolicyTable(NodeEnvironment env, NodeMembership membership, NetworkState 
         if (!nodes.isEmpty()) {
             LOG.warn("the shared rules of service {} do not apply on nodes that enforce their own: {}", service, nodes);
         }
-    }
-
-    /** Throws if a node of the network would ignore a shared policy. */
-    void requireSupport(String service, AccessPolicy policy) {
-        Optional<String> outdated = policy.isOpen() ? Optional.empty() : describeOutdated();
-        if (outdated.isPresent()) {
-            throw new IllegalStateException("cannot set the rules of service \"" + service + "\": " + outdated.get());
-        }
-    }
-
-    /** Names the network's nodes that ignore rules, with the remedy. */
-    Optional<String> describeOutdated() {
-        List<String> nodes = membership
-                .member()
-                .map(member -> OutdatedNodes.attachedTo(network.vni(), member))
-                .orElse(List.of());
-        return nodes.isEmpty()
-                ? Optional.empty()
-                : Optional.of("these nodes run a version that ignores rules, so their backends accept everything: "
-                        + String.join(", ", nodes) + "; upgrade them, or detach them from network \""
-                        + network.name() + "\"");
     }
 
     @Override

@@ -146,7 +146,6 @@ public final class ServicePolicies {
                 before = sharedPolicyOf(name);
                 if (!policy.equals(before)) {
                     requireUnmanaged(service);
-                    table.requireSupport(service, policy);
                     gossiped.set(name, policy, env.wallClock().getAsLong());
                     policyStore.save(network.name(), gossiped);
                 }
@@ -411,17 +410,12 @@ public final class ServicePolicies {
     /** Returns the reasons why the network's policies are not enforced as they were written. */
     public List<Problem> problems() {
         var details = new ArrayList<String>();
-        boolean hasRules;
         synchronized (lock) {
             details.addAll(gossiped.faults());
             if (awaitsOthers && env.nanoClock().getAsLong() - openedAtNanos > USUAL_WAIT.toNanos()) {
                 details.add("other nodes know rules that have not arrived, so this node's backends accept no"
                         + " connections: check gossip between the nodes");
             }
-            hasRules = !sharedPolicies().isEmpty();
-        }
-        if (hasRules) {
-            table.describeOutdated().ifPresent(details::addFirst);
         }
         return details.isEmpty()
                 ? List.of()

@@ -16,7 +16,7 @@ record EndpointRoutes(NetworkState network, FailureCauses causes, DialedNames di
     @Override
     public boolean hasRoute(IpAddress address) {
         return options.hasGateway()
-                || options.isAnsweredAnywhere()
+                || options.interceptsAllDns()
                 || network.spec().subnetOf(address).isPresent();
     }
 

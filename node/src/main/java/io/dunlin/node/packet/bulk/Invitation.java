@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks a peer to open a bulk link. It is the payload of an ESP dummy packet (RFC 4303 section 2.6), so it is secret and
- * authentic, and Linux and older nodes discard it.
+ * authentic, and Linux discards it.
  * <pre>
  * "BLK1" (4) │ port (2) │ hello (8) │ welcome (8) │ ignored bytes
  * </pre>

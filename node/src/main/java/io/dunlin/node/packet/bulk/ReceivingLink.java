@@ -96,7 +96,7 @@ final class ReceivingLink extends BulkLink {
         if (frames == null) {
             if (silentTicks > HANDSHAKE_TICKS) {
                 end("the peer has not accepted the invitation to TCP port " + port
-                        + ", which needs version 0.6.0 and access to that port");
+                        + ", which it must be able to reach");
             }
         } else if (frames.total() != confirmed && writeNumber(frames.total())) {
             confirmed = frames.total();

@@ -128,7 +128,7 @@ public final class FlowQueries {
 
     private static String describe(ExecutionException failure) {
         return switch (failure.getCause()) {
-            case TimeoutException _ -> "no answer in time. Version 0.3.0 and earlier record no flows";
+            case TimeoutException _ -> "no answer in time";
             case IOException refusal -> {
                 String reason = String.valueOf(refusal.getMessage());
                 yield reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH));

@@ -13,7 +13,7 @@ import io.dunlin.vxlan.wire.MacAddress;
  *       drops the new holder's frames, and the new holder's node drops those that were meant for the previous one.
  * </ol>
  *
- * <p>Static peers and released versions know only MAC addresses that are derived from IP addresses, so those always pass.
+ * <p>Static peers know only MAC addresses that are derived from IP addresses, so those always pass.
  * A workload cannot use them to evade the check, because its node writes the Ethernet header. No method allocates.
  */
 final class IdentityMacs {

@@ -17,7 +17,7 @@ import java.lang.foreign.ValueLayout;
  *   0x80 to 0xff  ESP
  * </pre>
  *
- * <p>None of these frames has the VXLAN header's valid-VNI flag, so Linux and older nodes drop them. The relay header
+ * <p>None of these frames has the VXLAN header's valid-VNI flag, so Linux drops them. The relay header
  * has 16 bytes, in network byte order:
  * <pre>
  *   0      1                            8                               16

@@ -29,7 +29,7 @@ interface Workload {
         return switch (place) {
             case EndpointSpec.Place.NamespacePath(var path) -> new InFile(path);
             case EndpointSpec.Place.NamespacePid(long pid) -> new InProcess(pid);
-            case EndpointSpec.Place.OwnNamespace(), EndpointSpec.Place.InMemory() -> new InNode();
+            case EndpointSpec.Place.OwnNamespace(), EndpointSpec.Place.InMemory _ -> new InNode();
         };
     }
 

@@ -359,7 +359,7 @@ final class NetworkDefinitions {
         String name = opening.requested.name();
         NetworkRecord tentative = opening.tentative;
         NetworkRecord oldest = older(remoteRecords.get(name), tentative == null ? ledger.own(name) : tentative);
-        if (oldest == null && (opening.requested.isWhole() || knowsCluster(now))) {
+        if (oldest == null && (opening.requested.isComplete() || knowsCluster(now))) {
             // No node currently announces the network, so fall back to the definition stored in the ledger.
             oldest = ledger.networks().get(name);
         }
@@ -395,7 +395,7 @@ final class NetworkDefinitions {
             if (requested.isEncrypted()) {
                 existing = known.encrypted();
             } else if (remote == null || !remote.isEncrypted()) {
-                if (!requested.isWhole() && !knowsCluster(now)) {
+                if (!requested.isComplete() && !knowsCluster(now)) {
                     return; // The other members may still encrypt the network.
                 }
                 existing = known.plaintext();
@@ -407,7 +407,7 @@ final class NetworkDefinitions {
                 finish(opening, existing, now);
                 return;
             }
-            if (!requested.isWhole() && remoteRecords.containsKey(requested.name())) {
+            if (!requested.isComplete() && remoteRecords.containsKey(requested.name())) {
                 // The first definition that a new node hears of may be that of a member whose network has been
                 // superseded.
                 if (knowsCluster(now)) {
@@ -420,12 +420,12 @@ final class NetworkDefinitions {
                     "network {} {}; the local network keeps its configuration and stays separate",
                     requested.name(),
                     mismatch);
-        } else if (!requested.isWhole() && !knowsCluster(now)) {
+        } else if (!requested.isComplete() && !knowsCluster(now)) {
             return;
         }
         switch (ledger.create(requested, opening.options)) {
             case Granted<NetworkRecord>(NetworkRecord created)
-            when requested.isWhole() -> finish(opening, created, now);
+            when requested.isComplete() -> finish(opening, created, now);
             case Granted<NetworkRecord>(NetworkRecord created) -> {
                 opening.tentative = created;
                 opening.announcedAt = now;
@@ -443,11 +443,11 @@ final class NetworkDefinitions {
         boolean isVni = requested.vni() == null || existing.vni().equals(requested.vni());
         boolean areSubnets =
                 requested.subnets().isEmpty() || Set.copyOf(requested.subnets()).equals(Set.copyOf(existing.subnets()));
-        boolean isEncryption = requested.isWhole()
+        boolean isEncryption = requested.isComplete()
                 ? requested.isEncrypted() == existing.isEncrypted()
                 : !requested.isEncrypted() || existing.isEncrypted();
-        boolean isInternal = requested.isWhole() || !requested.isInternal() || existing.isInternal();
-        boolean isMulticast = requested.isWhole() || !options.hasMulticast() || existing.hasMulticast();
+        boolean isInternal = requested.isComplete() || !requested.isInternal() || existing.isInternal();
+        boolean isMulticast = requested.isComplete() || !options.hasMulticast() || existing.hasMulticast();
         if (isVni && areSubnets && isEncryption && isInternal && isMulticast) {
             return null;
         }

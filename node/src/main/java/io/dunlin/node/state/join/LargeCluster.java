@@ -55,6 +55,6 @@ public final class LargeCluster {
     /** The messages of an outbound-only node also wait for a route. */
     private static boolean isPrompt(NodeRecord node) {
         NodeRecord.Paths paths = node.paths();
-        return node.expeditesKeys() && (paths == null || !paths.isOutboundOnly());
+        return paths == null || !paths.isOutboundOnly();
     }
 }

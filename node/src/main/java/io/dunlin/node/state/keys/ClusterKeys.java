@@ -90,9 +90,6 @@ public final class ClusterKeys {
         @Nullable
         IpAddress vtepOf(String name);
 
-        /** Returns whether a node announces that it can be asked to put a key agreement first. */
-        boolean expeditesKeys(String name);
-
         /** Returns whether the data path may be encrypting packets. */
         boolean isEncrypting();
 
@@ -275,7 +272,7 @@ public final class ClusterKeys {
     }
 
     private void askToHurry(String peer) {
-        if (!table.outbound().containsKey(peer) && node.expeditesKeys(peer)) {
+        if (!table.outbound().containsKey(peer)) {
             node.send(peer, new KeyMessage(name, peer, Bytes.EMPTY).encode());
         }
     }

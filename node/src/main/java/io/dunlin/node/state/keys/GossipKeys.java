@@ -10,9 +10,8 @@ import javax.crypto.SecretKey;
 
 /**
  * Derives the rotating gossip keys from the key ring. Each is mixed with a join key, from the managers or from the key
- * file, so it ends with that key: a node that is left out can neither keep nor plant one. Version 0.4.0 mixes only in a
- * swarm, and earlier ones never, so they use the join key itself with later versions. Not thread-safe: confined to the key
- * rotation thread.
+ * file, so it ends with that key: a node that is left out can neither keep nor plant one. Not thread-safe: confined to the
+ * key rotation thread.
  */
 final class GossipKeys {
     private final ClusterKeys.Node node;

@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Sends queries to other nodes, and answers theirs. The messages travel over gossip's streams, so they reach nodes
- * behind NAT, and nodes whose data path is blocked. Nodes of version 0.3.0 ignore them.
+ * behind NAT, and nodes whose data path is blocked.
  *
  * <p>In a swarm, queries and answers are signed, so each side can rely on the other's name. They are encrypted only with
  * the gossip key, so a member that forwards them can read them. Outside a swarm, any member can claim any name, and all

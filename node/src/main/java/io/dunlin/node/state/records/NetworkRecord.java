@@ -24,7 +24,7 @@ import java.util.Optional;
  * @param owner the node that allocates the network's addresses
  * @param createdAtMillis the creation time by the creator's clock, less a millisecond for each change of owner. Of two
  *     networks with the same name or VNI, the older one wins
- * @param isOwnerless whether all nodes choose their own addresses. The owner then serves only those of 0.4.0 and earlier
+ * @param isOwnerless whether all nodes choose their own addresses.
  */
 public record NetworkRecord(
         Vni vni,

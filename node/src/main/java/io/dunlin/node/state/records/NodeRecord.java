@@ -18,28 +18,20 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest. A node
- * on a free port, like an outbound-only node, lists only the unspecified address as its VTEP. Readers of older versions
- * reject that address, and so do not send the node's traffic to another node that has the same address.
+ * on a free port, like an outbound-only node, lists only the unspecified address as its VTEP.
  *
  * @param port the UDP port of the data path on the cluster's ordinary nodes, 1 to 65,535
  * @param vteps 1 to {@value #MAX_VTEPS} underlay addresses of the node, in order of preference
- * @param discriminator the value that probes to the node must carry, or 0 if it does not respond to probes, as in the
- *     first release
- * @param reachesFreePorts whether the node can exchange packets with nodes on free ports
+ * @param discriminator the value that probes to the node must carry
  * @param freePort where the node's data path listens, or null if it listens on {@code port}
  * @param paths what peers need to reach the node on other paths than the direct one, or null if it supports none
- * @param enforcesPolicies whether the node applies access policies to its backends
- * @param expeditesKeys whether the node can be asked to put the key agreement with a peer first
  */
 public record NodeRecord(
         int port,
         List<IpAddress> vteps,
         int discriminator,
-        boolean reachesFreePorts,
         @Nullable FreePort freePort,
-        @Nullable Paths paths,
-        boolean enforcesPolicies,
-        boolean expeditesKeys) {
+        @Nullable Paths paths) {
     public static final String TABLE = "node";
     static final int MAX_VTEPS = 4;
     private static final int WITHOUT_PROBES = 1;
@@ -49,14 +41,14 @@ public record NodeRecord(
     private static final int WITH_MIGRATION = 6;
 
     // Flags. Unknown flags are ignored.
-    private static final int REACHES_FREE_PORTS = 1;
     private static final int ON_FREE_PORT = 2;
     private static final int SUPPORTS_PATHS = 4;
     private static final int OUTBOUND_ONLY = 8;
     private static final int RELAYS = 16;
-    private static final int ENFORCES_POLICIES = 32;
     private static final int UDP_BLOCKED = 64;
-    private static final int EXPEDITES_KEYS = 128;
+
+    /** Always set, because 0.7.0 checks them: the node reaches free ports, enforces policies and expedites keys. */
+    private static final int CAPABILITIES = 1 | 32 | 128;
 
     /**
      * The listener of a node whose data path is not on the cluster's port.
@@ -119,57 +111,20 @@ public record NodeRecord(
         check(port, vteps);
     }
 
-    /** Creates the record of a node that supports no free ports, paths or access policies. */
-    public NodeRecord(int port, List<IpAddress> vteps, int discriminator) {
-        this(port, vteps, discriminator, false, null, null, false, false);
-    }
-
-    /** Creates the record of a node that does not respond to data-path probes. */
-    public NodeRecord(int port, List<IpAddress> vteps) {
-        this(port, vteps, 0);
-    }
-
     /** Returns the record that a node announces if its data path is reached at the given address and port. */
     public static NodeRecord of(int clusterPort, IpAddress address, int ownPort, int discriminator) {
         if (ownPort == clusterPort) {
-            return new NodeRecord(clusterPort, List.of(address), discriminator, true, null, null, false, false);
+            return new NodeRecord(clusterPort, List.of(address), discriminator, null, null);
         }
         var freePort = new FreePort(ownPort, List.of(address));
-        return new NodeRecord(
-                clusterPort, List.of(IpAddress.ofIpv4(0)), discriminator, true, freePort, null, false, false);
+        return new NodeRecord(clusterPort, List.of(IpAddress.ofIpv4(0)), discriminator, freePort, null);
     }
 
     /** Returns this record with support for paths. The record of an outbound-only node has no address and no free port. */
     public NodeRecord with(Paths support) {
         return support.isOutboundOnly()
-                ? new NodeRecord(
-                        port,
-                        List.of(IpAddress.ofIpv4(0)),
-                        discriminator,
-                        reachesFreePorts,
-                        null,
-                        support,
-                        enforcesPolicies,
-                        expeditesKeys)
-                : new NodeRecord(
-                        port,
-                        vteps,
-                        discriminator,
-                        reachesFreePorts,
-                        freePort,
-                        support,
-                        enforcesPolicies,
-                        expeditesKeys);
-    }
-
-    /** Returns this record with support for access policies. */
-    public NodeRecord withPolicies() {
-        return new NodeRecord(port, vteps, discriminator, reachesFreePorts, freePort, paths, true, expeditesKeys);
-    }
-
-    /** Returns this record with support for urgent key agreement. */
-    public NodeRecord withExpeditedKeys() {
-        return new NodeRecord(port, vteps, discriminator, reachesFreePorts, freePort, paths, enforcesPolicies, true);
+                ? new NodeRecord(port, List.of(IpAddress.ofIpv4(0)), discriminator, null, support)
+                : new NodeRecord(port, vteps, discriminator, freePort, support);
     }
 
     private static void check(int port, List<IpAddress> vteps) {
@@ -182,7 +137,7 @@ public record NodeRecord(
     }
 
     public Bytes encode() {
-        return encode(WITHOUT_PROBES);
+        return encode(paths == null ? WITH_FLAGS : WITH_PATHS);
     }
 
     /** Encodes the record in a version whose readers expect further bytes. */
@@ -198,20 +153,10 @@ public record NodeRecord(
         return new RecordReader(bytes).number(1) >= WITH_MIGRATION;
     }
 
-    private Bytes encode(int minVersion) {
-        int flags = (reachesFreePorts ? REACHES_FREE_PORTS : 0)
-                | (freePort != null ? ON_FREE_PORT : 0)
-                | (paths != null ? paths.flags() : 0)
-                | (enforcesPolicies ? ENFORCES_POLICIES : 0)
-                | (expeditesKeys ? EXPEDITES_KEYS : 0);
-        int version = Math.max(minVersion, version(flags));
+    private Bytes encode(int version) {
+        int flags = CAPABILITIES | (freePort != null ? ON_FREE_PORT : 0) | (paths != null ? paths.flags() : 0);
         var out = new RecordWriter().number(version, 1).number(port, 2).addresses(vteps);
-        if (version >= WITH_PROBES) {
-            out.number(discriminator, Integer.BYTES);
-        }
-        if (version >= WITH_FLAGS) {
-            out.number(flags, 1);
-        }
+        out.number(discriminator, Integer.BYTES).number(flags, 1);
         if (freePort != null) {
             out.number(freePort.port(), 2).addresses(freePort.addresses());
         }
@@ -219,14 +164,6 @@ public record NodeRecord(
             out.raw(paths.publicKey()).number(paths.mtu(), 2).addresses(paths.otherAddresses());
         }
         return out.bytes();
-    }
-
-    /** Returns the oldest version that can hold this record. */
-    private int version(int flags) {
-        if (flags != 0) {
-            return paths != null ? WITH_PATHS : WITH_FLAGS;
-        }
-        return discriminator != 0 ? WITH_PROBES : WITHOUT_PROBES;
     }
 
     /** Decodes a record, or returns empty if the bytes are malformed. */
@@ -242,15 +179,7 @@ public record NodeRecord(
         boolean hasValidLength = version > WITH_PATHS || version >= WITHOUT_PROBES && in.isAtEnd();
         return in.isMalformed() || port == 0 || !hasValidLength
                 ? Optional.empty()
-                : Optional.of(new NodeRecord(
-                        port,
-                        vteps,
-                        discriminator,
-                        (flags & REACHES_FREE_PORTS) != 0,
-                        freePort,
-                        paths,
-                        (flags & ENFORCES_POLICIES) != 0,
-                        (flags & EXPEDITES_KEYS) != 0));
+                : Optional.of(new NodeRecord(port, vteps, discriminator, freePort, paths));
     }
 
     private static @Nullable Paths paths(RecordReader in, int flags) {

@@ -86,7 +86,7 @@ class ExplainerTest {
 
         assertThat(explain("db.1:81", silence).toString())
                 .contains("unreachable: node b is down or cut off")
-                .doesNotContain("may run", "carries traffic", "both directions");
+                .doesNotContain("has not answered the query", "carries traffic", "both directions");
     }
 
     @Test
@@ -94,6 +94,8 @@ class ExplainerTest {
         Explanation explanation =
                 explain("db.1:80", Map.of("ask", CompletableFuture.failedFuture(new TimeoutException())));
 
-        assertThat(explanation.toString()).contains("0.3.0 or earlier").doesNotContain("down");
+        assertThat(explanation.toString())
+                .contains("has not answered the query")
+                .doesNotContain("down");
     }
 }

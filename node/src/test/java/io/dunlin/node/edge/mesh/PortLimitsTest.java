@@ -4,6 +4,7 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.node.PortOptions;
 import io.dunlin.node.Problem;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.background.ErrorLog;
@@ -70,7 +71,7 @@ class PortLimitsTest {
     }
 
     private int open(int protocol, Target target) throws IOException {
-        var published = new PublishedPort(protocol, LOOPBACK, 0, target.port(), true);
+        var published = new PublishedPort(protocol, LOOPBACK, 0, target.port(), true, PortOptions.DEFAULT);
         HostPort port = protocol == IpProtocol.TCP
                 ? HostPort.tcp(sockets, endpoint, published)
                 : HostPort.datagram(sockets, endpoint, published, new PublishedSenders());

@@ -151,14 +151,6 @@ class PeerPathsTest {
     }
 
     @Test
-    void aPeerWithoutProbeSupportIsNotProbed() {
-        meet(new Peer("old", B.vtep(), 0));
-        pass(100);
-        assertThat(sent).isZero();
-        assertThat(paths.all()).containsEntry("old", new PeerPath(B.vtep(), State.UNKNOWN, null));
-    }
-
-    @Test
     void misdirectedAndUnsolicitedResponsesAreIgnored() {
         meet(B);
         int number = paths.due(now(), _ -> true).getFirst().number();

@@ -121,7 +121,13 @@ class ClusterViewTest {
 
     private static Row node(String owner, long generation) {
         var vtep = IpAddress.parse("192.0.2." + (int) owner.charAt(0));
-        return new Row(NodeRecord.TABLE, owner, new NodeRecord(4789, List.of(vtep)).encode(), owner, generation, 1);
+        return new Row(
+                NodeRecord.TABLE,
+                owner,
+                new NodeRecord(4789, List.of(vtep), 1, null, null).encode(),
+                owner,
+                generation,
+                1);
     }
 
     private static Row endpoint(String owner, long generation, String name, int host) {

@@ -10,13 +10,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LargeClusterTest {
-    private static final NodeRecord EARLIER =
-            NodeRecord.of(4789, IpAddress.parse("192.0.2.1"), 4789, 1).withPolicies();
-    private static final List<Row> NODES = List.of(
-            row("a", EARLIER.withExpeditedKeys(), false),
-            row("b", EARLIER.withExpeditedKeys(), false),
-            row("behind-nat", EARLIER.withExpeditedKeys(), true),
-            row("earlier", EARLIER, false));
+    private static final NodeRecord RECORD = NodeRecord.of(4789, IpAddress.parse("192.0.2.1"), 4789, 1);
+    private static final List<Row> NODES =
+            List.of(row("a", RECORD, false), row("b", RECORD, false), row("behind-nat", RECORD, true));
 
     private static Row row(String name, NodeRecord node, boolean isOutboundOnly) {
         var paths = new NodeRecord.Paths(Bytes.wrap(new byte[32]), isOutboundOnly, false, false, 1500, List.of());
@@ -24,7 +20,7 @@ class LargeClusterTest {
     }
 
     @Test
-    void theKeysOfEarlierVersionsAndOfOutboundOnlyNodesAreNotDeferred() {
+    void theKeysOfOutboundOnlyNodesAreNotDeferred() {
         assertThat(LargeCluster.keyedOnDemand("a", NODES)).containsExactlyInAnyOrder("a", "b");
     }
 

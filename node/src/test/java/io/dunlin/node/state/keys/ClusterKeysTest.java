@@ -149,11 +149,6 @@ class ClusterKeysTest {
         }
 
         @Override
-        public boolean expeditesKeys(String other) {
-            return !earlierVersions.contains(other);
-        }
-
-        @Override
         public void send(String to, Bytes message) {
             if (message.equals(new KeyMessage(name, to, Bytes.EMPTY).encode())) {
                 askedToHurry.add(to);
@@ -217,7 +212,6 @@ class ClusterKeysTest {
 
     private final Set<String> failed = new HashSet<>();
     private final Set<String> left = new HashSet<>();
-    private final Set<String> earlierVersions = new HashSet<>();
     private final Set<String> askedToHurry = new HashSet<>();
 
     /** Members that never respond, and only make the cluster large. */
@@ -676,10 +670,8 @@ class ClusterKeysTest {
     }
 
     @Test
-    void aSilentPeerIsAskedToHurryOnlyWhileThePacketIsHeldAndAnEarlierVersionNever() throws IOException {
+    void aSilentPeerIsAskedToHurryOnlyWhileThePacketIsHeld() throws IOException {
         TestNode joiner = joinALargeCluster();
-        earlierVersions.add("b");
-        joiner.keys.expedite("b");
         joiner.keys.expedite("z0");
         pass(UrgentPeers.LIFETIME);
         assertThat(askedToHurry).containsExactly("z0");

@@ -42,7 +42,7 @@ class ClusterMemberTest {
         var batches = new LinkedBlockingQueue<List<ClusterMember.Update>>();
         var hasFailed = new AtomicBoolean();
         var config = GossipConfig.named("n").listen("127.0.0.1:0").profile(Profile.local());
-        var self = new NodeRecord(4789, List.of(IpAddress.parse("127.0.0.1")));
+        var self = new NodeRecord(4789, List.of(IpAddress.parse("127.0.0.1")), 1, null, null);
         try (var member = ClusterMember.start(
                 Gossip::start,
                 config,

@@ -94,7 +94,8 @@ class GossipedPeersPropertyTest {
 
     private static Row node(Random random, String owner) {
         int port = random.nextInt(5) == 0 ? 1 : 4789;
-        var record = new NodeRecord(port, List.of(IpAddress.parse("192.0.2." + (1 + random.nextInt(4)))));
+        var record =
+                new NodeRecord(port, List.of(IpAddress.parse("192.0.2." + (1 + random.nextInt(4)))), 1, null, null);
         return new Row(NodeRecord.TABLE, owner, record.encode(), owner, random.nextInt(3), 1);
     }
 

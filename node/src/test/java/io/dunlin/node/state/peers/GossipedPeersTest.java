@@ -66,7 +66,7 @@ class GossipedPeersTest {
 
     private static Row node(String owner, int port, String... vteps) {
         List<IpAddress> addresses = Arrays.stream(vteps).map(IpAddress::parse).toList();
-        return new Row(NodeRecord.TABLE, owner, new NodeRecord(port, addresses).encode(), owner, 1, 1);
+        return new Row(NodeRecord.TABLE, owner, new NodeRecord(port, addresses, 1, null, null).encode(), owner, 1, 1);
     }
 
     private static Row endpoint(String owner, long life, String name, String... addresses) {

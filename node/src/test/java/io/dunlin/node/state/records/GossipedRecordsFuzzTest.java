@@ -16,9 +16,6 @@ class GossipedRecordsFuzzTest {
         boolean isThisVersion = input.length > 0 && input[0] == 1;
         boolean isKnownVersion = input.length > 0 && (input[0] == 1 || input[0] == 2);
         NodeRecord.decode(bytes)
-                .filter(_ -> isThisVersion)
-                .ifPresent(node -> assertThat(node.encode()).isEqualTo(bytes));
-        NodeRecord.decode(bytes)
                 .ifPresent(node -> assertThat(NodeRecord.decode(node.encode())).contains(node));
         EndpointRecord.decode(bytes)
                 .filter(_ -> isKnownVersion)

@@ -36,9 +36,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GossipedRecordsTest {
     private static final String NODE = "01" + "12b5" + "02" + "04c0a82701" + "06fd000000000000000000000000000001";
     private static final String PROBED_NODE = "02" + NODE.substring(2) + "7fcafe01";
-    private static final String ORDINARY_NODE = "03" + "12b5" + "01" + "04c0a82701" + "7fcafe01" + "01";
+    private static final String ORDINARY_NODE = "03" + "12b5" + "01" + "04c0a82701" + "7fcafe01" + "a1";
     private static final String FREE_PORT_NODE =
-            "03" + "12b5" + "01" + "0400000000" + "7fcafe01" + "03" + "b3b0" + "01" + "04c0a82701";
+            "03" + "12b5" + "01" + "0400000000" + "7fcafe01" + "a3" + "b3b0" + "01" + "04c0a82701";
     private static final String ENDPOINT =
             "01" + "001000" + "02420a000002" + "02" + "040a000002" + "06fd00000a000000000000000000000002";
 
@@ -57,8 +57,9 @@ class GossipedRecordsTest {
     }
 
     private static final NodeRecord NODE_RECORD =
-            new NodeRecord(4789, List.of(IpAddress.parse("192.168.39.1"), IpAddress.parse("fd00::1")));
-    private static final NodeRecord PROBED_NODE_RECORD = new NodeRecord(4789, NODE_RECORD.vteps(), 0x7fcafe01);
+            new NodeRecord(4789, List.of(IpAddress.parse("192.168.39.1"), IpAddress.parse("fd00::1")), 0, null, null);
+    private static final NodeRecord PROBED_NODE_RECORD =
+            new NodeRecord(4789, NODE_RECORD.vteps(), 0x7fcafe01, null, null);
     private static final NodeRecord FREE_PORT_NODE_RECORD =
             NodeRecord.of(4789, IpAddress.parse("192.168.39.1"), 46_000, 0x7fcafe01);
     private static final EndpointRecord ENDPOINT_RECORD = new EndpointRecord(
@@ -113,9 +114,7 @@ class GossipedRecordsTest {
         assertThat(EndpointRecord.decode(bytes(CONTAINER))).contains(CONTAINER_RECORD);
         assertThat(SERVICE_RECORD.encode()).isEqualTo(bytes(SERVICE));
         assertThat(ServiceRecord.decode(bytes(SERVICE))).contains(SERVICE_RECORD);
-        assertThat(NODE_RECORD.encode()).isEqualTo(bytes(NODE));
         assertThat(NodeRecord.decode(bytes(NODE))).contains(NODE_RECORD);
-        assertThat(PROBED_NODE_RECORD.encode()).isEqualTo(bytes(PROBED_NODE));
         assertThat(NodeRecord.decode(bytes(PROBED_NODE))).contains(PROBED_NODE_RECORD);
         assertThat(ENDPOINT_RECORD.encode()).isEqualTo(bytes(ENDPOINT));
         assertThat(EndpointRecord.decode(bytes(ENDPOINT))).contains(ENDPOINT_RECORD);
@@ -177,9 +176,9 @@ class GossipedRecordsTest {
     @Test
     void aNodeRecordSaysHowPathsReachTheNode() {
         String key = "5a".repeat(32);
-        String relay = "04" + "12b5" + "01" + "04c0a82701" + "7fcafe01" + "15" + key + "05dc" + "01"
+        String relay = "04" + "12b5" + "01" + "04c0a82701" + "7fcafe01" + "b5" + key + "05dc" + "01"
                 + "06fd000000000000000000000000000001";
-        String outboundOnly = "04" + "12b5" + "01" + "0400000000" + "7fcafe01" + "0d" + key + "0500" + "00";
+        String outboundOnly = "04" + "12b5" + "01" + "0400000000" + "7fcafe01" + "ad" + key + "0500" + "00";
         var relayRecord = NodeRecord.of(4789, IpAddress.parse("192.168.39.1"), 4789, 0x7fcafe01)
                 .with(new NodeRecord.Paths(bytes(key), false, false, true, 1500, List.of(IpAddress.parse("fd00::1"))));
         var outboundOnlyRecord =
@@ -201,7 +200,7 @@ class GossipedRecordsTest {
     @Test
     void aNodeRecordSaysThatUdpIsBlocked() {
         String key = "5a".repeat(32);
-        String encoded = "04" + "12b5" + "01" + "0400000000" + "7fcafe01" + "4d" + key + "0500" + "00";
+        String encoded = "04" + "12b5" + "01" + "0400000000" + "7fcafe01" + "ed" + key + "0500" + "00";
         var blocked = FREE_PORT_NODE_RECORD.with(new NodeRecord.Paths(bytes(key), true, true, false, 1280, List.of()));
 
         assertThat(blocked.encode()).isEqualTo(bytes(encoded));
@@ -409,8 +408,8 @@ class GossipedRecordsTest {
         var many = Collections.nCopies(49, IpAddress.parse("10.0.0.2"));
         assertThatThrownBy(() -> new EndpointRecord(new Vni(1), 0, many))
                 .hasMessage("49 addresses in an endpoint announcement: expected 1 to 48");
-        assertThatThrownBy(() -> new NodeRecord(1, many)).hasMessage("49 VTEPs: expected 1 to 4");
-        assertThatThrownBy(() -> new NodeRecord(0, many.subList(0, 1)))
+        assertThatThrownBy(() -> new NodeRecord(1, many, 1, null, null)).hasMessage("49 VTEPs: expected 1 to 4");
+        assertThatThrownBy(() -> new NodeRecord(0, many.subList(0, 1), 1, null, null))
                 .hasMessage("invalid data-path port 0: expected 1 to 65535");
     }
 
@@ -424,7 +423,8 @@ class GossipedRecordsTest {
                 .toList();
         var endpoint = new EndpointRecord(new Vni(vni), mac & ~0x0100_0000_0000L, all);
         assertThat(EndpointRecord.decode(endpoint.encode())).contains(endpoint);
-        var node = new NodeRecord(vni % 65_535 + 1, all.subList(0, Math.min(all.size(), NodeRecord.MAX_VTEPS)));
+        var node = new NodeRecord(
+                vni % 65_535 + 1, all.subList(0, Math.min(all.size(), NodeRecord.MAX_VTEPS)), 1, null, null);
         assertThat(NodeRecord.decode(node.encode())).contains(node);
     }
 }

@@ -7,7 +7,6 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.state.records.PolicyRecord.Revision;
-import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -55,15 +54,5 @@ class PolicyRecordTest {
             assertThat(PolicyRecord.decode(part.encode())).contains(part);
         });
         assertThat(parts.stream().flatMap(part -> part.rules().stream())).isEqualTo(rules);
-    }
-
-    @Test
-    void aNodeAnnouncesItsSupportInOneFlag() {
-        NodeRecord without = NodeRecord.of(4789, IpAddress.parse("192.0.2.1"), 4789, 7);
-        byte[] expected = without.encode().array().clone();
-        expected[expected.length - 1] |= 32;
-        assertThat(without.withPolicies().encode().array()).isEqualTo(expected);
-        assertThat(NodeRecord.decode(Bytes.wrap(expected))).contains(without.withPolicies());
-        assertThat(without.enforcesPolicies()).isFalse();
     }
 }

@@ -10,12 +10,15 @@ import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.Service;
+import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.PendingRebuild;
 import io.dunlin.node.background.RejectionLog;
+import io.dunlin.node.managers.Admission;
+import io.dunlin.node.managers.Allocations;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.records.EndpointRecord;
@@ -31,6 +34,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,6 +129,39 @@ class KnownServicesTest {
         assertThat(service("web")).isNotNull().isSameAs(before);
         assertThat(services.suspected().contains("b", suspected.endpoint())).isTrue();
         assertThat(services.suspected().contains("c", givenUp.endpoint())).isFalse();
+    }
+
+    private record Aliasing(String alias) implements Allocations {
+        @Override
+        public Optional<Admission> admit(String node, Vni network, List<IpAddress> addresses, Admission announced) {
+            return Optional.of(announced);
+        }
+
+        @Override
+        public boolean mayDefine(String node, Vni network, ServiceSpec service) {
+            return true;
+        }
+
+        @Override
+        public List<Alias> aliasesMissingFrom(Allocations other) {
+            return equals(other) ? List.of() : List.of(new Alias(VNI, "web.1", alias));
+        }
+    }
+
+    @Test
+    void aRebuildPublishesTheChangeOfAnAlias() {
+        Claim task = backend("a", "web.1", "10.0.0.11");
+        services.entered(task);
+        services.setEndpointAliases(new Aliasing("revoked"));
+        services.publishAndNotify();
+        services.setEndpointAliases(new Aliasing("granted"));
+
+        rebuildWith(record("web", "10.0.0.5", "a", 1), task);
+        services.publishAndNotify();
+
+        Zone zone = Objects.requireNonNull(services.directory().getPlain().zone(VNI.value()));
+        assertThat(zone.addressesOf("revoked")).isEmpty();
+        assertThat(zone.addressesOf("granted")).contains(task.endpoint().addresses());
     }
 
     @Test

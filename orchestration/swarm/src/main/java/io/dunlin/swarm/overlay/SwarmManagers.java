@@ -66,7 +66,6 @@ public final class SwarmManagers implements Managers {
     }
 
     /** Starts the node that these managers serve, on the given platform. */
-    @SuppressWarnings("deprecation") // The method is deprecated for applications, and exists for this caller.
     public OverlayNode startNode(NodeConfig config, NodeOptions options, Platform platform) throws IOException {
         OverlayNode node = OverlayNode.start(config, options, this, platform);
         // The membership's threads are older than the node, and go on when it restarts.

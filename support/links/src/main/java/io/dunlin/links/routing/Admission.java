@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * address that does not work.
  * <ol>
  *   <li>Each join dials a link to its seed. If no link comes about quickly, the extra seeds are dialed too.
- *   <li>A seed that listens but accepts no link, such as a released node, is joined in the ordinary way, and so
+ *   <li>A seed that listens but accepts no link, such as a memberlist agent, is joined in the ordinary way, and so
  *       is one that stays busy. If nothing listens, the join fails, and its next attempt starts here again.
  *   <li>The first link runs the {@link DialBackCheck}. An outbound-only seed names its home nodes, which are dialed.
  *   <li>If a port is blocked and all members support it, the member moves to its stand-in address, and the link's peer

@@ -30,7 +30,7 @@ final class Dials {
         NONE,
         /** A member that may accept a link a moment later. */
         BUSY,
-        /** Something that will not accept the link, such as a released node or this member itself. */
+        /** Something that will not accept the link, such as a memberlist agent or this member itself. */
         UNSUITABLE
     }
 

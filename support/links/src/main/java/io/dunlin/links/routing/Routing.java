@@ -19,7 +19,7 @@ public interface Routing {
     /** Returns the home nodes of a member, which may be the local one. An ordinary or unknown member has none. */
     List<String> homesOf(String member);
 
-    /** Returns whether a member accepts links and forwards gossip. Released nodes and memberlist agents do not. */
+    /** Returns whether a member accepts links and forwards gossip. A {@code Gossip} without a node and memberlist agents do not. */
     boolean supports(String member);
 
     /** Returns the links that may carry packets, at most one for each peer. */

@@ -122,7 +122,7 @@ abstract class SimulatedJvm implements GossipedPeers.Addresses {
         identities.opened(NetworkSpec.named("net").vni(VNI.value()), this, Callers.FACTORY);
         services.opened(VNI, ZoneSpec.named("net"), this);
         gossip.join(SimulatedHost.SEED_NAME);
-        put(NodeRecord.TABLE, name, new NodeRecord(PORT, List.of(host.address)).encode());
+        put(NodeRecord.TABLE, name, new NodeRecord(PORT, List.of(host.address), 1, null, null).encode());
         watch(NodeRecord.TABLE, peers);
         watch(EndpointRecord.TABLE, peers);
         watch(ServiceRecord.TABLE, services);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.engine.json.Json;
+import io.dunlin.node.PortOptions;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.vxlan.wire.IpProtocol;
@@ -99,7 +100,8 @@ public final class PortFields implements Subject {
                 null,
                 Draft.count(port.path("PublishedPort")),
                 Draft.count(port.path("TargetPort")),
-                port.path("PublishMode").asText().equals("host"));
+                port.path("PublishMode").asText().equals("host"),
+                PortOptions.DEFAULT);
     }
 
     private static boolean needsNumber(PublishedPort port) {

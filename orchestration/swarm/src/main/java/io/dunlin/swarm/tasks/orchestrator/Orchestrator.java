@@ -138,7 +138,6 @@ public final class Orchestrator implements AutoCloseable {
      *
      * @param log receives log messages
      */
-    @SuppressWarnings("deprecation") // NodePeers.watch is deprecated only for applications.
     public Orchestrator(ClusterMember member, Host host, OverlayNode node, Consumer<String> log) {
         this(member, host, () -> liveNames(node), node.peers().signsOfLife()::mayBeAlive, log);
         unwatchPeers = node.peers().watch(lost::onGossipChanged);
