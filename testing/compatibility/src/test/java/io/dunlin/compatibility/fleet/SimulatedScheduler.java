@@ -62,7 +62,7 @@ final class SimulatedScheduler {
     }
 
     void start() {
-        commit(leader, new Command.RaiseLevel(ClusterState.EXTENDED_LEVEL));
+        commit(leader, new Command.RaiseLevel(ClusterState.MIN_LEVEL));
         commit(leader, new Command.CreateNetwork(NetworkEntry.of("net", "net")));
         var capacity = new NodeCapacity(List.of(TaskSpec.PROGRAM), Resources.NONE);
         members.forEach((jvm, member) -> commit(jvm, new Command.ReportCapacity(member.node(), capacity)));
