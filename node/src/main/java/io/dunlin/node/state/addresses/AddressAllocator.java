@@ -155,10 +155,9 @@ final class AddressAllocator {
                         attempt,
                         new Content.Refused(reason + (isFreeSoon ? "; an address will be free soon" : "")));
             }
-            case AllocationResult.Denied(var reason) -> {
-                boolean isUnusable = wanted.isEmpty() && SuccessionRecord.isAnnounced(cluster, network, from);
-                sender.send(from, attempt, isUnusable ? new Content.Unusable(reason) : new Content.Refused(reason));
-            }
+            case AllocationResult.Denied(var reason) ->
+                sender.send(
+                        from, attempt, wanted.isEmpty() ? new Content.Unusable(reason) : new Content.Refused(reason));
             case AllocationResult.Stale(long newest) -> sender.send(from, attempt, new Content.Stale(newest));
             case AllocationResult.Quarantined() -> {}
         }

@@ -70,10 +70,7 @@ record AddressMessage(String from, String to, Attempt attempt, Content content) 
 
         record Released() implements Content {}
 
-        /**
-         * Like {@link Release}, for an attempt whose addresses were never used. Nodes of 0.6.0 and earlier ignore it, so it
-         * is sent only to an owner that announces a {@link SuccessionRecord}.
-         */
+        /** Like {@link Release}, for an attempt whose addresses were never used. */
         record Abandon() implements Content {}
 
         /**

@@ -298,10 +298,7 @@ final class AddressRequests {
                         case REQUESTING ->
                             new Content.Request(attachment.asksForStored ? attachment.stored : List.of());
                         case CLAIMING, HELD -> new Content.Request(attachment.addresses);
-                        case RELEASING ->
-                            attachment.isAbandoned && SuccessionRecord.isAnnounced(cluster, attachment.network, owner)
-                                    ? new Content.Abandon()
-                                    : new Content.Release();
+                        case RELEASING -> attachment.isAbandoned ? new Content.Abandon() : new Content.Release();
                     });
         }
     }

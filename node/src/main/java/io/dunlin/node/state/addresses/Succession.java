@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>When the owner is absent, each node says so in its record, and also whether an attach is waiting.
  *   <li>The longest-running eligible node takes over once an attach is waiting, or after {@link #MAX_VACANCY}. If the owner
  *       has failed rather than left, it first waits for a grace period, and for a majority of the hosts to miss the owner.
- *   <li>It announces a definition that is a millisecond older, which nodes of every version adopt. Of two successors, the
+ *   <li>It announces a definition that is a millisecond older, which every node adopts. Of two successors, the
  *       order of definitions picks one.
  *   <li>It accepts only claims until every attached node has adopted the definition and claimed its addresses. It also
  *       records the {@link RetainedAddresses}.
@@ -74,7 +74,6 @@ final class Succession {
         List<IpAddress> latest = List.of();
         long vacantSince = AddressTimes.NEVER;
         long neededSince = AddressTimes.NEVER;
-        long lastUnclaimedAt;
         boolean hasOwnerLeft;
         boolean hasClaimed;
         boolean isCollecting;
@@ -85,7 +84,6 @@ final class Succession {
             this.definition = definition;
             this.hosts = hosts;
             this.since = since;
-            this.lastUnclaimedAt = since;
         }
 
         boolean isVacant() {
@@ -411,21 +409,11 @@ final class Succession {
     private void collect(
             Term term, Map<String, NetworkRecord> attached, Map<String, SuccessionRecord> records, long now) {
         boolean isComplete = term.hasClaimed;
-        boolean hasEarlierVersion = false;
-        for (Map.Entry<String, NetworkRecord> host : attached.entrySet()) {
-            SuccessionRecord record = records.get(host.getKey());
-            hasEarlierVersion |= record == null;
-            isComplete &= record == null
-                    ? host.getValue().owner().equals(self)
-                    : record.refersTo(term.definition) && record.has(Flag.HAS_CLAIMED);
+        for (String host : attached.keySet()) {
+            SuccessionRecord record = records.get(host);
+            isComplete &= record != null && record.refersTo(term.definition) && record.has(Flag.HAS_CLAIMED);
         }
-        if (!isComplete) {
-            term.lastUnclaimedAt = now;
-        }
-        // A node of an earlier version sends its claims when it adopts the definition, but does not say when it is
-        // done.
-        long settlingSince = hasEarlierVersion ? term.lastUnclaimedAt : term.since;
-        boolean isOver = (isComplete && now - settlingSince >= times.settleNanos())
+        boolean isOver = (isComplete && now - term.since >= times.settleNanos())
                 || now - term.since >= times.graceNanos() + times.settleNanos();
         // The votes may predate a partition that has left this node in a minority.
         boolean isAccepted = !term.needsMajority

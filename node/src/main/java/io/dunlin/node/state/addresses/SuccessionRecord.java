@@ -13,7 +13,7 @@ import java.util.Set;
 
 /**
  * A node's part in the {@link Succession} of a network: a row of the gossip table {@value #TABLE}, keyed by the network's
- * name. Nodes of 0.6.0 and earlier have none. Later versions only append fields.
+ * name. Later versions only append fields.
  * <pre>
  * version (1) │ flags (1) │ since (6) │ owner: length (1), name │ hosts (3) │ addresses: count (1), each: 4 or 6 (1), address
  * </pre>
@@ -55,11 +55,6 @@ record SuccessionRecord(String owner, long createdAtMillis, Set<Flag> flags, int
     SuccessionRecord {
         flags = Set.copyOf(flags);
         latest = List.copyOf(latest);
-    }
-
-    /** Returns whether a node announces such a row, and therefore understands the messages that were added with it. */
-    static boolean isAnnounced(AddressCluster cluster, String network, String node) {
-        return cluster.rows(TABLE, network).stream().anyMatch(row -> row.owner().equals(node));
     }
 
     boolean has(Flag flag) {

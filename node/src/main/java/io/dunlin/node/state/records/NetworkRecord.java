@@ -38,8 +38,8 @@ public record NetworkRecord(
     public static final String TABLE = "network";
 
     /**
-     * Orders network definitions from oldest to newest. The order is the same on every node. A node of an earlier version
-     * announces its copy of a definition without the flags that it does not know, so a copy with them comes first.
+     * Orders network definitions from oldest to newest. The order is the same on every node. Of two copies
+     * of one definition, the one that has a flag comes first.
      */
     static final Comparator<NetworkRecord> OLDEST_FIRST = Comparator.comparingLong(NetworkRecord::createdAtMillis)
             .thenComparing(NetworkRecord::owner)
