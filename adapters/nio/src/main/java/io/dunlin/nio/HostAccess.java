@@ -4,11 +4,9 @@ import io.dunlin.nio.routing.HostFirewall;
 import io.dunlin.nio.routing.Routing;
 import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.net.InetAddress;
-import java.nio.channels.spi.AsynchronousChannelProvider;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Lets a provider's channels use the host's network as well as the overlay network. Immutable.
@@ -20,23 +18,10 @@ import java.util.function.Supplier;
 public final class HostAccess {
     private final Predicate<InetAddress> isOverlay;
     private final boolean listensOnHost;
-    private final HostFirewall firewall;
 
-    // The system-wide providers are looked up on demand, because the first lookup fixes them for the whole JVM.
-    private final Supplier<SelectorProvider> selectors;
-    private final Supplier<AsynchronousChannelProvider> asynchronousChannels;
-
-    private HostAccess(
-            Predicate<InetAddress> isOverlay,
-            boolean listensOnHost,
-            HostFirewall firewall,
-            Supplier<SelectorProvider> selectors,
-            Supplier<AsynchronousChannelProvider> asynchronousChannels) {
+    private HostAccess(Predicate<InetAddress> isOverlay, boolean listensOnHost) {
         this.isOverlay = isOverlay;
         this.listensOnHost = listensOnHost;
-        this.firewall = firewall;
-        this.selectors = selectors;
-        this.asynchronousChannels = asynchronousChannels;
     }
 
     /**
@@ -45,12 +30,7 @@ public final class HostAccess {
      * @param isOverlay tests whether an address is in the overlay's subnets. It must be thread-safe and must not block
      */
     public static HostAccess except(Predicate<InetAddress> isOverlay) {
-        return new HostAccess(
-                Objects.requireNonNull(isOverlay, "isOverlay"),
-                true,
-                HostFirewall.NONE,
-                SelectorProvider::provider,
-                AsynchronousChannelProvider::provider);
+        return new HostAccess(Objects.requireNonNull(isOverlay, "isOverlay"), true);
     }
 
     /**
@@ -58,32 +38,10 @@ public final class HostAccess {
      * default. If it does not, connections from the same endpoint to that port on loopback still reach the listener.
      */
     public HostAccess withWildcardOnHost(boolean listensOnHost) {
-        return new HostAccess(isOverlay, listensOnHost, firewall, selectors, asynchronousChannels);
-    }
-
-    /** Returns a copy whose traffic on the host passes through a firewall. Applications cannot call this method. */
-    @SuppressWarnings("exports")
-    public HostAccess withFirewall(HostFirewall hostFirewall) {
-        return new HostAccess(isOverlay, listensOnHost, hostFirewall, selectors, asynchronousChannels);
-    }
-
-    /** Returns a copy that opens the host's selectable channels, pipes and selectors with the given provider. */
-    public HostAccess withProvider(SelectorProvider provider) {
-        Objects.requireNonNull(provider, "provider");
-        return new HostAccess(isOverlay, listensOnHost, firewall, () -> provider, asynchronousChannels);
-    }
-
-    /** Returns a copy that opens the host's asynchronous channels with the given provider. */
-    public HostAccess withProvider(AsynchronousChannelProvider provider) {
-        Objects.requireNonNull(provider, "provider");
-        return new HostAccess(isOverlay, listensOnHost, firewall, selectors, () -> provider);
+        return new HostAccess(isOverlay, listensOnHost);
     }
 
     Routing routing(SocketStack sockets) {
-        return Routing.withHost(sockets, selectors.get(), isOverlay, listensOnHost, firewall);
-    }
-
-    AsynchronousChannelProvider asynchronousChannels() {
-        return asynchronousChannels.get();
+        return Routing.withHost(sockets, SelectorProvider.provider(), isOverlay, listensOnHost, HostFirewall.NONE);
     }
 }

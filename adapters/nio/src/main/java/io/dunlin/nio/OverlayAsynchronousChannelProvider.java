@@ -42,7 +42,7 @@ public final class OverlayAsynchronousChannelProvider extends AsynchronousChanne
     /** Returns a provider whose channels choose between the socket stack and the host when they bind or connect. */
     public static OverlayAsynchronousChannelProvider of(SocketHost sockets, HostAccess access) {
         return new OverlayAsynchronousChannelProvider(
-                access.routing(SocketStack.of(sockets)), access.asynchronousChannels());
+                access.routing(SocketStack.of(sockets)), AsynchronousChannelProvider.provider());
     }
 
     /**

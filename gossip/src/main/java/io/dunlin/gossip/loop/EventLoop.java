@@ -2,6 +2,7 @@ package io.dunlin.gossip.loop;
 
 import io.dunlin.common.threads.Loop;
 import io.dunlin.common.threads.Supervisor;
+import io.dunlin.common.threads.Uninterruptibly;
 import io.dunlin.gossip.transport.internal.Clock.Timer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -214,17 +215,7 @@ public final class EventLoop implements Executor {
             throw new IllegalStateException(
                     "thread " + loop.name() + " cannot wait for itself to end: close it from another thread");
         }
-        boolean isInterrupted = false;
-        while (loop.thread().isAlive()) {
-            try {
-                loop.thread().join();
-            } catch (InterruptedException e) {
-                isInterrupted = true;
-            }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibly.join(loop.thread());
     }
 
     private void finish() {

@@ -1,6 +1,7 @@
 package io.dunlin.node.edge.host;
 
 import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Uninterruptibly;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.internal.Poller;
@@ -129,9 +130,9 @@ final class DescriptorWatch {
     }
 
     /** Waits for the polling thread to exit. Thread-safe. */
-    void join() throws InterruptedException {
+    void join() {
         if (!Thread.currentThread().equals(loop.thread())) {
-            loop.thread().join();
+            Uninterruptibly.join(loop.thread());
         }
     }
 }

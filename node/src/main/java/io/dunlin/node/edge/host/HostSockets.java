@@ -1,6 +1,7 @@
 package io.dunlin.node.edge.host;
 
 import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Uninterruptibly;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
@@ -329,22 +330,12 @@ public final class HostSockets implements EventLoop {
         isClosed = true;
         selector.wakeup();
         Thread running = thread;
-        boolean isInterrupted = false;
-        boolean hasExited = false;
-        while (running != null && !hasExited) {
-            try {
-                running.join();
-                DescriptorWatch watch = descriptors;
-                if (watch != null) {
-                    watch.join();
-                }
-                hasExited = true;
-            } catch (InterruptedException e) {
-                isInterrupted = true;
+        if (running != null) {
+            Uninterruptibly.join(running);
+            DescriptorWatch watch = descriptors;
+            if (watch != null) {
+                watch.join();
             }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 }

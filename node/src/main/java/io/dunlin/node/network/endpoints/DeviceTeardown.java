@@ -1,5 +1,6 @@
 package io.dunlin.node.network.endpoints;
 
+import io.dunlin.common.threads.Uninterruptibly;
 import io.dunlin.vxlan.io.MemoryDevice;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ public final class DeviceTeardown {
         } catch (OutOfMemoryError _) {
             // No further thread can start. The caller closes the rest, and must not fail once all devices are closed.
         } finally {
-            threads.forEach(DeviceTeardown::join);
+            threads.forEach(Uninterruptibly::join);
             drain(pending);
         }
     }
@@ -46,20 +47,6 @@ public final class DeviceTeardown {
     private static void drain(Queue<Runnable> pending) {
         for (Runnable next = pending.poll(); next != null; next = pending.poll()) {
             next.run();
-        }
-    }
-
-    private static void join(Thread thread) {
-        boolean isInterrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException _) {
-                isInterrupted = true;
-            }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 }

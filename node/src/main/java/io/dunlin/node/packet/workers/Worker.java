@@ -1,6 +1,7 @@
 package io.dunlin.node.packet.workers;
 
 import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Uninterruptibly;
 import io.dunlin.node.RefusedException;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.vxlan.io.Pollable;
@@ -380,24 +381,13 @@ final class Worker implements AutoCloseable {
     /** Stops the thread after the current batch, and closes the poller. */
     @Override
     public void close() {
-        boolean interrupted = false;
         try {
             if (thread.getState() != Thread.State.NEW) {
                 tasks.stop();
-                while (thread.isAlive()) {
-                    try {
-                        thread.join();
-                    } catch (InterruptedException e) {
-                        // Keep waiting, because the buffers that the thread uses are freed after this method returns.
-                        interrupted = true;
-                    }
-                }
+                Uninterruptibly.join(thread); // The buffers that the thread uses are freed after this method returns.
             }
         } finally {
             poller.close();
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
     }
 

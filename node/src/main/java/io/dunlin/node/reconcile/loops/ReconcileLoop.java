@@ -3,6 +3,7 @@ package io.dunlin.node.reconcile.loops;
 import io.dunlin.common.threads.Flag;
 import io.dunlin.common.threads.Loop;
 import io.dunlin.common.threads.Supervisor;
+import io.dunlin.common.threads.Uninterruptibly;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -211,20 +212,6 @@ public final class ReconcileLoop implements AutoCloseable {
             worker.closed.set();
             worker.loop.stop();
         }
-        all.forEach(worker -> joinUninterruptibly(worker.loop.thread()));
-    }
-
-    private static void joinUninterruptibly(Thread thread) {
-        boolean isInterrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                isInterrupted = true;
-            }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
+        all.forEach(worker -> Uninterruptibly.join(worker.loop.thread()));
     }
 }
