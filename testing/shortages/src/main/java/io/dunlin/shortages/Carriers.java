@@ -3,6 +3,7 @@ package io.dunlin.shortages;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 
 /** Starts virtual threads that block, for tests of what happens when they keep their carriers, as they do on Java 21. */
 public final class Carriers {
@@ -20,7 +21,7 @@ public final class Carriers {
             if (!thread.isAlive() || Thread.interrupted()) { // A test's timeout interrupts it.
                 throw new AssertionError("the virtual thread is " + thread.getState());
             }
-            Thread.yield();
+            LockSupport.parkNanos(100_000);
         }
         return task;
     }
