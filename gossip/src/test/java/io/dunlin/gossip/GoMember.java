@@ -46,8 +46,8 @@ final class GoMember implements AutoCloseable {
                             .getCodeSource()
                             .getLocation()
                             .toString()))
-                    .getParent()
-                    .resolveSibling("src/test/go/build.bash");
+                    .resolveSibling("../src/test/go/build.bash")
+                    .normalize();
             var build = new ProcessBuilder("bash", script.toString(), built.toString())
                     .redirectErrorStream(true)
                     .start();

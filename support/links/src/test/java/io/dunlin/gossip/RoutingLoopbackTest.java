@@ -77,6 +77,7 @@ class RoutingLoopbackTest {
 
     @Tag("slow")
     @Test
+    @SuppressWarnings("try") // Closing an agent waits for its process.
     void aMemberWithRoutingJoinsAGoSeedAndIsOneItself() throws Exception {
         String key = Base64.getEncoder().encodeToString("k".repeat(16).getBytes(UTF_8));
         try (var seed = GoMember.start("seed", "-keys", key, "-label", "blue")) {

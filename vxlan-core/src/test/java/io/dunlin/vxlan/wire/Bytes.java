@@ -19,7 +19,7 @@ public final class Bytes {
         return memory;
     }
 
-    /** @param hex hexadecimal digits; whitespace is ignored */
+    /** Parses hexadecimal digits, and ignores whitespace. */
     public static Memory of(String hex) {
         return Memory.of(HexFormat.of().parseHex(hex.replaceAll("\\s", "")));
     }

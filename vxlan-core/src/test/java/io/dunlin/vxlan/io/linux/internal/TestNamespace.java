@@ -54,7 +54,7 @@ public final class TestNamespace implements AutoCloseable {
         stall(device, 1_000_000_000);
     }
 
-    /** @param queue the number of bytes that the kernel queues before it drops packets */
+    /** Stalls a device, for which the kernel then queues the given number of bytes before it drops packets. */
     public void stall(String device, int queue) throws IOException, InterruptedException {
         var output = Output.of(
                 "tc",
