@@ -119,7 +119,7 @@ public final class ServiceDefinition {
     /**
      * Sets who may call the service, in all of its networks. A new service is open by default, but an update that
      * omits the policy of a service with rules is refused: to open it, set {@link AccessPolicy#OPEN}. Changing the
-     * policy replaces no task. Rules require that no node of the swarm runs version 0.2.0.
+     * policy replaces no task.
      */
     public ServiceDefinition policy(AccessPolicy other) {
         return new ServiceDefinition(

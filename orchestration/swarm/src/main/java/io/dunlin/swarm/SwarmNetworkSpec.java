@@ -91,7 +91,7 @@ public final class SwarmNetworkSpec {
 
     /**
      * Gives the network an IPv4 subnet from the swarm's address pools if only an IPv6 subnet is specified. Otherwise
-     * such a network has no IPv4. Requires that no manager runs version 0.2.0.
+     * such a network has no IPv4.
      */
     public SwarmNetworkSpec allocateIpv4() {
         return new SwarmNetworkSpec(

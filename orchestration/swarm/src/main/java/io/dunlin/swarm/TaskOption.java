@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Each constant is the only declaration of its option. The stored form, the control request and the command-line
- * flags are all derived from it. A task with any of these options is never scheduled on a node of version 0.2.0.
+ * flags are all derived from it.
  * Immutable.
  *
  * @param <T> the type of one value
