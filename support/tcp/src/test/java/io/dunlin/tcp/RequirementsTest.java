@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the page about TCP accounts for every requirement of RFC 9293, and names only tests that exist. */
 class RequirementsTest {
-    private static final Path PAGE = Path.of("../docs/internals/tcp.md");
+    private static final Path PAGE = Path.of("../../docs/internals/tcp.md");
 
     private static List<String> find(String regex) throws IOException {
         return Pattern.compile(regex)

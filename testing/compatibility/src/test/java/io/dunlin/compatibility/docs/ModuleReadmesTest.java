@@ -129,7 +129,7 @@ class ModuleReadmesTest {
     }
 
     private static Document pom(String module) throws Exception {
-        File file = Page.PROJECT.resolve(module).resolve("pom.xml").toFile();
+        File file = entry(module).resolve("../../pom.xml").normalize().toFile();
         return DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(file);
     }
 }
