@@ -467,10 +467,12 @@ public final class Overlay implements Closeable {
 
         /**
          * Changes the configuration of the underlying node, such as its single worker or its data-path port. Its address
-         * and gossip settings are replaced afterwards.
+         * and gossip settings are replaced afterwards. Several changes apply in order.
          */
         public Builder nodeConfig(UnaryOperator<NodeConfig> change) {
-            config = Objects.requireNonNull(change, "change");
+            Objects.requireNonNull(change, "change");
+            UnaryOperator<NodeConfig> earlier = config;
+            config = before -> change.apply(earlier.apply(before));
             return this;
         }
 

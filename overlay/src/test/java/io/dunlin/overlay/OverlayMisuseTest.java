@@ -111,7 +111,7 @@ class OverlayMisuseTest {
     @Test
     @Tag("slow")
     void theGossipSettingsOfNodeConfigAreReplaced() throws IOException {
-        builder.key(key).nodeConfig(config -> config.join("127.0.0.1:1").maxFlows(2048));
+        builder.key(key).nodeConfig(config -> config.maxFlows(2048)).nodeConfig(config -> config.join("127.0.0.1:1"));
         try (Overlay web = builder.start()) {
             assertThat(web.node().config().maxFlows()).isEqualTo(2048);
             assertThat(web.node().config().gossip().seeds())

@@ -141,8 +141,8 @@ final class MappingReader {
             return Integer.parseInt(scalar.text());
         }
         throw new BadInput(location(value.line(), path + key) + value.kind()
-                + (value instanceof YamlNode.Scalar scalar && scalar.text().matches("\\d+") && !scalar.isInteger()
-                        ? " is a string because it is quoted"
+                + (value instanceof YamlNode.Scalar scalar && scalar.text().matches("\\d+")
+                        ? (scalar.isInteger() ? " is too large" : " is a string because it is quoted")
                         : " is not an integer")
                 + " (e.g. " + key + ": " + example + ")");
     }

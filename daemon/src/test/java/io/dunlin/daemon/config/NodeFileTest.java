@@ -109,6 +109,9 @@ class NodeFileTest {
         assertRejected(
                 GOOD.replace("mtu: 1450", "mtu: big"),
                 "node.yaml:8: networks[0].mtu: \"big\" is not an integer (e.g. mtu: 1450)");
+        assertRejected(
+                GOOD.replace("mtu: 1450", "mtu: 99999999999"),
+                "node.yaml:8: networks[0].mtu: \"99999999999\" is too large (e.g. mtu: 1450)");
         assertRejected("node: [a]\n", "node.yaml:1: node: a list is not a single value (e.g. host1)");
         assertRejected(
                 GOOD.replace("[10.0.0.3]", "10.0.0.3"),

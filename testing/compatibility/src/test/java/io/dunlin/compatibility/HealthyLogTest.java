@@ -206,7 +206,7 @@ class HealthyLogTest {
         await(() -> runner.running.size() == replicas);
         swarm.updateTasks(NETWORK, "web", TaskSpec.of("test", "v2"), Replicas.of(replicas));
         await(() -> runner.running.stream().filter("v2"::equals).count() == replicas);
-        assertThat(lines).anyMatch(line -> line.contains("LocalTasks node n2: starting a task of service web"));
+        assertThat(lines).anyMatch(line -> line.contains("LocalTasks node n2: running a task of service web"));
     }
 
     private long count(String text) {

@@ -265,7 +265,7 @@ final class LocalTasks {
             if (task.isWanted() && environment.startsTasks()) {
                 LOG.info(
                         environment.log(),
-                        "starting a task of service " + assignment.service() + ": " + assignment.spec());
+                        "running a task of service " + assignment.service() + ": " + assignment.spec());
             }
             added.update(round.view(), task, local.ports);
             if (local.predecessor != null) {
