@@ -23,8 +23,13 @@ public sealed interface Answer {
      * Nothing recent enough is known, and the peer is being asked.
      *
      * @param isOverdue whether a healthy peer would have answered by now
+     * @param isLasting whether connections have waited for a minute in all, without an answer in between
      */
-    record Waiting(boolean isOverdue) implements Answer {}
+    record Waiting(boolean isOverdue, boolean isLasting) implements Answer {
+        public Waiting(boolean isOverdue) {
+            this(isOverdue, false);
+        }
+    }
 
     /** What keeps a connection off the overlay. */
     enum Obstacle {

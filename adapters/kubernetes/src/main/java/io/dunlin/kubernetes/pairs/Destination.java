@@ -79,6 +79,7 @@ final class Destination {
     private @Nullable Long lostAt;
     private final Map<Integer, Long> missingSince = new HashMap<>();
     private final Set<Integer> servedPorts = new HashSet<>();
+    private final WaitingTimes waitingTimes = new WaitingTimes();
 
     /** The proofs for the process that has the session, by port. They outlast its renewals. */
     private final Map<Integer, PortProof> proofs = new HashMap<>();
@@ -119,6 +120,10 @@ final class Destination {
      */
     synchronized Answer ask(String workload, int port, long since, long now) {
         update(workload, now);
+        return waitingTimes.track(port, answer(workload, port, since, now), now);
+    }
+
+    private Answer answer(String workload, int port, long since, long now) {
         Session current = session;
         if (current != null && isUsable(now)) {
             return askSession(current, port, since, now);
@@ -218,6 +223,7 @@ final class Destination {
             lostAt = null;
             missingSince.clear();
             servedPorts.clear();
+            waitingTimes.clear();
         }
     }
 

@@ -30,10 +30,7 @@ final class PortProof {
     /** When the attempt that has failed began. */
     private long failedAt;
 
-    /** When the first of the latest attempts began, if the peer has answered none of them. */
-    private @Nullable Long silentSince;
-
-    /** Creates a proof. Its prover starts an attempt, which must end with {@link #onSuccess}, {@link #onFailure}, {@link #onSilence} or {@link #end}. */
+    /** Creates a proof. Its prover starts an attempt, which must end with {@link #onSuccess}, {@link #onFailure} or {@link #end}. */
     PortProof(Consumer<PortProof> prover) {
         this.prover = prover;
     }
@@ -62,9 +59,6 @@ final class PortProof {
             return Optional.of(latest);
         }
         start(now);
-        if (silentSince != null && now - silentSince >= Destination.SLOWNESS.toNanos()) {
-            return Optional.of(new Answer.Unserved(Obstacle.SILENT, "it has not answered about its port", false));
-        }
         return Optional.of(new Answer.Waiting(now - startedAt > Destination.PROMPTLY.toNanos()));
     }
 
@@ -84,22 +78,12 @@ final class PortProof {
     synchronized void onSuccess() {
         provenAt = startedAt;
         failure = null;
-        silentSince = null;
         end();
     }
 
     synchronized void onFailure(Obstacle obstacle, String detail) {
         failure = new Answer.Unserved(obstacle, detail, false);
         failedAt = startedAt;
-        silentSince = null;
-        end();
-    }
-
-    /** Ends an attempt on which the peer has not decided, for example because it has no descriptors left. */
-    synchronized void onSilence() {
-        if (silentSince == null) {
-            silentSince = startedAt;
-        }
         end();
     }
 

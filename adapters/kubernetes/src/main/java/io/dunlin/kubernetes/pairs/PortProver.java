@@ -52,7 +52,7 @@ final class PortProver {
         this.nanoClock = nanoClock;
     }
 
-    /** Starts an attempt in the background. If the session ends first, the attempt counts as unanswered. */
+    /** Starts an attempt in the background. If the session ends first, the attempt has no result. */
     void start(Session session, int port, PortProof proof) {
         loop.spawn(
                 () -> {
@@ -82,7 +82,7 @@ final class PortProver {
         switch (finding) {
             case SEEN -> proof.onSuccess();
             case ABSENT -> proof.onFailure(Obstacle.FAILED, "a proxy or NAT takes the connections to its port " + port);
-            case PENDING -> proof.onSilence();
+            case PENDING -> proof.end();
         }
     }
 

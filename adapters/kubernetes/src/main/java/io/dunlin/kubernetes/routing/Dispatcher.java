@@ -249,7 +249,7 @@ public final class Dispatcher {
     private Decision toPod(Pod pod, InetSocketAddress destination, long since) {
         return switch (agents.ask(pod, destination.getPort(), since)) {
             case Answer.Served _ -> new Decision.Encrypted(destination);
-            case Answer.Waiting _ -> waitFor(pod);
+            case Answer.Waiting waiting -> waitFor(pod, waiting);
             case Answer.Unserved unserved when isDenial(unserved) -> toDenied(pod, unserved);
             case Answer.Unserved unserved ->
                 pod.isStrict()
@@ -303,7 +303,7 @@ public final class Dispatcher {
                     new Decision.Unencrypted(target, address, Reason.NOT_A_MEMBER, "it is not a member"), true);
         }
         return switch (agents.ask(pod, address.getPort(), since)) {
-            case Answer.Waiting waiting -> new Candidate(waitFor(pod), !waiting.isOverdue());
+            case Answer.Waiting waiting -> new Candidate(waitFor(pod, waiting), !waiting.isOverdue());
             case Answer.Served served
             when served.workload().equals(pod.uid()) ->
                 // A Service of the second address family lists an address that the overlay does not have.
@@ -341,9 +341,9 @@ public final class Dispatcher {
         return pod != null && !(agents.peek(pod, backend.address().getPort()) instanceof Answer.Unserved);
     }
 
-    private static Decision waitFor(Pod pod) {
+    private static Decision waitFor(Pod pod, Answer.Waiting waiting) {
         return new Decision.Undecided(
-                "the agent of pod " + pod.name() + " has not answered: " + Reason.SILENT.remedy(), false);
+                "the agent of pod " + pod.name() + " has not answered: " + Reason.SILENT.remedy(), waiting.isLasting());
     }
 
     private static boolean isDenial(Answer.Unserved unserved) {
