@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.swarm.LogPage;
+import io.dunlin.swarm.LogQuery;
 import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskRunner;
@@ -11,6 +13,9 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Runs tasks that answer each connection to port 80 with their command. */
@@ -43,8 +48,9 @@ final class Greeter implements TaskRunner {
     }
 
     @Override
-    public TaskOutput output(String task, String position, int lines, int mostBytes) {
-        return new TaskOutput("last " + lines + " lines", "end");
+    public Optional<LogPage> logs(String task, LogQuery query) {
+        var line = new LogPage.Line(Instant.EPOCH, false, "last " + query.tail().orElseThrow() + " lines");
+        return Optional.of(new LogPage(List.of(line), "end", false));
     }
 
     /** Answers connections until the endpoint is closed, and then completes the result. */

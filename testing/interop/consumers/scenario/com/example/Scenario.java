@@ -13,7 +13,8 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.ServiceSpec;
-import io.dunlin.swarm.Replicas;
+import io.dunlin.swarm.LogQuery;
+import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.swarm.SwarmNetworkSpec;
@@ -111,11 +112,12 @@ public final class Scenario {
             Swarm swarm = manager.swarm();
             swarm.createNetwork(SwarmNetworkSpec.named("backend").encrypted());
             ServiceSpec service = ServiceSpec.named("greeter").port(80).preferLocal();
-            swarm.createService("backend", service, List.of(), TaskSpec.of("greeter", "bonjour"), Replicas.of(1));
+            swarm.createService(
+                    ServiceDefinition.of(service).network("backend").tasks(TaskSpec.of("greeter", "bonjour")));
             System.out.println("swarm: " + fetch(manager.network("backend"), "greeter"));
 
             SwarmTask task = swarm.tasks("backend", "greeter").getFirst();
-            String output = swarm.output(task.id(), "", 7, 1000).text();
+            String output = swarm.logs(task.id(), LogQuery.ALL.tail(7)).lines().getFirst().text();
             System.out.println("output: " + output + " from " + task.node());
         }
         try (var manager = SwarmNode.resume(managerConfig).orElseThrow();

@@ -80,14 +80,14 @@ class RoutingLoopbackTest {
     @SuppressWarnings("try") // Closing an agent waits for its process.
     void aMemberWithRoutingJoinsAGoSeedAndIsOneItself() throws Exception {
         String key = Base64.getEncoder().encodeToString("k".repeat(16).getBytes(UTF_8));
-        try (var seed = GoMember.start("seed", "-keys", key, "-label", "blue")) {
-            JavaMember ours = routed("ours", config -> config);
+        try (var seed = GoMember.start("seed", "-keys", key)) {
+            JavaMember ours = routed("ours", config -> config.label(""));
             assertThat(ours.gossip()
                             .join(List.of(HostPort.parse(seed.address(), 0)))
                             .get()
                             .errors())
                     .isEmpty();
-            try (var joiner = GoMember.start("joiner", "-keys", key, "-label", "blue", "-join", ours.address())) {
+            try (var joiner = GoMember.start("joiner", "-keys", key, "-join", ours.address())) {
                 seed.awaitJoin("ours");
                 joiner.awaitJoin("seed");
                 ours.await("joined joiner");
