@@ -3,6 +3,8 @@ package io.dunlin.node.state.addresses;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PoolsStatus;
+import io.dunlin.node.Problem;
+import io.dunlin.node.state.records.Precedence;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Instant;
@@ -109,6 +111,21 @@ public interface AddressAuthority {
     /** Returns whether this node may choose its own addresses in an open network. Does not block. */
     default boolean isSelfAssigning(String network) {
         return false;
+    }
+
+    /** Returns the rank of a holder's addresses, or empty unless this node has allocated them from its share. Does not block. */
+    default Optional<Precedence> precedence(String network, String holder) {
+        return Optional.empty();
+    }
+
+    /** Returns whether a host has retired or has been reclaimed, so that nobody expects it back. Does not block. */
+    default boolean hasRetired(String node) {
+        return false;
+    }
+
+    /** Returns why this node cannot allocate addresses. Does not block. */
+    default List<Problem> problems() {
+        return List.of();
     }
 
     /** Returns whether a live node allocates the addresses of an open network. Does not block. */
