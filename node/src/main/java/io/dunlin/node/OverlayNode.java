@@ -208,8 +208,8 @@ public final class OverlayNode implements AutoCloseable {
      * @throws IllegalArgumentException if the MTU is too large for the underlay, or the network is encrypted and the
      *     node gossips without a key or lacks the configured engine
      * @throws RefusedException if the name or VNI is in use, the existing network differs from the specification, the
-     *     pools are exhausted, no manager answers, the thread is interrupted, or the node is closed
-     * @throws IllegalStateException if the node belongs to a swarm that has no such network
+     *     pools are exhausted, no manager answers, the node's swarm has no such network, the thread is interrupted, or
+     *     the node is closed
      */
     public OverlayNetwork network(NetworkSpec spec) {
         return network(spec, NetworkOptions.DEFAULT);
@@ -220,8 +220,8 @@ public final class OverlayNode implements AutoCloseable {
      * node inherits its options.
      *
      * @throws IllegalArgumentException as for {@link #network(NetworkSpec)}
-     * @throws RefusedException as for {@link #network(NetworkSpec)}, or if the network exists without a requested
-     *     option
+     * @throws RefusedException as for {@link #network(NetworkSpec)}, if the network exists without a requested
+     *     option, or if an {@linkplain NetworkOptions#existing existing} network is requested and there is none
      */
     public OverlayNetwork network(NetworkSpec spec, NetworkOptions options) {
         return networks(List.of(spec), Map.of(spec.name(), options)).getFirst();

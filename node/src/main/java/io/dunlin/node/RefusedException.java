@@ -27,7 +27,14 @@ public final class RefusedException extends IllegalStateException {
         /** The calling thread was interrupted while it waited. Its interrupt status is still set. */
         INTERRUPTED,
         /** A network could not be looked up or created, because the managers or other nodes did not answer in time. */
-        UNAVAILABLE
+        UNAVAILABLE,
+        /**
+         * The network does not exist, and the call may not create it: the node belongs to a swarm, or the options ask
+         * for an {@linkplain NetworkOptions#existing existing} network.
+         *
+         * @since 0.8.0
+         */
+        NOT_FOUND
     }
 
     private final Reason reason;

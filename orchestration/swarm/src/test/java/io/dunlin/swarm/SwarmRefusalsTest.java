@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.node.AllocationTimeoutException;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.RefusedException;
@@ -40,6 +41,7 @@ class SwarmRefusalsTest {
             manager.swarm()
                     .createNetwork(
                             SwarmNetworkSpec.named("shop").subnet("10.7.0.0/30").plaintext());
+            manager.swarm().createNetwork(SwarmNetworkSpec.named("other"));
             var _ = manager.overlay().network(SHOP).attach(endpoint("db"));
 
             assertRefused(Reason.MISMATCH, () -> worker.overlay().network(SHOP.subnet("10.9.0.0/24")));
@@ -48,8 +50,11 @@ class SwarmRefusalsTest {
             assertRefused(Reason.EXHAUSTED, () -> shop.attach(endpoint("web")));
             assertRefused(
                     Reason.ADDRESS_IN_USE, () -> shop.attach(endpoint("web").address("10.7.0.2")));
-            assertThatThrownBy(() -> worker.overlay().network(NetworkSpec.named("none")))
-                    .isExactlyInstanceOf(IllegalStateException.class);
+            assertRefused(Reason.NOT_FOUND, () -> worker.overlay().network(NetworkSpec.named("none")));
+            assertThat(worker.overlay()
+                            .network(NetworkSpec.named("other"), NetworkOptions.DEFAULT.existing())
+                            .options())
+                    .isEqualTo(NetworkOptions.DEFAULT);
         }
     }
 

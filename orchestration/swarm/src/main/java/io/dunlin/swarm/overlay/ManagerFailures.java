@@ -20,6 +20,9 @@ final class ManagerFailures {
         if (Thread.currentThread().isInterrupted()) {
             return new RefusedException(Reason.INTERRUPTED, message, failure);
         }
+        if (failure instanceof RejectedException rejected && rejected.code() == RejectionCode.UNKNOWN_NETWORK) {
+            return new RefusedException(Reason.NOT_FOUND, message, failure);
+        }
         return isTemporary(failure)
                 ? new RefusedException(Reason.UNAVAILABLE, message, failure)
                 : new IllegalStateException(message, failure);
