@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,7 @@ public final class Gossip implements AutoCloseable {
     private final @Nullable RotatingKeys keys;
     private final Protocol protocol;
     private volatile boolean hasCalledSeeds;
+    private volatile List<HostPort> seeds;
 
     /** The result of a join. */
     public record Joined(int answered, List<String> errors) {
@@ -150,6 +153,7 @@ public final class Gossip implements AutoCloseable {
 
     private Gossip(GossipConfig config, ProtocolThread thread, GossipAssembly parts) {
         this.config = config;
+        this.seeds = config.seeds();
         this.thread = thread;
         this.counters = parts.counters();
         this.messages = parts.messages();
@@ -192,6 +196,50 @@ public final class Gossip implements AutoCloseable {
      */
     public List<String> seedErrors() {
         return protocol.seedErrors();
+    }
+
+    /**
+     * Returns the seeds at which no live member, including this one, is known to be. A name that lists this member is silent
+     * while another of its addresses has never answered.
+     *
+     * @since 0.8.0
+     * @hidden
+     */
+    public List<HostPort> silentSeeds() {
+        Set<InetSocketAddress> reached = protocol.seedStanding().reached();
+        return seeds.stream()
+                .distinct()
+                .filter(seed -> !reached.contains(seed.address()) && !isAdvertised(seed))
+                .toList();
+    }
+
+    /**
+     * Returns whether there are no seeds, or the first is known to be this member. Of a name's addresses, the lowest counts.
+     *
+     * @since 0.8.0
+     * @hidden
+     */
+    public boolean isFirstSeed() {
+        List<HostPort> all = seeds;
+        return all.isEmpty() || protocol.seedStanding().isFirst() || isAdvertised(all.getFirst());
+    }
+
+    /** Answers for the member's own address before the protocol thread has begun to join. */
+    private boolean isAdvertised(HostPort seed) {
+        return member(config.name())
+                .filter(self -> self.address().equals(seed.address()))
+                .isPresent();
+    }
+
+    /**
+     * From now on, looks for silent and restarted seeds in every probe interval.
+     *
+     * @param pursuers returns how many live members do so, of which only a few take each turn. It must not block
+     * @since 0.8.0
+     * @hidden
+     */
+    public void pursueSeeds(IntSupplier pursuers) {
+        thread.run(() -> protocol.pursueSeeds(pursuers));
     }
 
     /**
@@ -294,9 +342,11 @@ public final class Gossip implements AutoCloseable {
             throw new IllegalArgumentException(
                     "cannot join " + members.size() + " members: expected 1 to " + GossipConfig.MAX_SEEDS);
         }
-        List<InetSocketAddress> seeds = addresses(members);
-        return thread.submit(answer ->
-                protocol.join(seeds, result -> answer.accept(new Joined(result.answered(), result.errors()))));
+        List<HostPort> given = List.copyOf(members);
+        return thread.submit(answer -> {
+            seeds = given;
+            protocol.join(addresses(given), result -> answer.accept(new Joined(result.answered(), result.errors())));
+        });
     }
 
     /**

@@ -129,6 +129,11 @@ final class JoinGuard {
         return awaitingRoute.contains(address);
     }
 
+    /** Returns whether the address has been reported as belonging to another cluster. */
+    boolean isForeign(InetSocketAddress address) {
+        return foreignNodes.isReported(address);
+    }
+
     private void start(Call call, boolean isTrusted) {
         if (isTrusted || call.origin() == Origin.TRUSTED_SEED || routing.scope().trust() == ClusterScope.Trust.ALL) {
             exchange(call, null, false);

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,7 @@ final class Protocol {
     private final JoinGuard guard;
     private final Seeds seeds;
     private final Rejoin rejoin;
+    private final SeedPursuit pursuit;
     private final LayerMembership membership;
     private final LocalMeta meta;
     private final ProtocolHooks routing;
@@ -164,6 +166,7 @@ final class Protocol {
                 guard,
                 routing.scope().trust());
         this.rejoin = new Rejoin(profile, this.clock, random, table, guard, seeds, foreignNodes);
+        this.pursuit = new SeedPursuit(profile, this.clock, random, seeds, roster, acks, sender, blockedTransports);
         this.membership = new LayerMembership(
                 config, this.clock, table, roster, sender, transport, streams, choice, blockedTransports, gossiper);
     }
@@ -280,6 +283,16 @@ final class Protocol {
     /** Returns why this member is split from its seeds, or an empty list. Thread-safe. */
     List<String> seedErrors() {
         return seeds.errors();
+    }
+
+    /** Returns which seeds have been reached. Thread-safe. */
+    Seeds.Standing seedStanding() {
+        return seeds.standing();
+    }
+
+    /** Starts the {@link SeedPursuit}. */
+    void pursueSeeds(IntSupplier pursuers) {
+        pursuit.start(pursuers);
     }
 
     /** Describes the members of other clusters that have been skipped. Thread-safe. */
@@ -447,6 +460,7 @@ final class Protocol {
                 expected(wasExpected, from.address());
                 if (wasExpected) {
                     pushPuller.repairs().compare(ack.payload());
+                    pursuit.acked(ack.sequence(), ack.payload());
                 }
             }
             case Nack nack -> expected(acks.nack(nack.sequence()), from.address());

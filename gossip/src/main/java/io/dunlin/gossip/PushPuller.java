@@ -88,8 +88,15 @@ final class PushPuller {
     /**
      * The result of a push/pull exchange: the number of membership updates transferred in both directions, or an error
      * message.
+     *
+     * @param responder the name of the member that has answered a join, or null if it is unknown
      */
-    record Exchange(int updates, @Nullable String error) {}
+    record Exchange(
+            int updates, @Nullable String error, @Nullable String responder) {
+        Exchange(int updates, @Nullable String error) {
+            this(updates, error, null);
+        }
+    }
 
     void start() {
         clock.schedule(random.nextLong(interval()), tickTask);
@@ -168,9 +175,31 @@ final class PushPuller {
             if (roster.negotiateDelegateVersion(state.nodes()) && join) {
                 join(address, _ -> {}); // retry: the peer rejected our previous delegate version
             }
-            done.accept(merge(state, join, address));
+            Exchange merged = merge(state, join, address);
+            done.accept(
+                    join && merged.error() == null
+                            ? new Exchange(merged.updates(), null, responder(state, address))
+                            : merged);
         };
         call(address, request, key, answered, error -> done.accept(new Exchange(0, error)));
+    }
+
+    /**
+     * Returns the member that has the called address, or else the first of the list, where a Dunlin member puts itself.
+     * Only its run ID tells the local member from a namesake, and from its entry in the list of a memberlist agent.
+     */
+    private @Nullable String responder(PushPull state, InetSocketAddress called) {
+        if (state.nodes().isEmpty()) {
+            return null;
+        }
+        NodeState responder = state.nodes().stream()
+                .filter(node -> MemberTable.isLive(node) && node.address().equals(called))
+                .findFirst()
+                .orElse(state.nodes().getFirst());
+        boolean isOtherRun = roster.isSelf(responder.name())
+                && (Runs.of(responder) != Runs.of(roster.self())
+                        || !responder.address().equals(roster.self().address()));
+        return isOtherRun ? null : responder.name();
     }
 
     private static boolean lists(PushPull state, @Nullable String name, @Nullable InetSocketAddress address) {

@@ -98,7 +98,7 @@ final class Rejoin implements Observer {
     public void joined(Member member) {
         failed.remove(member.name());
         foreignNodes.clear(member.address());
-        seeds.joined(member.address());
+        seeds.joined(member);
     }
 
     @Override
@@ -109,9 +109,8 @@ final class Rejoin implements Observer {
             if (failed.size() > MAX_REMEMBERED) {
                 failed.remove(failed.keySet().iterator().next());
             }
-        } else {
-            seeds.left(member.address());
         }
+        seeds.departed(member);
     }
 
     private long intervalNanos() {

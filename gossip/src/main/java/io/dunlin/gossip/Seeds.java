@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -27,6 +28,7 @@ import java.util.stream.Collectors;
  *   <li>A round of {@link Rejoin} resolves the names again, and contacts the addresses that no live member has. That
  *       merges the halves of a partition, and clusters that have never met. {@link JoinGuard} skips other clusters.
  *   <li>An address that keeps failing is {@linkplain #errors reported} if it is evidence of a split.
+ *   <li>{@link SeedReach} says which seeds are silent, and {@link SeedPursuit} contacts those more often.
  * </ol>
  */
 final class Seeds {
@@ -56,10 +58,21 @@ final class Seeds {
     private int contactsLeft;
     private volatile List<String> errors = List.of();
 
+    private volatile Standing standing = new Standing(Set.of(), false);
+
+    /**
+     * What is known about the seeds.
+     *
+     * @param reached the seeds that are not {@linkplain SeedReach#isSilent silent}
+     * @param isFirst whether the first seed is the local member
+     */
+    record Standing(Set<InetSocketAddress> reached, boolean isFirst) {}
+
     private record Failure(String why, long sinceNanos) {}
 
     private static final class Seed {
         final InetSocketAddress given;
+        final SeedReach reach;
         final Map<InetSocketAddress, Failure> failures = new HashMap<>();
 
         /** The addresses whose members have left, and are therefore not expected to answer. */
@@ -74,7 +87,8 @@ final class Seeds {
         /** Whether the local member has responded to its own call. */
         boolean isOwn;
 
-        Seed(InetSocketAddress given) {
+        Seed(InetSocketAddress given, SeedReach reach) {
+            this.reach = reach;
             this.given = given;
             this.addresses = List.of(given);
         }
@@ -103,7 +117,11 @@ final class Seeds {
 
     /** Replaces the seeds, and contacts them. A name has answered as soon as one of its addresses has. */
     void join(List<InetSocketAddress> given, Consumer<Protocol.JoinResult> done) {
-        seeds = given.stream().distinct().map(Seed::new).toList();
+        seeds = given.stream()
+                .distinct()
+                .map(seed -> new Seed(seed, new SeedReach(seed, table, roster)))
+                .toList();
+        updateStanding();
         joining += seeds.size();
         hasJoined = false;
         if (seeds.isEmpty()) {
@@ -239,6 +257,40 @@ final class Seeds {
         }
     }
 
+    /**
+     * Takes one turn of {@link SeedPursuit}, with one address of the first seed and of some random others.
+     *
+     * @param check is given the live member at a seed, and a call to make if it seems to have restarted
+     */
+    void pursue(int contacts, BiConsumer<NodeState, Runnable> check) {
+        if (seeds.isEmpty()) {
+            return;
+        }
+        var chosen = new ArrayList<>(sample(seeds.subList(1, seeds.size()), contacts - 1));
+        chosen.addFirst(seeds.getFirst());
+        for (Seed seed : chosen) {
+            if (!seed.reach.isSilent()) {
+                for (InetSocketAddress address : sample(seed.reach.peerAddresses(), 1)) {
+                    check.accept(
+                            Objects.requireNonNull(seed.reach.liveMemberAt(address)),
+                            () -> callAny(seed, List.of(address)));
+                }
+            } else if (seed.isResolving) {
+                callAny(seed, seed.reach.silentAddresses());
+            } else {
+                resolve(seed, () -> callAny(seed, seed.reach.silentAddresses()));
+            }
+        }
+    }
+
+    /** Calls one of the addresses. Those of another cluster are left to the slower rounds of {@link Rejoin}. */
+    private void callAny(Seed seed, List<InetSocketAddress> addresses) {
+        List<InetSocketAddress> callable = addresses.stream()
+                .filter(address -> !guard.isAwaitingRoute(address) && !guard.isForeign(address))
+                .toList();
+        sample(callable, 1).forEach(address -> contact(seed, address, _ -> {}));
+    }
+
     private void contactMissing(Seed seed) {
         Set<InetSocketAddress> live = liveAddresses();
         List<InetSocketAddress> missing = seed.addresses.stream()
@@ -265,6 +317,8 @@ final class Seeds {
                     : found.stream().distinct().toList();
             seed.failures.keySet().retainAll(seed.addresses);
             seed.vacated.retainAll(seed.addresses);
+            seed.reach.resolved(seed.addresses);
+            updateStanding();
             then.run();
         });
     }
@@ -276,6 +330,11 @@ final class Seeds {
             if (error == null) {
                 seed.isOwn = table.live() == 1;
                 seed.isMet |= !seed.isOwn;
+            }
+            String responder = exchange.responder();
+            if (responder != null) {
+                seed.reach.met(address, responder);
+                updateStanding();
             }
             if (error == null || liveAddresses().contains(address)) {
                 seed.failures.remove(address);
@@ -302,23 +361,41 @@ final class Seeds {
                 .collect(Collectors.toSet());
     }
 
-    void joined(InetSocketAddress address) {
+    void joined(Member member) {
+        InetSocketAddress address = member.address();
         for (Seed seed : seeds) {
+            seed.reach.met(address, member.name());
             seed.failures.remove(address);
             seed.vacated.remove(address);
             seed.isMet |= seed.addresses.contains(address);
         }
+        updateStanding();
         if (!errors.isEmpty()) {
             updateErrors();
         }
     }
 
-    void left(InetSocketAddress address) {
+    void departed(Member member) {
         for (Seed seed : seeds) {
-            if (seed.addresses.contains(address)) {
-                seed.vacated.add(address);
+            if (member.state() == Member.State.LEFT && seed.addresses.contains(member.address())) {
+                seed.vacated.add(member.address());
             }
         }
+        updateStanding();
+    }
+
+    /** Thread-safe. */
+    Standing standing() {
+        return standing;
+    }
+
+    private void updateStanding() {
+        standing = new Standing(
+                seeds.stream()
+                        .filter(seed -> !seed.reach.isSilent())
+                        .map(seed -> seed.given)
+                        .collect(Collectors.toUnmodifiableSet()),
+                !seeds.isEmpty() && seeds.getFirst().reach.isLedByLocalMember());
     }
 
     /**

@@ -114,6 +114,11 @@ final class SimulatedNetwork {
         hosts.put(host.address(), host);
     }
 
+    /** Makes a host answer at a further address, as behind NAT or a load balancer. */
+    void forward(InetSocketAddress address, SimulatedHost host) {
+        hosts.put(address, host);
+    }
+
     void detach(SimulatedHost host) {
         hosts.remove(host.address(), host);
     }

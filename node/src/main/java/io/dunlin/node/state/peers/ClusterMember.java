@@ -76,6 +76,9 @@ public final class ClusterMember implements AutoCloseable {
 
     private static final Duration SYNCHRONIZE_TIMEOUT = Duration.ofSeconds(1);
 
+    /** The table in which each node that {@linkplain #pursueSeeds pursues its seeds} has an empty row. */
+    private static final String PURSUERS = "pursuer";
+
     private final Gossip gossip;
     private final NodeRecordSigner signer;
     private final Table nodes;
@@ -434,6 +437,31 @@ public final class ClusterMember implements AutoCloseable {
     /** Returns why the seeds could not be joined, for as long as this member knows no other. */
     public List<String> seedErrors() {
         return gossip.seedErrors();
+    }
+
+    /**
+     * Returns the configured seeds at which no live member is known to be. This node counts as one, except that a name
+     * that lists it is silent while another of its addresses has never answered.
+     */
+    public List<String> silentSeeds() {
+        return gossip.silentSeeds().stream().map(HostPort::toString).toList();
+    }
+
+    /**
+     * Returns whether there are no seeds, or the first is this node. Of a name's addresses, the lowest counts. Unless the
+     * seed is this node's advertised address, that is known only once it has been resolved or has answered.
+     */
+    public boolean isFirstSeed() {
+        return gossip.isFirstSeed();
+    }
+
+    /** From now on, finds a seed within two probe intervals of its start or restart, even if it has no seeds itself. */
+    public void pursueSeeds() {
+        if (!gossip.config().seeds().isEmpty()) {
+            Table pursuers = table(PURSUERS);
+            put(pursuers, gossip.config().name(), Bytes.EMPTY);
+            gossip.pursueSeeds(() -> pursuers.rows().size());
+        }
     }
 
     /** Describes the nodes of other clusters that have been found at the addresses of seeds or former members. */
