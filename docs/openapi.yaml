@@ -433,7 +433,7 @@ paths:
         default: {$ref: '#/components/responses/Refused'}
   /networks:
     get:
-      summary: "Lists the networks that the node is attached to, or on a manager all networks of the swarm"
+      summary: "Lists the cluster's networks, or on a swarm's worker those that it is attached to"
       parameters:
         - {name: network, in: query, schema: {type: string}}
       responses:
@@ -1006,6 +1006,7 @@ components:
         multicast: {type: boolean, description: "Omitted if false"}
         endpoints: {type: integer}
         madeBy: {type: string}
+        notAttached: {type: boolean, description: "Only other nodes have the network open, so mtu, multicast and endpoints are unknown. Omitted if false"}
         swarm: {$ref: '#/components/schemas/OfSwarm'}
     OfSwarm:
       type: object

@@ -66,6 +66,7 @@ final class ExplainCommand extends ClientCommand {
             List<String> known;
             try {
                 known = node.send(new ListNetworks(null)).networks().stream()
+                        .filter(each -> !each.notAttached())
                         .map(NetworksReply.Network::name)
                         .toList();
             } catch (IOException | BadInput hint) {

@@ -23,7 +23,7 @@ public final class NetworkText {
                     String.join(",", network.subnets()),
                     network.mtu() == 0 ? "" : String.valueOf(network.mtu()),
                     options(network),
-                    String.valueOf(network.endpoints()),
+                    network.notAttached() ? "not attached" : String.valueOf(network.endpoints()),
                     network.madeBy());
         }
         return table.lines("");

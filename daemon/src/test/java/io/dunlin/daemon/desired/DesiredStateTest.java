@@ -202,7 +202,7 @@ class DesiredStateTest {
                 "device a in the node's own namespace is already used by endpoint \"web.1\": set a different \"device\" for one of them");
         refuses(
                 () -> wanted.attach("back", EndpointSpec.named("db")),
-                "node \"host1\" is not attached to network \"back\": its networks are [backend, front]");
+                "node \"host1\" is not attached to network \"back\": its networks are [backend, front]; run \"overlay-node network create back\" on this node to join or create it");
         refuses(
                 () -> wanted.create(NetworkSpec.named("lab").vni(7)),
                 "VNI 7 of network \"lab\" is already used by network \"front\": use a unique VNI");

@@ -146,7 +146,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
         assertThat(ask(client -> client.sendAndWait(new CreateNetwork(PlainRequests.networkJson(BACKEND.internal()))))
                         .networks())
                 .containsExactly(new NetworksReply.Network(
-                        "backend", 7, List.of("10.0.0.0/24"), 1450, false, true, false, 0, "command", null));
+                        "backend", 7, List.of("10.0.0.0/24"), 1450, false, true, false, 0, "command", false, null));
         refuses(
                 client -> client.sendAndWait(new CreateNetwork(PlainRequests.networkJson(BACKEND))),
                 "network \"backend\" is already defined (created by a command): use a unique name");

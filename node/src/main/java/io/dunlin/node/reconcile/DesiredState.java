@@ -188,7 +188,8 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
      * @throws RejectedStateException if the network does not exist or has endpoints
      */
     public DesiredState remove(String network) {
-        DesiredNetwork existing = require(network);
+        DesiredNetwork existing = require(
+                network, "; a network ends when the last node that has it removes it, so run the command there");
         if (!existing.endpoints().isEmpty()) {
             throw new RejectedStateException("network \"" + network + "\" still has endpoints on this node: "
                     + existing.endpoints().stream()
@@ -234,6 +235,8 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
 
     /** Adds an endpoint with all of its settings. */
     public DesiredState attach(String network, DesiredNetwork.Endpoint attached) {
+        var _ = require(
+                network, "; run \"overlay-node network create " + network + "\" on this node to join or create it");
         return validatedCommand(
                 changed(network, existing -> existing.endpoints(concat(existing.endpoints(), Stream.of(attached)))));
     }
@@ -349,11 +352,15 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
     }
 
     private DesiredNetwork require(String name) {
+        return require(name, "");
+    }
+
+    private DesiredNetwork require(String name, String remedy) {
         return network(name)
                 .orElseThrow(
                         () -> new RejectedStateException("node \"" + node + "\" is not attached to network \"" + name
                                 + "\": its networks are "
-                                + networks().stream().map(DesiredNetwork::name).toList()));
+                                + networks().stream().map(DesiredNetwork::name).toList() + remedy));
     }
 
     /**

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
 import io.dunlin.swarm.SwarmNetwork;
@@ -14,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reply to a network list request. It contains the networks that the node is attached to or, on a manager, all
- * networks in the swarm.
+ * The reply to a network list request. It contains the networks that the node is attached to, followed without managers
+ * by the cluster's other networks. On a manager, it contains all networks in the swarm.
  */
 public record NetworksReply(List<Network> networks) {
     public NetworksReply {
@@ -29,7 +30,10 @@ public record NetworksReply(List<Network> networks) {
      *     uses its own
      * @param multicast whether the network carries multicast and broadcast; omitted from the JSON if false
      * @param endpoints the number of endpoints on this node, or on all nodes if the reply comes from a manager
-     * @param madeBy the network's origin: {@code file}, {@code command} or {@code swarm}
+     * @param madeBy the network's origin: {@code file}, {@code command}, {@code swarm}, or {@code cluster} for one that only
+     *     other nodes have open
+     * @param notAttached whether only other nodes have the network open, so that its MTU, multicast and endpoints are
+     *     unknown; omitted from the JSON if false
      * @param swarm the swarm-specific details, or null if the network comes from the configuration file or a command
      */
     public record Network(
@@ -43,6 +47,7 @@ public record NetworksReply(List<Network> networks) {
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean multicast,
             int endpoints,
             String madeBy,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean notAttached,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             SwarmDetails swarm) {
@@ -73,6 +78,7 @@ public record NetworksReply(List<Network> networks) {
                     network.hasMulticast(),
                     attached.size(),
                     "swarm",
+                    false,
                     new SwarmDetails(
                             network.id(),
                             network.isAttachable(),
@@ -94,6 +100,23 @@ public record NetworksReply(List<Network> networks) {
                     network.options().hasMulticast(),
                     desired.endpoints().size(),
                     desired.origin().equals(Origin.COMMAND) ? "command" : "file",
+                    false,
+                    null);
+        }
+
+        /** Describes a network that only other nodes have open. */
+        public static Network ofOthers(PoolsStatus.Network network) {
+            return new Network(
+                    network.name(),
+                    network.vni(),
+                    network.subnets(),
+                    0,
+                    network.isEncrypted(),
+                    network.isInternal(),
+                    false,
+                    0,
+                    "cluster",
+                    true,
                     null);
         }
     }

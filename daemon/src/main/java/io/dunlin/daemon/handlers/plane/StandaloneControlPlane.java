@@ -8,6 +8,7 @@ import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
+import io.dunlin.node.OverlayNode;
 import io.dunlin.node.OverlayService;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
@@ -15,6 +16,9 @@ import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +30,15 @@ public record StandaloneControlPlane(
         implements ControlPlane {
     @Override
     public NetworksReply networks(@Nullable String name) {
-        return localNetworks.describe(name);
+        OverlayNode node = localServices.node();
+        Set<String> open =
+                node.networks().stream().map(each -> each.spec().name()).collect(Collectors.toSet());
+        Stream<NetworksReply.Network> others = node.pools().networks().stream()
+                .filter(each -> !open.contains(each.name())
+                        && (name == null || each.name().equals(name)))
+                .map(NetworksReply.Network::ofOthers);
+        return new NetworksReply(Stream.concat(localNetworks.describe(name).networks().stream(), others)
+                .toList());
     }
 
     @Override
