@@ -291,6 +291,8 @@
               <!-- Fuzz tests replay their saved inputs without Jazzer's own detectors (SQL injection and the like),
                    which cost six seconds per JVM. The profile fuzz enables them. -->
               <jazzer.hooks>false</jazzer.hooks>
+              <!-- Neither subnets nor health may depend on the addresses of the machine that runs the tests. -->
+              <dunlin.ignoreHostRanges>true</dunlin.ignoreHostRanges>
               <!-- The timeout of tests that declare none, so that a build always ends. -->
               <junit.jupiter.execution.timeout.default>${tests.limit}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>

@@ -23,6 +23,5 @@ module io.dunlin.lb {
     exports io.dunlin.lb.dns.upstream;
     exports io.dunlin.lb.dns.upstream.internal to
             io.dunlin.docker,
-            io.dunlin.node,
-            io.dunlin.overlay;
+            io.dunlin.node;
 }

@@ -2,7 +2,8 @@ package io.dunlin.cli;
 
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.StatusReply;
-import io.dunlin.node.platform.HostRoutes;
+import io.dunlin.node.platform.HostRangeReader;
+import io.dunlin.node.platform.HostRanges;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -19,9 +20,9 @@ import java.util.Map;
  *
  * @param nodes the data path address of each known node, by node name
  * @param mtu the MTU of this node's data path interface, or 0 if it is unknown
- * @param routes the routes of this host, each with the name of its interface
+ * @param host what this host uses. A swarm's manager need not open the network, so its health would not show an overlap
  */
-record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu, Map<Cidr, String> routes) {
+record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu, HostRanges host) {
     static UnderlayWarnings of(StatusReply status) throws IOException {
         var nodes = new LinkedHashMap<String, IpAddress>();
         IpAddress own = address(status.dataPath());
@@ -30,7 +31,7 @@ record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu, Map<Cidr, String>
                 .filter(peer -> !peer.dataPath().isEmpty()) // An outbound-only node has no address.
                 .forEach(peer -> nodes.put(peer.name(), address(peer.dataPath())));
         NetworkInterface device = NetworkInterface.getByInetAddress(own.toInetAddress());
-        return new UnderlayWarnings(nodes, device == null ? 0 : device.getMTU(), HostRoutes.list());
+        return new UnderlayWarnings(nodes, device == null ? 0 : device.getMTU(), HostRangeReader.read());
     }
 
     /** Parses the address from a status string such as {@code 192.0.2.1 port 4789}. */
@@ -46,7 +47,7 @@ record UnderlayWarnings(Map<String, IpAddress> nodes, int mtu, Map<Cidr, String>
                     .findFirst()
                     .map(node -> "subnet " + subnet + " overlaps the underlay (node " + node.getKey() + " has "
                             + node.getValue() + ")")
-                    .or(() -> HostRoutes.overlap(Cidr.parse(subnet), routes))
+                    .or(() -> host.overlap(Cidr.parse(subnet)))
                     .ifPresent(
                             overlap -> warnings.add(
                                     "warning: " + overlap

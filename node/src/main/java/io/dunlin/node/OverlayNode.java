@@ -246,7 +246,9 @@ public final class OverlayNode implements AutoCloseable {
      * @throws RefusedException as for {@link #network(NetworkSpec, NetworkOptions)}
      */
     public List<OverlayNetwork> networks(List<NetworkSpec> specs, Map<String, NetworkOptions> options) {
-        return facadesOf(node.networks.open(List.copyOf(specs), Map.copyOf(options)));
+        List<AttachedNetwork> opened = node.networks.open(List.copyOf(specs), Map.copyOf(options));
+        node.hiddenHosts.warnOf(opened);
+        return facadesOf(opened);
     }
 
     /**
@@ -424,7 +426,10 @@ public final class OverlayNode implements AutoCloseable {
         return node.membership.addresses().collected();
     }
 
-    /** Returns the usage of the subnet and VNI pools, and the list of known networks. */
+    /**
+     * Returns the usage of the subnet and VNI pools, and the cluster's networks. Without managers, those are the networks
+     * that any live node has open. A swarm's manager lists all networks, and a worker those that it uses.
+     */
     public PoolsStatus pools() {
         return node.membership.addresses().status();
     }

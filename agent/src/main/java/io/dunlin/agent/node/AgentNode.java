@@ -20,9 +20,7 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.Problem;
 import io.dunlin.node.Reachability;
-import io.dunlin.node.platform.HostRoutes;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
@@ -31,14 +29,12 @@ import io.dunlin.node.state.records.BackendAdmission;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.HostName;
-import io.dunlin.overlay.join.DefaultPools;
 import io.dunlin.overlay.join.Resources;
 import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.Secret;
-import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.HashMap;
@@ -115,8 +111,6 @@ public final class AgentNode {
                 started.attach((node, setup, own, loop) -> open(node, plan(file, setup, own), own.name(), loop));
         attached = parts;
         parts.node().supervisor().include(early);
-        warnOfHiddenRoutes(parts.network().spec());
-        reportHiddenNameServers(parts.node(), parts.network().spec());
         var firewall = new EndpointFirewall(
                 parts.node(), parts.network(), parts.endpoint(), options.host(), Console::notice, Console::warn);
         started.own(firewall::close);
@@ -202,30 +196,6 @@ public final class AgentNode {
         opened.networks().start();
         opened.networks().hold(name, "the application");
         return opened.networks();
-    }
-
-    private static void warnOfHiddenRoutes(NetworkSpec network) throws IOException {
-        Map<Cidr, String> routes = HostRoutes.list();
-        for (Cidr subnet : network.subnets()) {
-            HostRoutes.overlap(subnet, routes)
-                    .ifPresent(overlap -> Console.warn(overlap
-                            + ", so this JVM cannot reach those hosts: create the network with another subnet"));
-        }
-    }
-
-    private static void reportHiddenNameServers(OverlayNode node, NetworkSpec network) throws IOException {
-        for (IpAddress server : DefaultPools.nameServers()) {
-            // The first address is the network's own name server, which the host uses if it is a workload itself.
-            network.subnetOf(server)
-                    .filter(subnet -> !subnet.address(1).equals(server))
-                    .ifPresent(subnet -> {
-                        String detail = "subnet " + subnet + " overlaps the host's name server " + server
-                                + ", so DNS clients that are written in Java cannot reach it: create the network with another subnet";
-                        Console.warn(detail);
-                        node.health()
-                                .include(() -> List.of(new Problem(Problem.ERROR, "name server " + server, detail)));
-                    });
-        }
     }
 
     private void openControl(Member owner, Member.Attached parts, EndpointSettings wanted, EndpointOverlay overlay)

@@ -23,6 +23,7 @@ import io.dunlin.node.diagnosis.AddressProblems;
 import io.dunlin.node.diagnosis.CoreLimits;
 import io.dunlin.node.diagnosis.DeviceProblems;
 import io.dunlin.node.diagnosis.FlowReports;
+import io.dunlin.node.diagnosis.HiddenHosts;
 import io.dunlin.node.diagnosis.NodeExplainAdapter;
 import io.dunlin.node.diagnosis.NodeProblems;
 import io.dunlin.node.diagnosis.explain.LocalCauses;
@@ -70,6 +71,7 @@ import io.dunlin.node.packet.policy.Guards;
 import io.dunlin.node.packet.workers.DataPaths;
 import io.dunlin.node.packet.workers.Devices;
 import io.dunlin.node.packet.workers.HostLoops;
+import io.dunlin.node.platform.HostSurvey;
 import io.dunlin.node.platform.NodeOwner;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.node.platform.PortSearch;
@@ -137,6 +139,7 @@ public final class NodeAssembly {
     public final PeerStatuses peerStatuses;
     public final PathStatuses pathStatuses;
     public final FlowReports flows;
+    public final HiddenHosts hiddenHosts;
     public final NodeExplainAdapter explainer;
     public final List<Supplier<List<Problem>>> problemSources;
 
@@ -327,6 +330,12 @@ public final class NodeAssembly {
                     encryption,
                     healthReport);
             queries.handle(PeerQueries.Topic.EXPLAIN, explainer.responder());
+            var survey = new HostSurvey(
+                    platform,
+                    config.pools().ranges().pools(),
+                    nanoClock,
+                    task -> dataPaths.callOnNewThread("dunlin-host-survey", task));
+            this.hiddenHosts = new HiddenHosts(env, survey, networks, peerStatuses, managers != null);
             var problems = new NodeProblems(
                     env, membership, networks, peerStatuses, pathStatuses, encryption, dataPaths.port());
             this.problemSources = List.of(
@@ -337,6 +346,7 @@ public final class NodeAssembly {
                     this::storeProblems,
                     this::rebuildProblems,
                     () -> Supervision.problems(supervisor),
+                    hiddenHosts,
                     new DeviceProblems(networks, nanoClock),
                     new AddressProblems(lock, membership, networks));
 

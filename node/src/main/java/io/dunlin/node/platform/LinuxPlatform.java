@@ -1,6 +1,7 @@
 package io.dunlin.node.platform;
 
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Loop;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.VxlanEncap;
@@ -12,6 +13,7 @@ import io.dunlin.vxlan.io.linux.TunDevice;
 import io.dunlin.vxlan.io.linux.internal.EchoSocket;
 import io.dunlin.vxlan.io.linux.internal.InterfaceRoutes;
 import io.dunlin.vxlan.io.linux.internal.LeftoverTuns;
+import io.dunlin.vxlan.io.linux.internal.Link;
 import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import io.dunlin.vxlan.io.linux.internal.PolicyRoute;
 import io.dunlin.vxlan.io.linux.internal.ReplyRoutes;
@@ -272,6 +274,12 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
     @Override
     public <T> T callBrieflyInNamespace(EndpointSpec.Place place, Callable<T> code) throws IOException {
         return namespace(place).callBriefly(code);
+    }
+
+    /** Asks the kernel for aliases, because /sys shows the network namespace in which it was mounted. */
+    @Override
+    public HostRanges hostRanges() throws IOException {
+        return HostRangeReader.read(Link::alias);
     }
 
     @Override

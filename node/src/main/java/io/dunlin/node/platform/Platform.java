@@ -241,6 +241,11 @@ public interface Platform {
         return true;
     }
 
+    /** Returns what the host uses in the network namespace of the calling thread. This can take milliseconds. */
+    default HostRanges hostRanges() throws IOException {
+        return hasRealAddresses() ? HostRangeReader.read() : HostRanges.NONE;
+    }
+
     /** Returns whether gossip has links on this platform. Without them, nodes use only direct paths. */
     default boolean hasLinks() {
         return true;

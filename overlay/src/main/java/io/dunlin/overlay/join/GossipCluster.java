@@ -10,6 +10,7 @@ import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.PoolsStatus;
+import io.dunlin.node.platform.DefaultPools;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.node.settings.Settings;
@@ -148,7 +149,7 @@ final class GossipCluster implements Cluster {
             gossip = discovered.gossip();
             node = node.port(discovered.dataPathPort());
         } else {
-            node = node.pools(DefaultPools.ofHost());
+            node = node.pools(DefaultPools.OF_PROGRAMS);
         }
         Settings setup = settings.applyTo(node);
         if (setup.has(NodeSettings.GOSSIP)) { // The seed search has run without them.

@@ -2,6 +2,7 @@ package io.dunlin.cluster.manager;
 
 import io.dunlin.cluster.rpc.Tunnels;
 import io.dunlin.common.threads.Supervisor;
+import io.dunlin.ipam.AddressPool;
 import io.dunlin.ipam.Subnet;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -11,7 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -44,7 +45,7 @@ public record Host(
                 random,
                 Tunnels.NONE,
                 TaskHostnames.NONE,
-                Map::of,
+                pools -> new PoolSearch(pools, List.of()),
                 new Supervisor(System::nanoTime, Host::reportAsUncaught));
     }
 
@@ -72,9 +73,17 @@ public record Host(
 
     @FunctionalInterface
     public interface Routes {
-        /** Returns the destinations of the host's specific routes, each with the name of its interface. */
-        Map<Subnet, String> list() throws IOException;
+        /** Returns how this host searches the swarm's pools. */
+        PoolSearch search(List<AddressPool> pools) throws IOException;
     }
+
+    /**
+     * Where a host looks for the subnets of a new network.
+     *
+     * @param pools the swarm's pools, and any parts of them that come first
+     * @param avoided the ranges that the host uses
+     */
+    public record PoolSearch(List<AddressPool> pools, List<Subnet> avoided) {}
 
     @FunctionalInterface
     public interface Sleeper {

@@ -4,6 +4,8 @@ import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.state.Command.Attach;
 import io.dunlin.cluster.state.Command.PlanTasks;
 import io.dunlin.ipam.Address;
+import io.dunlin.ipam.AddressPlan;
+import io.dunlin.ipam.Command.ClaimSubnet;
 import io.dunlin.ipam.Command.RequestSubnet;
 import io.dunlin.ipam.Family;
 import io.dunlin.ipam.IpamConfig;
@@ -170,15 +172,29 @@ public final class ClusterState {
 
     /** Returns the free subnets in the order in which the pools would allocate them, without changing this state. */
     public Stream<Subnet> nextSubnets(Family family) {
-        IpamState copy;
-        try {
-            copy = IpamState.read(data.pools.toBytes(), UsageListener.NONE);
-        } catch (MalformedStateException e) {
-            throw new IllegalStateException("the address pools cannot be copied", e);
-        }
+        IpamState copy = copyOfPools();
         var request = new RequestSubnet(Requester.ANONYMOUS, family, data.nowMillis);
         return Stream.iterate(copy.apply(request), Result.Granted.class::isInstance, _ -> copy.apply(request))
                 .map(Result::orElseThrow);
+    }
+
+    /** Returns the first of the subnets that is neither allocated, quarantined nor excluded. */
+    public Optional<Subnet> firstFree(Stream<Subnet> candidates) {
+        IpamState copy = copyOfPools();
+        return candidates
+                .filter(subnet -> poolConfig().exclusions().stream().noneMatch(subnet::overlaps))
+                .filter(subnet ->
+                        copy.apply(new ClaimSubnet(Requester.ANONYMOUS, AddressPlan.of(subnet), data.nowMillis))
+                                instanceof Result.Granted)
+                .findFirst();
+    }
+
+    private IpamState copyOfPools() {
+        try {
+            return IpamState.read(data.pools.toBytes(), UsageListener.NONE);
+        } catch (MalformedStateException e) {
+            throw new IllegalStateException("the address pools cannot be copied", e);
+        }
     }
 
     public List<Usage> usage() {

@@ -33,7 +33,6 @@ public final class SwarmAgent implements AutoCloseable {
     private final ClusterMember membership;
     private final ManagedSwarm swarm;
     private final NetworkAgent networks;
-    private final SubnetWarnings subnetWarnings;
     private final TaskAgent tasks;
     private final Orchestrator orchestrator;
 
@@ -74,10 +73,6 @@ public final class SwarmAgent implements AutoCloseable {
         this.membership = membership;
         this.networks =
                 new NetworkAgent(node.supervisor(), membership, reconciler, settings.publishesPorts(), settings.log());
-        this.subnetWarnings = new SubnetWarnings(host.routes(), settings.log());
-        if (!settings.runners().isEmpty()) {
-            membership.addListener(subnetWarnings);
-        }
         this.tasks = new TaskAgent(
                 membership,
                 host,
@@ -170,6 +165,5 @@ public final class SwarmAgent implements AutoCloseable {
         orchestrator.close();
         tasks.close();
         networks.close();
-        membership.removeListener(subnetWarnings);
     }
 }

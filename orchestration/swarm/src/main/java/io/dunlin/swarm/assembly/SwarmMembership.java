@@ -115,7 +115,7 @@ public final class SwarmMembership implements Closeable {
         JdkModule.ELLIPTIC_CURVES.require("a swarm");
         JdkModule.LOGGING.require("a swarm");
         this.settings = settings;
-        Host system = SystemHost.get().routes(SystemHost::routes);
+        Host system = SystemHost.get().routes(SystemHost::search);
         this.host = system.tunnels(new LinkTunnels(LinkSetup.of(settings.links()), system));
         var listen = new InetSocketAddress(
                 settings.listen().host(), settings.listen().port());

@@ -2,15 +2,16 @@ package io.dunlin.swarm.assembly;
 
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.common.threads.Supervisor;
-import io.dunlin.ipam.Subnet;
-import io.dunlin.node.platform.HostRoutes;
+import io.dunlin.ipam.AddressPool;
+import io.dunlin.node.platform.DefaultPools;
+import io.dunlin.node.platform.HostRangeReader;
+import io.dunlin.node.platform.HostRanges;
 import io.dunlin.node.state.addresses.IpamAddresses;
 import io.dunlin.swarm.tasks.GrantedHostnames;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** Provides the system clock and the secure random source. All other classes receive them as arguments. */
@@ -27,10 +28,11 @@ public final class SystemHost {
                 .supervisor(Supervisor.standalone());
     }
 
-    /** Lists this host's routes. They are no part of {@link #get}, because a swarm in memory has no host. */
-    static Map<Subnet, String> routes() throws IOException {
-        var routes = new LinkedHashMap<Subnet, String>();
-        HostRoutes.list().forEach((route, device) -> routes.put(IpamAddresses.subnet(route), device));
-        return routes;
+    /** Reads this host's routes. They are no part of {@link #get}, because a swarm in memory has no host. */
+    static Host.PoolSearch search(List<AddressPool> pools) throws IOException {
+        HostRanges ranges = HostRangeReader.read().withoutRoutesOver(pools);
+        return new Host.PoolSearch(
+                DefaultPools.order(pools, ranges),
+                ranges.cidrs().stream().map(IpamAddresses::subnet).toList());
     }
 }

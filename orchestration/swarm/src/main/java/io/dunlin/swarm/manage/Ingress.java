@@ -8,7 +8,7 @@ import java.io.IOException;
 
 /**
  * The ingress network, which carries the traffic of published ports. As in Docker, it gets the first subnet of the
- * first address pool, unless the host has a route to that.
+ * first address pool, unless the host uses that pool (see {@link SubnetChoice}).
  */
 public final class Ingress {
     private static final String NAME = "ingress";
@@ -21,7 +21,7 @@ public final class Ingress {
             NetworkEntry ingress = NetworkEntry.of(Identifiers.next(host.random()), NAME)
                     .ingress()
                     .encrypted();
-            SubnetChoice.create(manager, ingress, host.routes().list().keySet());
+            SubnetChoice.create(manager, ingress, host.routes());
         }
     }
 }

@@ -165,7 +165,7 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
         for (int check = 0; check < MAX_RELEASE_CHECKS && manager.read(state -> isHeldBack(state, entry)); check++) {
             host.pause(RETRY_DELAY);
         }
-        SubnetChoice.create(manager, entry, host.routes().list().keySet());
+        SubnetChoice.create(manager, entry, host.routes());
         return manager.find(state -> state.network(entry.id()).map(each -> describe(state, each)));
     }
 

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.cluster.manager.ClusterStore;
+import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.manager.MemoryManagers;
 import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.ipam.AddressPlan;
+import io.dunlin.ipam.AddressPool;
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.swarm.assembly.SystemHost;
@@ -34,8 +36,14 @@ class SubnetChoiceTest {
     }
 
     private List<String> create(NetworkEntry network, String... routes) throws IOException {
-        SubnetChoice.create(
-                manager, network, Stream.of(routes).map(Subnet::parse).toList());
+        return create(
+                network,
+                pools -> new Host.PoolSearch(
+                        pools, Stream.of(routes).map(Subnet::parse).toList()));
+    }
+
+    private List<String> create(NetworkEntry network, Host.Routes routes) throws IOException {
+        SubnetChoice.create(manager, network, routes);
         return manager.read(state -> state.network(network.id()).orElseThrow().subnets().stream()
                 .map(plan -> plan.subnet().toString())
                 .toList());
@@ -48,6 +56,19 @@ class SubnetChoiceTest {
         assertThat(create(network("b"), routes)).containsExactly("10.0.3.0/24", "fd00:0:0:1::/64");
         assertThat(create(network("c"), routes)).containsExactly("10.0.4.0/24", "fd00:0:0:3::/64");
         assertThatThrownBy(() -> create(network("c"), routes)).hasMessageContaining("already exists");
+    }
+
+    @Test
+    void preferredRangesComeFirstAndThePoolFollowsWhenTheyAreFull() throws IOException {
+        Host.Routes routes = pools -> new Host.PoolSearch(
+                Stream.concat(Stream.of(new AddressPool(Subnet.parse("10.119.0.0/22"), 24)), pools.stream())
+                        .toList(),
+                List.of(Subnet.parse("10.119.1.7/32"), Subnet.parse("10.0.0.0/24")));
+        var _ = create(network("static", AddressPlan.of(Subnet.parse("10.119.2.128/25"))), routes);
+
+        assertThat(create(network("a"), routes)).containsExactly("10.119.0.0/24", "fd00::/64");
+        assertThat(create(network("b"), routes)).containsExactly("10.119.3.0/24", "fd00:0:0:1::/64");
+        assertThat(create(network("c"), routes)).containsExactly("10.0.1.0/24", "fd00:0:0:2::/64");
     }
 
     @Test

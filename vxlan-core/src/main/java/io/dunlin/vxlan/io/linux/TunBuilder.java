@@ -5,6 +5,7 @@ import io.dunlin.vxlan.io.linux.internal.Errno;
 import io.dunlin.vxlan.io.linux.internal.Link;
 import io.dunlin.vxlan.io.linux.internal.NetlinkSocket;
 import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
+import io.dunlin.vxlan.io.linux.internal.TunAlias;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -348,6 +349,9 @@ public final class TunBuilder {
     private void configure(TunDevice device, boolean isResumed) throws LinuxException {
         try (var netlink = NetlinkSocket.open()) {
             var link = Link.named(netlink, device.name());
+            if (!isResumed) {
+                link.setAlias(TunAlias.TRANSIENT);
+            }
             link.disableAddressGeneration();
             link.setMtu(mtu);
             link.setTxQueueLength(txQueueLength);

@@ -4,8 +4,10 @@ import static io.dunlin.vxlan.io.linux.internal.NetlinkRequest.*;
 
 import io.dunlin.vxlan.io.linux.LinuxException;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -89,9 +91,26 @@ public final class Link {
             }
             throw e;
         }
-        byte[] alias = socket.linkAttribute(IFLA_IFALIAS);
         boolean hasCarrier = !Arrays.equals(socket.linkAttribute(IFLA_CARRIER), new byte[] {0});
-        return hasCarrier || alias.length == 0 ? "" : new String(alias, 0, alias.length - 1, StandardCharsets.UTF_8);
+        return hasCarrier ? "" : lastAlias(socket);
+    }
+
+    /** Returns the alias of an interface in the calling thread's namespace, or empty if there is no such interface. */
+    public static Optional<String> alias(String name) throws IOException {
+        try (var socket = NetlinkSocket.open()) {
+            var _ = named(socket, name);
+            return Optional.of(lastAlias(socket));
+        } catch (LinuxException e) {
+            if (e.errno() == Errno.ENODEV) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private static String lastAlias(NetlinkSocket socket) {
+        byte[] alias = socket.linkAttribute(IFLA_IFALIAS);
+        return alias.length == 0 ? "" : new String(alias, 0, alias.length - 1, StandardCharsets.UTF_8);
     }
 
     /** Deletes an interface unless it is up. Does nothing if there is no such interface. */

@@ -16,6 +16,9 @@ import java.util.UUID;
  * @param owner the digest of the {@linkplain TunBuilder#persistent owner}, or an empty string
  */
 public record TunAlias(String identity, String owner, List<IpAddress> addresses) {
+    /** The alias of a device that is not persistent. It lets every node on the host tell the device from a VPN's. */
+    public static final String TRANSIENT = "dunlin";
+
     private static final String MARK = "dunlin:";
 
     /** The number of addresses that always fit into the kernel's limit of 255 bytes (IFALIASZ). */
