@@ -156,6 +156,7 @@ public final class NetworkCosts {
             all.sort(null);
             System.out.printf("  %s %.2f", step, all.get(all.size() / 2) / 1e6);
         });
-        System.out.printf("  (slowest first call %.0f)%n", nanos.get("first call").getLast() / 1e6);
+        System.out.printf(
+                "  (slowest first call %.0f)%n", nanos.get("first call").getLast() / 1e6);
     }
 }

@@ -13,8 +13,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.HashPMap;
-import org.pcollections.HashTreePMap;
+import org.pcollections.TreePMap;
 
 /**
  * An immutable snapshot of the services, backends and endpoint names in a node's networks. The data path looks up
@@ -29,8 +28,8 @@ import org.pcollections.HashTreePMap;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class ServiceTable {
     private final String node;
-    private final HashPMap<Name, VirtualService> services;
-    private final HashPMap<Name, NamedEndpoint> endpoints;
+    private final TreePMap<Name, VirtualService> services;
+    private final TreePMap<Name, NamedEndpoint> endpoints;
     private final AddressMap<VirtualService> servicesByVip;
     private final AddressMap<NamedEndpoint> endpointsByAddress;
     private final AddressMap<VirtualService> servicesById;
@@ -42,16 +41,22 @@ public final class ServiceTable {
 
     private final int nextId;
 
-    private record Name(int vni, String folded) {
+    private record Name(int vni, String folded) implements Comparable<Name> {
         static Name of(int vni, String name) {
             return new Name(vni, Service.folded(name));
+        }
+
+        /** Sorts the names of a network together. */
+        @Override
+        public int compareTo(Name other) {
+            return vni != other.vni ? Integer.compare(vni, other.vni) : folded.compareTo(other.folded);
         }
     }
 
     private ServiceTable(
             String node,
-            HashPMap<Name, VirtualService> services,
-            HashPMap<Name, NamedEndpoint> endpoints,
+            TreePMap<Name, VirtualService> services,
+            TreePMap<Name, NamedEndpoint> endpoints,
             AddressMap<VirtualService> servicesByVip,
             AddressMap<NamedEndpoint> endpointsByAddress,
             AddressMap<VirtualService> servicesById,
@@ -80,8 +85,8 @@ public final class ServiceTable {
         Objects.requireNonNull(node, "node");
         return new ServiceTable(
                 node,
-                HashTreePMap.empty(),
-                HashTreePMap.empty(),
+                TreePMap.empty(),
+                TreePMap.empty(),
                 AddressMap.empty(),
                 AddressMap.empty(),
                 AddressMap.empty(),
@@ -138,6 +143,19 @@ public final class ServiceTable {
     /** Passes each endpoint to the action, in unspecified order. */
     public void forEachEndpoint(Consumer<? super NamedEndpoint> action) {
         endpoints.values().forEach(action);
+    }
+
+    /**
+     * Passes the services and then the endpoints of one network to the actions.
+     *
+     * @since 0.8.0
+     * @hidden
+     */
+    public void forEachIn(int vni, Consumer<Service> serviceAction, Consumer<NamedEndpoint> endpointAction) {
+        var first = new Name(vni, "");
+        var end = new Name(vni + 1, "");
+        services.subMap(first, end).values().forEach(found -> serviceAction.accept(found.service()));
+        endpoints.subMap(first, end).values().forEach(endpointAction);
     }
 
     /**
@@ -241,8 +259,8 @@ public final class ServiceTable {
 
     /** A set of changes to a table. Not thread-safe, and valid only inside {@link #with}. */
     public final class Edit {
-        private HashPMap<Name, VirtualService> newServices = services;
-        private HashPMap<Name, NamedEndpoint> newEndpoints = endpoints;
+        private TreePMap<Name, VirtualService> newServices = services;
+        private TreePMap<Name, NamedEndpoint> newEndpoints = endpoints;
         private final AddressMap.Edit<VirtualService> vipEdit = servicesByVip.edit();
         private final AddressMap.Edit<NamedEndpoint> addressEdit = endpointsByAddress.edit();
         private final AddressMap.Edit<VirtualService> idEdit = servicesById.edit();

@@ -93,7 +93,7 @@ class IdentitiesPropertyTest {
         private final ErrorLog errors = new ErrorLog("me");
         private final PendingRebuild rebuild = new PendingRebuild("routes and names", errors, () -> 0);
         private final KnownServices services =
-                new KnownServices("me", () -> 0, refusals, errors, rebuild, () -> {}, () -> {});
+                new KnownServices("me", () -> 0, refusals, errors, rebuild, () -> {}, _ -> {});
         private final GossipedPeers peers =
                 new GossipedPeers("me", new PeerVteps(SELF, SELF, 4789, 4789, refusals), refusals, services);
         private final Identities identities = new Identities();

@@ -114,9 +114,12 @@ final class DerivedState {
     private void tryToApply(List<Update> batch) {
         try {
             if (!pending.isStale() && !shutdown.isClosed()) {
-                learnPolicies();
+                NodeNetworks networks = parts.networks();
+                List<AttachedNetwork> affected =
+                        AffectedNetworks.of(batch).map(networks::withVnis).orElseGet(networks::all);
+                learnPolicies(affected);
                 apply(batch, parts.peers(), parts.services(), parts.groups());
-                afterRows();
+                afterRows(affected);
             }
         } catch (Throwable e) {
             pending.onFailure(e);
@@ -141,9 +144,8 @@ final class DerivedState {
     }
 
     /** Policies come first, so that no endpoint is admitted before the rules that arrived with it. */
-    @GuardedBy("lock")
-    private void learnPolicies() {
-        parts.networks().all().forEach(network -> network.policies().learn());
+    private static void learnPolicies(List<AttachedNetwork> networks) {
+        networks.forEach(network -> network.policies().learn());
     }
 
     private static void apply(List<Update> batch, RowConsumer peers, RowConsumer services, RowConsumer groups) {
@@ -161,11 +163,11 @@ final class DerivedState {
     }
 
     @GuardedBy("lock")
-    private void afterRows() {
+    private void afterRows(List<AttachedNetwork> networks) {
         parts.traversal().publishPeers();
         GossipedPeers peers = parts.peers();
         parts.groups().publish(peers::vtepOf);
-        for (AttachedNetwork network : parts.networks().all()) {
+        for (AttachedNetwork network : networks) {
             network.services().adoptOlderDefinitions();
             network.services().resolveConflicts();
             network.endpoints().resolveConflicts();
@@ -215,7 +217,7 @@ final class DerivedState {
     /** The copies are filled aside, so a failed attempt leaves the indexes to those that read them, such as key rotation. */
     @GuardedBy("lock")
     private void rebuild() {
-        learnPolicies();
+        learnPolicies(parts.networks().all());
         KnownServices services = parts.services().localCopy();
         GossipedPeers peers = parts.peers().emptyCopy(services);
         GroupDirectory groups = parts.groups().emptyCopy();
@@ -227,7 +229,7 @@ final class DerivedState {
         parts.identities().rebuild(services.ownEndpoints());
         parts.routes().reviewAll();
         pending.onRebuilt();
-        afterRows();
+        afterRows(parts.networks().all());
     }
 
     private boolean recover(Runnable onRebuilt) throws InterruptedException {

@@ -551,8 +551,8 @@ public final class NodeAssembly {
         return dataPaths.port();
     }
 
-    private void updateHealthChecks() {
-        networks.updateHealthChecks();
+    private void updateHealthChecks(Set<Vni> vnis) {
+        networks.updateHealthChecks(vnis);
     }
 
     private boolean hasEncryptedNetwork() {

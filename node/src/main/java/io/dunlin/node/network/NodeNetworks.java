@@ -18,6 +18,7 @@ import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.security.KeyPolicy;
 import io.dunlin.node.state.services.EndpointHealth;
 import io.dunlin.node.state.services.HealthChecks;
+import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -25,7 +26,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Attaches the node to networks, and detaches it from them. Thread-safe. */
@@ -47,6 +50,9 @@ public final class NodeNetworks {
 
     @GuardedBy("lock")
     private final Map<String, AttachedNetwork> networks = new LinkedHashMap<>();
+
+    @GuardedBy("lock")
+    private final Map<Vni, AttachedNetwork> byVni = new HashMap<>();
 
     private volatile List<AttachedNetwork> snapshot = List.of();
 
@@ -77,6 +83,13 @@ public final class NodeNetworks {
     public List<AttachedNetwork> all() {
         synchronized (lock) {
             return List.copyOf(networks.values());
+        }
+    }
+
+    /** Returns those of {@link #all} that have one of the VNIs. */
+    public List<AttachedNetwork> withVnis(Set<Vni> vnis) {
+        synchronized (lock) {
+            return vnis.stream().map(byVni::get).filter(Objects::nonNull).toList();
         }
     }
 
@@ -148,18 +161,16 @@ public final class NodeNetworks {
 
     @GuardedBy("lock")
     private void requireNew(NetworkSpec spec) {
-        for (AttachedNetwork network : networks.values()) {
-            NetworkState other = network.state();
-            if (other.name().equals(spec.name())) {
-                throw new RefusedException(
-                        Reason.NAME_IN_USE, "node \"" + node + "\" already has a network \"" + spec.name() + "\"");
-            }
-            if (other.vni().equals(spec.vni())) {
-                throw new RefusedException(
-                        Reason.ADDRESS_IN_USE,
-                        "network \"" + spec.name() + "\": VNI " + spec.vni() + " is already used by network \""
-                                + other.name() + "\"");
-            }
+        if (networks.containsKey(spec.name())) {
+            throw new RefusedException(
+                    Reason.NAME_IN_USE, "node \"" + node + "\" already has a network \"" + spec.name() + "\"");
+        }
+        AttachedNetwork other = byVni.get(spec.vni());
+        if (other != null) {
+            throw new RefusedException(
+                    Reason.ADDRESS_IN_USE,
+                    "network \"" + spec.name() + "\": VNI " + spec.vni() + " is already used by network \""
+                            + other.state().name() + "\"");
         }
     }
 
@@ -177,6 +188,7 @@ public final class NodeNetworks {
             var _ = encryption.engine(); // fail early if the configured engine is not available on this machine
         }
         networks.put(spec.name(), network);
+        byVni.put(network.state().vni(), network);
         if (spec.isEncrypted()) {
             installClusterKeys(spec);
         }
@@ -193,16 +205,19 @@ public final class NodeNetworks {
             encryption.install();
         } catch (IOException e) {
             networks.remove(spec.name());
+            byVni.remove(spec.vni());
             throw new IllegalStateException("network \"" + spec.name() + "\": " + e.getMessage(), e);
         }
     }
 
-    /** Recomputes which local backends are health-checked. */
-    public void updateHealthChecks() {
+    /** Recomputes which local backends of some networks are health-checked. */
+    public void updateHealthChecks(Set<Vni> vnis) {
         synchronized (lock) {
-            var checks = new HashMap<EndpointHealth, HealthCheck>();
-            networks.values().forEach(network -> network.backends().collectHealthChecks(checks));
-            health.update(checks);
+            for (AttachedNetwork network : withVnis(vnis)) {
+                var checks = new HashMap<EndpointHealth, HealthCheck>();
+                network.backends().collectHealthChecks(checks);
+                health.update(network.state().vni(), checks);
+            }
         }
     }
 
@@ -245,6 +260,8 @@ public final class NodeNetworks {
                 } finally {
                     registry.closed(state);
                     networks.remove(state.name(), network);
+                    byVni.remove(state.vni(), network);
+                    health.update(state.vni(), Map.of());
                     snapshot = all();
                     membership.addresses().close(state.name());
                 }

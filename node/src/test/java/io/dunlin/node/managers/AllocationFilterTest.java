@@ -45,7 +45,7 @@ class AllocationFilterTest {
             "me",
             new PeerVteps(SELF, SELF, 4789, 4789, refusals),
             refusals,
-            new KnownServices("me", () -> 0, refusals, errors, rebuild, () -> {}, () -> {}));
+            new KnownServices("me", () -> 0, refusals, errors, rebuild, () -> {}, _ -> {}));
     private final Set<String> listed = new HashSet<>();
     private final AllocationFilter filter = new AllocationFilter(
             "me",

@@ -8,9 +8,10 @@ import io.dunlin.lb.ServiceTable;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.ZoneSpec;
 import io.dunlin.lb.internal.LegalName;
+import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,10 +21,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.HashTreePSet;
-import org.pcollections.PSet;
+import org.pcollections.TreePSet;
 
 /**
  * An immutable snapshot of a node's services together with their DNS zones, so that load balancing and DNS always
@@ -31,38 +30,35 @@ import org.pcollections.PSet;
  */
 public final class ServiceDirectory {
     private final ServiceTable table;
-    private final Map<Integer, Zone> zones;
-    private final Map<Integer, Aliases> aliases;
-    private final PSet<Name> qualifiedOnly;
+    private final AddressMap<Zone> zones;
+    private final AddressMap<Aliases> aliases;
+    private final TreePSet<Name> qualifiedOnly;
 
-    /**
-     * The VNIs in ascending order; {@code zoneAt} holds each VNI's DNS zone at the same index. This allows a zone to be
-     * found by binary search, without boxing the VNI.
-     */
-    private final int[] vnis;
-
-    private final Zone[] zoneAt;
-
-    private record Name(Vni network, String name) {
+    private record Name(Vni network, String name) implements Comparable<Name> {
         Name {
             name = name.toLowerCase(Locale.ROOT);
+        }
+
+        /** Sorts the names of a network together. */
+        @Override
+        public int compareTo(Name other) {
+            int order = Integer.compare(network.value(), other.network.value());
+            return order != 0 ? order : name.compareTo(other.name);
         }
     }
 
     private ServiceDirectory(
-            ServiceTable table, Map<Integer, Zone> zones, Map<Integer, Aliases> aliases, PSet<Name> qualifiedOnly) {
+            ServiceTable table, AddressMap<Zone> zones, AddressMap<Aliases> aliases, TreePSet<Name> qualifiedOnly) {
         this.qualifiedOnly = qualifiedOnly;
         this.table = table;
-        this.aliases = Map.copyOf(aliases);
-        this.zones = Map.copyOf(zones);
-        this.vnis = zones.keySet().stream().mapToInt(Integer::intValue).sorted().toArray();
-        this.zoneAt = IntStream.of(vnis).mapToObj(zones::get).toArray(Zone[]::new);
+        this.aliases = aliases;
+        this.zones = zones;
     }
 
     /** Returns a service directory with the given table's services and no DNS zones. */
     public static ServiceDirectory of(ServiceTable table) {
         Objects.requireNonNull(table, "table");
-        return new ServiceDirectory(table, Map.of(), Map.of(), HashTreePSet.empty());
+        return new ServiceDirectory(table, AddressMap.empty(), AddressMap.empty(), TreePSet.empty());
     }
 
     public ServiceTable table() {
@@ -71,8 +67,7 @@ public final class ServiceDirectory {
 
     /** Returns the DNS zone of a network, or null if DNS is not enabled for the network. Allocation-free. */
     public @Nullable Zone zone(int vni) {
-        int index = Arrays.binarySearch(vnis, vni);
-        return index < 0 ? null : zoneAt[index];
+        return zones.get(vni, 0, 0);
     }
 
     /**
@@ -83,8 +78,8 @@ public final class ServiceDirectory {
     public ServiceDirectory with(Consumer<Edit> changes) {
         var edits = new HashMap<Integer, Zone.Edit>();
         var specs = new HashMap<Integer, ZoneSpec>();
-        var after = new HashMap<>(zones);
-        var aliasesAfter = new HashMap<>(aliases);
+        AddressMap.Edit<Zone> after = zones.edit();
+        AddressMap.Edit<Aliases> aliasesAfter = aliases.edit();
         var qualifiedOnlyAfter = new AtomicReference<>(qualifiedOnly);
         ServiceTable tableAfter = table.with(services -> {
             var edit = new Edit(services, after, edits, specs, aliasesAfter, qualifiedOnly);
@@ -97,26 +92,32 @@ public final class ServiceDirectory {
             edit.updateUnqualified();
             qualifiedOnlyAfter.setPlain(edit.qualifiedOnly);
         });
-        edits.forEach((vni, edit) -> after.computeIfPresent(vni, (_, _) -> edit.commit()));
+        edits.forEach((vni, edit) -> {
+            if (after.get(vni, 0, 0) != null) {
+                after.put(vni, 0, 0, edit.commit());
+            }
+        });
         specs.forEach((vni, spec) -> after.put(
                 vni,
+                0,
+                0,
                 filled(
                         spec,
                         new Vni(vni),
                         tableAfter,
-                        aliasesAfter.getOrDefault(vni, Aliases.NONE),
+                        Objects.requireNonNullElse(aliasesAfter.get(vni, 0, 0), Aliases.NONE),
                         qualifiedOnlyAfter.getPlain())));
-        return new ServiceDirectory(tableAfter, after, aliasesAfter, qualifiedOnlyAfter.getPlain());
+        return new ServiceDirectory(tableAfter, after.commit(), aliasesAfter.commit(), qualifiedOnlyAfter.getPlain());
     }
 
     private static Zone filled(
-            ZoneSpec spec, Vni network, ServiceTable table, Aliases aliases, Set<Name> qualifiedOnly) {
+            ZoneSpec spec, Vni network, ServiceTable table, Aliases aliases, TreePSet<Name> qualifiedOnly) {
         return Zone.of(spec).with(edit -> {
-            table.forEachService(service -> {
-                if (service.network().equals(network)) {
-                    edit.putService(service, table.readiness(network.value(), service.name()));
-                }
-            });
+            var endpoints = new ArrayList<NamedEndpoint>();
+            table.forEachIn(
+                    network.value(),
+                    service -> edit.putService(service, table.readiness(network.value(), service.name())),
+                    endpoints::add);
             for (String alias : aliases.byAlias().keySet()) {
                 edit.putAlias(
                         alias,
@@ -126,16 +127,11 @@ public final class ServiceDirectory {
                                 .toList(),
                         service -> table.readiness(network.value(), service.name()));
             }
-            table.forEachEndpoint(endpoint -> {
-                if (endpoint.network().equals(network)) {
-                    edit.putEndpoint(endpoint.name(), endpoint.addresses());
-                }
-            });
-            for (Name name : qualifiedOnly) {
-                if (name.network().equals(network)) {
-                    edit.serveUnqualified(name.name(), aliases.byAlias().containsKey(name.name()));
-                }
-            }
+            endpoints.forEach(endpoint -> edit.putEndpoint(endpoint.name(), endpoint.addresses()));
+            qualifiedOnly.tailSet(new Name(network, "")).stream()
+                    .takeWhile(name -> name.network().equals(network))
+                    .forEach(name ->
+                            edit.serveUnqualified(name.name(), aliases.byAlias().containsKey(name.name())));
         });
     }
 
@@ -145,10 +141,10 @@ public final class ServiceDirectory {
      */
     public static final class Edit {
         private final ServiceTable.Edit services;
-        private final Map<Integer, Zone> zones;
+        private final AddressMap.Edit<Zone> zones;
         private final Map<Integer, Zone.Edit> edits;
         private final Map<Integer, ZoneSpec> specs;
-        private final Map<Integer, Aliases> aliases;
+        private final AddressMap.Edit<Aliases> aliases;
 
         /** The aliases whose records must be derived again when all changes have been made. */
         private final Set<Name> staleAliases = new HashSet<>();
@@ -156,16 +152,16 @@ public final class ServiceDirectory {
         /** The names whose unqualified records must be added or removed when all changes have been made. */
         private final Set<Name> staleUnqualified = new HashSet<>();
 
-        private PSet<Name> qualifiedOnly;
+        private TreePSet<Name> qualifiedOnly;
         private boolean isFinished;
 
         private Edit(
                 ServiceTable.Edit services,
-                Map<Integer, Zone> zones,
+                AddressMap.Edit<Zone> zones,
                 Map<Integer, Zone.Edit> edits,
                 Map<Integer, ZoneSpec> specs,
-                Map<Integer, Aliases> aliases,
-                PSet<Name> qualifiedOnly) {
+                AddressMap.Edit<Aliases> aliases,
+                TreePSet<Name> qualifiedOnly) {
             this.qualifiedOnly = qualifiedOnly;
             this.aliases = aliases;
             this.services = services;
@@ -188,8 +184,8 @@ public final class ServiceDirectory {
         public void removeZone(Vni network) {
             checkOpen();
             specs.remove(network.value());
-            zones.remove(network.value());
-            aliases.remove(network.value());
+            zones.remove(network.value(), 0, 0);
+            aliases.remove(network.value(), 0, 0);
         }
 
         /** Returns a service by name; see {@link ServiceTable.Edit#service}. */
@@ -229,12 +225,12 @@ public final class ServiceDirectory {
             checkOpen();
             names.forEach(name -> LegalName.check("alias", name));
             markStale(network, service);
-            aliases.put(network.value(), aliasesOf(network).with(service, names));
+            aliases.put(network.value(), 0, 0, aliasesOf(network).with(service, names));
             markStale(network, service);
         }
 
         private Aliases aliasesOf(Vni network) {
-            return aliases.getOrDefault(network.value(), Aliases.NONE);
+            return Objects.requireNonNullElse(aliases.get(network.value(), 0, 0), Aliases.NONE);
         }
 
         private void markStale(Vni network, String service) {
@@ -307,7 +303,7 @@ public final class ServiceDirectory {
         }
 
         private void editZoneIfPresent(Vni network, Consumer<Zone.Edit> change) {
-            Zone zone = zones.get(network.value());
+            Zone zone = zones.get(network.value(), 0, 0);
             if (zone != null) {
                 change.accept(edits.computeIfAbsent(network.value(), _ -> zone.edit()));
             }

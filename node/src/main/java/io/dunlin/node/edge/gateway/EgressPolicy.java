@@ -7,12 +7,11 @@ import io.dunlin.vxlan.wire.Vni;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -30,15 +29,12 @@ final class EgressPolicy {
     private static final Duration HOST_REFRESH = Duration.ofSeconds(1);
 
     private final GatewayRules rules;
-    private final Map<Vni, List<Cidr>> networks = new HashMap<>();
+    private final Map<Vni, List<Cidr>> networks = new ConcurrentHashMap<>();
 
     private final Set<Vni> routedOnHost = new HashSet<>();
 
-    /** The subnets of the node's overlay networks. The array is an immutable snapshot that is replaced on each change. */
-    private volatile Cidr[] overlays = {};
-
     /**
-     * Those of the {@link #overlays} into which the host has a route. Egress to them would bypass network isolation. The
+     * The overlay subnets into which the host has a route. Egress to them would bypass network isolation. The
      * addresses of the others mean outside hosts to a workload that is not in their network.
      */
     private volatile Cidr[] reachedByHost = {};
@@ -93,13 +89,14 @@ final class EgressPolicy {
 
     void opened(Vni network, List<Cidr> subnets) {
         networks.put(network, List.copyOf(subnets));
-        publish();
+        if (routedOnHost.contains(network)) {
+            publish();
+        }
     }
 
     void closed(Vni network) {
         networks.remove(network);
-        routedOnHost.remove(network);
-        publish();
+        setRoutedOnHost(network, false);
     }
 
     void setRoutedOnHost(Vni network, boolean isRouted) {
@@ -109,15 +106,14 @@ final class EgressPolicy {
     }
 
     private void publish() {
-        overlays = networks.values().stream().flatMap(Collection::stream).toArray(Cidr[]::new);
         reachedByHost = routedOnHost.stream()
                 .flatMap(network -> networks.getOrDefault(network, List.of()).stream())
                 .toArray(Cidr[]::new);
     }
 
-    /** Returns whether the address is in an overlay subnet, whether or not it is assigned. */
+    /** Returns whether the address is in an overlay subnet, whether or not it is assigned. Not for the data path. */
     boolean isOverlay(long high, long low) {
-        return isIn(overlays, high, low);
+        return networks.values().stream().flatMap(List::stream).anyMatch(subnet -> subnet.contains(high, low));
     }
 
     private static boolean isIn(Cidr[] ranges, long high, long low) {

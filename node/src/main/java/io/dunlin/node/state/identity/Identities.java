@@ -8,8 +8,10 @@ import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +30,9 @@ import java.util.function.Supplier;
 public final class Identities implements GossipedPeers.EndpointWatcher {
     private final Map<Vni, NetworkIdentities> networks = new HashMap<>();
 
+    /** The networks that may have unpublished changes. It is replaced instead of cleared, which would keep its capacity. */
+    private Set<NetworkIdentities> changed = new HashSet<>();
+
     /** Written under the node's lock; workers and callers read it without the lock. */
     private volatile IdentityTable table = IdentityTable.EMPTY;
 
@@ -45,13 +50,14 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
 
     /** Replaces the specification of an open network, which has become encrypted. */
     public void redefined(NetworkSpec network) {
-        network(Objects.requireNonNull(network.vni())).redefine(network);
+        edit(Objects.requireNonNull(network.vni())).redefine(network);
     }
 
     /** Unregisters a network that this node is leaving, and removes its identities immediately. */
     public void closed(Vni vni) {
         NetworkIdentities network = networks.remove(vni);
         if (network != null) {
+            changed.remove(network);
             AddressMap.Edit<Identity> edit = table.edit();
             network.removeAll(edit);
             table = new IdentityTable(edit.commit());
@@ -68,8 +74,10 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
         Allocations before = admissions.filtering();
         admissions = new Admissions(filtering, latest);
         if (filtering.requiresVerified() != before.requiresVerified()) {
+            changed.addAll(networks.values());
             networks.values().forEach(NetworkIdentities::allChanged);
         } else if (!filtering.agreesOnEndpoints(before, self)) {
+            changed.addAll(networks.values());
             networks.values().forEach(NetworkIdentities::ownChanged);
         }
     }
@@ -77,13 +85,13 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
     /** Adds a local or static endpoint of an open network. */
     @Override
     public void entered(Claim claim) {
-        network(claim.endpoint().vni()).addOwn(claim);
+        edit(claim.endpoint().vni()).addOwn(claim);
     }
 
     /** Removes a local or static endpoint of an open network. */
     @Override
     public void left(Claim claim) {
-        network(claim.endpoint().vni()).removeOwn(claim);
+        edit(claim.endpoint().vni()).removeOwn(claim);
     }
 
     /**
@@ -91,11 +99,12 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
      * empty map removes its labels.
      */
     public void setLabels(Vni vni, String service, Map<String, String> labels) {
-        network(vni).setLabels(service, labels);
+        edit(vni).setLabels(service, labels);
     }
 
     /** Replaces the local and static endpoints, and makes the next {@link #publish} check each published identity. */
     public void rebuild(Collection<Claim> own) {
+        changed.addAll(networks.values());
         networks.forEach((vni, network) -> network.rebuild(own, table.copyOf(vni)));
     }
 
@@ -111,22 +120,27 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
         peers.forEachChange((vni, address) -> {
             NetworkIdentities network = networks.get(vni);
             if (network != null) {
+                changed.add(network);
                 network.changed(address);
             }
         });
-        if (networks.values().stream().anyMatch(NetworkIdentities::hasChanges)) {
+        if (!changed.isEmpty()) {
             AddressMap.Edit<Identity> edit = table.edit();
             boolean isModified = false;
-            for (NetworkIdentities network : networks.values()) {
+            for (NetworkIdentities network : changed) {
                 isModified |= network.write(edit, peers, admissions);
             }
             if (isModified) {
                 table = new IdentityTable(edit.commit());
             }
+            changed = new HashSet<>();
         }
     }
 
-    private NetworkIdentities network(Vni vni) {
-        return Objects.requireNonNull(networks.get(vni), () -> "VNI " + vni + " is not open");
+    /** Returns an open network, which the next {@link #publish} will visit. */
+    private NetworkIdentities edit(Vni vni) {
+        NetworkIdentities network = Objects.requireNonNull(networks.get(vni), () -> "VNI " + vni + " is not open");
+        changed.add(network);
+        return network;
     }
 }

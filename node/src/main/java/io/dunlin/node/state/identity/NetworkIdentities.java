@@ -100,10 +100,6 @@ final class NetworkIdentities {
         }
     }
 
-    boolean hasChanges() {
-        return !changed.isEmpty() || !relabeled.isEmpty();
-    }
-
     /** Writes the identities that have changed, and returns whether there were any. */
     boolean write(AddressMap.Edit<Identity> table, GossipedPeers peers, Admissions admissions) {
         if (!relabeled.isEmpty()) {

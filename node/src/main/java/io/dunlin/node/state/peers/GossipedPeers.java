@@ -483,8 +483,8 @@ public final class GossipedPeers implements RowConsumer {
     public List<Claim> endpoints(Vni vni, Predicate<Claim> filter) {
         return peers.values().stream()
                 .filter(peer -> peer.vtep != null)
-                .flatMap(peer -> peer.endpoints.values().stream())
-                .filter(claim -> claim.endpoint().vni().equals(vni) && filter.test(claim))
+                .flatMap(peer -> peer.endpoints.valuesIn(vni).stream())
+                .filter(filter)
                 .sorted(Comparator.comparing(Claim::key).thenComparing(Claim::owner))
                 .toList();
     }

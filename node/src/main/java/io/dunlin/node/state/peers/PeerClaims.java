@@ -1,10 +1,13 @@
 package io.dunlin.node.state.peers;
 
+import io.dunlin.node.state.records.RowKey;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * the counts under the node's lock. Not thread-safe.
  */
 final class PeerClaims {
-    private final Map<String, Claim> byKey = new HashMap<>();
+    private final SortedMap<String, Claim> byKey = new TreeMap<>();
     private final Map<Vni, Integer> counts = new HashMap<>();
 
     @Nullable
@@ -22,6 +25,10 @@ final class PeerClaims {
 
     Collection<Claim> values() {
         return byKey.values();
+    }
+
+    Collection<Claim> valuesIn(Vni network) {
+        return byKey.subMap(RowKey.first(network), RowKey.end(network)).values();
     }
 
     boolean isEmpty() {

@@ -3,6 +3,7 @@ package io.dunlin.node.state.records;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.vxlan.wire.Vni;
+import java.util.Optional;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RowKey {
     private static final char SLASH = '/';
+    private static final int MAX_VNI_DIGITS = 8;
 
     private RowKey() {}
 
@@ -24,13 +26,33 @@ public final class RowKey {
         return key.substring(key.indexOf(SLASH) + 1);
     }
 
+    /** Returns the network of a key, or empty if it does not begin with a VNI. */
+    public static Optional<Vni> vni(String key) {
+        int end = key.indexOf(SLASH);
+        if (end < 1 || end > MAX_VNI_DIGITS || !key.chars().limit(end).allMatch(c -> c >= '0' && c <= '9')) {
+            return Optional.empty();
+        }
+        int value = Integer.parseInt(key, 0, end, 10);
+        return value >= 1 && value <= Vni.MAX ? Optional.of(new Vni(value)) : Optional.empty();
+    }
+
+    /** Returns the lowest key of a network. */
+    public static String first(Vni vni) {
+        return prefix(vni);
+    }
+
+    /** Returns the lowest key above those of a network. */
+    public static String end(Vni vni) {
+        return vni.toString() + (char) (SLASH + 1);
+    }
+
     public static boolean isOf(Vni vni, String key) {
         return key.startsWith(prefix(vni));
     }
 
     /** Returns the rows of a gossip table that belong to a network. */
     public static SortedSet<Row> ofNetwork(SortedSet<Row> table, Vni vni) {
-        return table.subSet(before(prefix(vni)), before(vni.toString() + (char) (SLASH + 1)));
+        return table.subSet(before(first(vni)), before(end(vni)));
     }
 
     /** Returns the rows with a key, beginning with that of the longest-running node. */

@@ -21,10 +21,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +44,7 @@ final class EndpointClaims {
 
     private final AddressHolders holders;
     private final GracePeriods grace;
-    private Map<NameInNetwork, TreeSet<Claim>> byName = new HashMap<>();
+    private SortedMap<NameInNetwork, TreeSet<Claim>> byName = new TreeMap<>();
     private Map<NameInNetwork, TreeSet<Claim>> byService = new HashMap<>();
     private Map<Drained, Drain> drains = new HashMap<>();
     private final Map<Drained, NameInNetwork> removedWhileDraining = new HashMap<>();
@@ -173,7 +173,7 @@ final class EndpointClaims {
     }
 
     Set<NameInNetwork> namesIn(Vni vni) {
-        return byName.keySet().stream().filter(name -> name.vni().equals(vni)).collect(Collectors.toSet());
+        return NameInNetwork.allIn(vni, byName);
     }
 
     /**

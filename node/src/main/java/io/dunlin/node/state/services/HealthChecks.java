@@ -2,6 +2,7 @@ package io.dunlin.node.state.services;
 
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.vxlan.wire.Vni;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -30,7 +31,7 @@ public final class HealthChecks {
     private final ScheduledExecutorService scheduler;
     private final Executor probeExecutor;
     private final ErrorLog errors;
-    private final Map<Target, Check> checks = new HashMap<>();
+    private final Map<Vni, Map<Target, Check>> byNetwork = new HashMap<>();
 
     /**
      * Creates a health check scheduler with no checks.
@@ -46,11 +47,12 @@ public final class HealthChecks {
         this.errors = errors;
     }
 
-    /** Replaces the set of health checks. Unchanged checks keep their schedule and state. */
-    public void update(Map<? extends Target, HealthCheck> wanted) {
+    /** Replaces the health checks of a network. Unchanged checks keep their schedule and state. */
+    public void update(Vni network, Map<? extends Target, HealthCheck> wanted) {
         if (scheduler.isShutdown()) {
             return;
         }
+        Map<Target, Check> checks = byNetwork.computeIfAbsent(network, _ -> new HashMap<>());
         checks.entrySet().removeIf(each -> {
             boolean isOver = !each.getValue().settings.equals(wanted.get(each.getKey()));
             if (isOver) {
@@ -58,16 +60,20 @@ public final class HealthChecks {
             }
             return isOver;
         });
-        wanted.forEach((target, settings) -> checks.computeIfAbsent(target, _ -> new Check(target, settings)));
+        wanted.forEach((target, settings) -> checks.computeIfAbsent(target, _ -> new Check(network, target, settings)));
+        if (checks.isEmpty()) {
+            byNetwork.remove(network);
+        }
     }
 
     public void stop() {
-        checks.clear();
+        byNetwork.clear();
         scheduler.shutdownNow();
     }
 
     /** The periodic health check of one endpoint. It runs until it is cancelled or its settings change. */
     private final class Check {
+        private final Vni network;
         private final Target target;
         private final HealthCheck settings;
         private final Future<?> schedule;
@@ -84,7 +90,8 @@ public final class HealthChecks {
          */
         private int failures;
 
-        Check(Target target, HealthCheck settings) {
+        Check(Vni network, Target target, HealthCheck settings) {
+            this.network = network;
             this.target = target;
             this.settings = settings;
             this.failures = settings.retries() - 1;
@@ -127,7 +134,7 @@ public final class HealthChecks {
         /** Reports a result, unless this check has been cancelled in the meantime. */
         private void onResult(boolean healthy) {
             synchronized (lock) {
-                if (equals(checks.get(target))) {
+                if (equals(byNetwork.getOrDefault(network, Map.of()).get(target))) {
                     target.onResult(healthy);
                 }
             }

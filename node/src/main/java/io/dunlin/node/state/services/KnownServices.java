@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +79,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final ErrorLog errors;
     private final PendingRebuild rebuild;
     private final Runnable onPublished;
-    private final Runnable onChanged;
+    private final Consumer<Set<Vni>> onChanged;
     private final ServiceWatches watches;
     private final RejectionLog refusals;
     private final PeerNames peerNames;
@@ -107,7 +108,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
      * Creates an empty service registry.
      *
      * @param onPublished runs after the data path's services or backends have changed; must return quickly
-     * @param onChanged runs when services or their backends may have changed; it may itself modify them
+     * @param onChanged receives the networks whose services or backends may have changed; it may itself modify them
      */
     public KnownServices(
             String self,
@@ -116,7 +117,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
             ErrorLog errors,
             PendingRebuild rebuild,
             Runnable onPublished,
-            Runnable onChanged) {
+            Consumer<Set<Vni>> onChanged) {
         this.refusals = refusals;
         this.errors = errors;
         this.rebuild = rebuild;
@@ -133,7 +134,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
 
     /** Returns a registry with only this node's networks, endpoints and services, which collects rows for {@link #adopt}. */
     public KnownServices localCopy() {
-        var copy = new KnownServices(self, nanoClock, refusals.forReplay(), errors, rebuild, () -> {}, () -> {});
+        var copy = new KnownServices(self, nanoClock, refusals.forReplay(), errors, rebuild, () -> {}, _ -> {});
         copy.networks.putAll(networks);
         ownServices.forEach(copy::announce);
         ownEndpoints.values().forEach(copy::attach);
@@ -158,7 +159,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         table.getPlain().forEachEndpoint(each -> changedEndpoints.add(NameInNetwork.of(each.network(), each.name())));
         // The failure may have kept these two from running for the last publication.
         onPublished.run();
-        onChanged.run();
+        onChanged.accept(Set.copyOf(networks.keySet()));
     }
 
     /**
@@ -490,10 +491,12 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
             boolean isTouched = true;
             while (isTouched && !rebuild.isStale()) {
                 settleHolders();
-                isTouched = !changedServices.isEmpty();
+                var touched = new HashSet<Vni>();
+                changedServices.forEach(name -> touched.add(name.vni()));
+                isTouched = !touched.isEmpty();
                 publishChanges();
                 if (isTouched) {
-                    onChanged.run();
+                    onChanged.accept(touched);
                 }
             }
         });

@@ -24,15 +24,23 @@ public final class ServedNetworks {
 
     /** Removes a network that the node has left. Does nothing if it is absent. */
     public void remove(int vni) {
-        vnis = Arrays.stream(vnis).filter(other -> other != vni).toArray();
+        int[] before = vnis;
+        int index = Arrays.binarySearch(before, vni);
+        if (index >= 0) {
+            int[] fewer = Arrays.copyOf(before, before.length - 1);
+            System.arraycopy(before, index + 1, fewer, index, fewer.length - index);
+            vnis = fewer;
+        }
     }
 
     /** Adds a network. Does nothing if it is already present. */
     public void add(int vni) {
-        if (!contains(vni)) {
-            int[] more = Arrays.copyOf(vnis, vnis.length + 1);
-            more[more.length - 1] = vni;
-            Arrays.sort(more);
+        int[] before = vnis;
+        int index = ~Arrays.binarySearch(before, vni);
+        if (index >= 0) {
+            int[] more = Arrays.copyOf(before, before.length + 1);
+            System.arraycopy(before, index, more, index + 1, before.length - index);
+            more[index] = vni;
             vnis = more;
         }
     }

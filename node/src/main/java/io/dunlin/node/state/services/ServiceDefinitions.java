@@ -1,6 +1,7 @@
 package io.dunlin.node.state.services;
 
 import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -10,10 +11,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +47,9 @@ public final class ServiceDefinitions {
 
     private record Vip(Vni vni, IpAddress address) {}
 
-    private Map<Row, Announcement> rows = new HashMap<>();
-    private Map<NameInNetwork, TreeSet<Announcement>> byName = new HashMap<>();
+    private SortedMap<Row, Announcement> rows =
+            new TreeMap<>(Comparator.comparing(Row::key).thenComparing(Row::announcer));
+    private SortedMap<NameInNetwork, TreeSet<Announcement>> byName = new TreeMap<>();
     private Map<Vip, TreeSet<Announcement>> byVip = new HashMap<>();
     private Set<NameInNetwork> contested = new HashSet<>();
     private final Predicate<ServiceRecord> isUsable;
@@ -126,9 +129,8 @@ public final class ServiceDefinitions {
     }
 
     List<Announcement> allIn(Vni vni) {
-        return rows.values().stream()
-                .filter(announcement -> announcement.record().vni().equals(vni))
-                .toList();
+        return List.copyOf(rows.subMap(new Row("", RowKey.first(vni)), new Row("", RowKey.end(vni)))
+                .values());
     }
 
     /**
@@ -224,6 +226,6 @@ public final class ServiceDefinitions {
     }
 
     Set<NameInNetwork> namesIn(Vni vni) {
-        return byName.keySet().stream().filter(name -> name.vni().equals(vni)).collect(Collectors.toSet());
+        return NameInNetwork.allIn(vni, byName);
     }
 }

@@ -44,7 +44,7 @@ class ClusterViewTest {
             "me",
             new PeerVteps(SELF, SELF, 4789, 4789, rejections),
             rejections,
-            new KnownServices("me", () -> 0, rejections, errors, rebuild, () -> {}, () -> {}));
+            new KnownServices("me", () -> 0, rejections, errors, rebuild, () -> {}, _ -> {}));
     private final ClusterView view = new ClusterView(peers);
     private final List<Mirror> mirrors = new ArrayList<>();
     private Map<Vni, String> networks = ATTACHED;

@@ -54,7 +54,7 @@ class GossipedPeersPropertyTest {
             "me",
             new PeerVteps(IpAddress.parse("192.0.2.1"), IpAddress.parse("192.0.2.1"), 4789, 4789, refusals),
             refusals,
-            new KnownServices("me", () -> 0, new RejectionLog("me"), errors, rebuild, () -> {}, () -> {}));
+            new KnownServices("me", () -> 0, new RejectionLog("me"), errors, rebuild, () -> {}, _ -> {}));
     private ForwardingTable table = ForwardingTable.empty();
 
     private final Map<String, Seen> rows = new LinkedHashMap<>();

@@ -46,7 +46,7 @@ class GossipedPeersTest {
             "me",
             new PeerVteps(IpAddress.parse("192.0.2.1"), IpAddress.parse("192.0.2.1"), PORT, PORT, refusals),
             refusals,
-            new KnownServices("me", () -> 0, new RejectionLog("me"), errors, rebuild, () -> {}, () -> {}));
+            new KnownServices("me", () -> 0, new RejectionLog("me"), errors, rebuild, () -> {}, _ -> {}));
     private ForwardingTable table = ForwardingTable.empty();
     private final Set<IpAddress> taken = new HashSet<>();
 
@@ -258,7 +258,7 @@ class GossipedPeersTest {
                 "me",
                 new PeerVteps(IpAddress.parse("127.0.0.1"), IpAddress.parse("127.0.0.1"), PORT, PORT, refusals),
                 refusals,
-                new KnownServices("me", () -> 0, new RejectionLog("me"), errors, rebuild, () -> {}, () -> {}));
+                new KnownServices("me", () -> 0, new RejectionLog("me"), errors, rebuild, () -> {}, _ -> {}));
         open();
         added(node("a", PORT, "127.0.0.2"), endpoint("a", 1, "web", "10.0.0.2"));
         added(node("b", PORT, "192.0.2.2"), endpoint("b", 1, "db", "10.0.0.3"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.vxlan.wire.Vni;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * covers the probes themselves.
  */
 class HealthChecksTest {
+    private static final Vni NETWORK = new Vni(4096);
     private static final HealthCheck CHECK =
             HealthCheck.tcp(80).interval(Duration.ofSeconds(5)).retries(3);
 
@@ -111,14 +113,14 @@ class HealthChecksTest {
     @Test
     void probesImmediatelyAndTheFirstFailureCounts() {
         web.serves = false;
-        checks.update(Map.of(web, CHECK));
+        checks.update(NETWORK, Map.of(web, CHECK));
         advanceTo(0);
         assertThat(web.found).containsExactly(false);
     }
 
     @Test
     void aBackendFailsAfterItsRetriesAndRecoversAfterOneSuccess() {
-        checks.update(Map.of(web, CHECK));
+        checks.update(NETWORK, Map.of(web, CHECK));
         advanceTo(0);
         assertThat(web.found).containsExactly(true);
         web.serves = false;
@@ -142,7 +144,7 @@ class HealthChecksTest {
 
     @Test
     void probingContinuesAfterAProbeGotNoThread() {
-        checks.update(Map.of(web, CHECK));
+        checks.update(NETWORK, Map.of(web, CHECK));
         hasThreads = false;
         advanceTo(0);
         hasThreads = true;
@@ -152,7 +154,7 @@ class HealthChecksTest {
 
     @Test
     void anInternalErrorIsNoResultAndProbingContinues() {
-        checks.update(Map.of(web, CHECK));
+        checks.update(NETWORK, Map.of(web, CHECK));
         advanceTo(0);
         web.fails = true;
         for (long turn = 1; turn <= 4; turn++) {
@@ -167,7 +169,7 @@ class HealthChecksTest {
 
     @Test
     void atMostOneProbeIsQueuedBehindARunningOne() {
-        checks.update(Map.of(web, CHECK));
+        checks.update(NETWORK, Map.of(web, CHECK));
         time.advanceTo(15_000); // four probes are due, and none has completed
         assertThat(probes).hasSize(1);
         answerAll();
@@ -178,15 +180,15 @@ class HealthChecksTest {
 
     @Test
     void resultsOfChangedOrRemovedChecksAreDiscarded() {
-        checks.update(Map.of(web, CHECK));
+        checks.update(NETWORK, Map.of(web, CHECK));
         time.advanceTo(0);
-        checks.update(Map.of(web, CHECK.retries(2)));
+        checks.update(NETWORK, Map.of(web, CHECK.retries(2)));
         answerAll();
         assertThat(web.found).isEmpty();
         advanceTo(1); // the new check has its own schedule
         assertThat(web.found).containsExactly(true);
         time.advanceTo(5_001);
-        checks.update(Map.of());
+        checks.update(NETWORK, Map.of());
         answerAll();
         advanceTo(60_000);
         assertThat(web.found).containsExactly(true);
@@ -195,21 +197,21 @@ class HealthChecksTest {
 
     @Test
     void anUnchangedCheckKeepsItsState() {
-        checks.update(Map.of(web, CHECK));
+        checks.update(NETWORK, Map.of(web, CHECK));
         advanceTo(0);
-        checks.update(Map.of(web, CHECK, new Scripted(), CHECK));
+        checks.update(NETWORK, Map.of(web, CHECK, new Scripted(), CHECK));
         advanceTo(4_999);
         assertThat(web.asked).isOne();
     }
 
     @Test
     void noProbeRunsAfterClose() {
-        checks.update(Map.of(web, CHECK));
+        checks.update(NETWORK, Map.of(web, CHECK));
         time.advanceTo(0);
         checks.stop();
         answerAll();
         assertThat(web.found).isEmpty();
-        checks.update(Map.of(new Scripted(), CHECK));
+        checks.update(NETWORK, Map.of(new Scripted(), CHECK));
         assertThat(time.getQueue()).isEmpty();
     }
 

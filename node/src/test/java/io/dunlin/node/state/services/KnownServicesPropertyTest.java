@@ -61,7 +61,7 @@ class KnownServicesPropertyTest {
     private record Expected(List<IpAddress> vips, List<String> backends) {}
 
     private final KnownServices services =
-            new KnownServices("me", () -> 0, new RejectionLog("me"), errors, rebuild, () -> {}, () -> {});
+            new KnownServices("me", () -> 0, new RejectionLog("me"), errors, rebuild, () -> {}, _ -> {});
     private final Map<String, Seen> rows = new LinkedHashMap<>();
     private final Map<String, Claim> endpoints = new TreeMap<>(); // keyed by the unique endpoint name
     private final Map<String, Expected> told = new TreeMap<>();

@@ -51,7 +51,7 @@ class KnownServicesTest {
     private long now;
     private final RejectionLog refusals = new RejectionLog("me");
     private final KnownServices services =
-            new KnownServices("me", () -> now, refusals, errors, rebuild, () -> {}, () -> {});
+            new KnownServices("me", () -> now, refusals, errors, rebuild, () -> {}, _ -> {});
 
     @BeforeEach
     void open() {

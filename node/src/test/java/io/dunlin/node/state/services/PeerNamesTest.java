@@ -37,7 +37,7 @@ class PeerNamesTest {
     private final ErrorLog errors = new ErrorLog("me");
     private final PendingRebuild rebuild = new PendingRebuild("routes and names", errors, () -> 0);
     private final KnownServices services =
-            new KnownServices("me", () -> 0, new RejectionLog("me"), errors, rebuild, () -> {}, () -> {});
+            new KnownServices("me", () -> 0, new RejectionLog("me"), errors, rebuild, () -> {}, _ -> {});
 
     @BeforeEach
     void open() {

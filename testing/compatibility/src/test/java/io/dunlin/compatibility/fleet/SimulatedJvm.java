@@ -92,7 +92,7 @@ abstract class SimulatedJvm implements GossipedPeers.Addresses {
         var rejections = new RejectionLog(name);
         var errors = new ErrorLog(name);
         this.rebuild = new PendingRebuild("routes and names", errors, host::nanoTime);
-        this.services = new KnownServices(name, host::nanoTime, rejections, errors, rebuild, () -> {}, () -> {});
+        this.services = new KnownServices(name, host::nanoTime, rejections, errors, rebuild, () -> {}, _ -> {});
         this.peers = new GossipedPeers(
                 name, new PeerVteps(host.address, host.address, PORT, PORT, rejections), rejections, services);
         this.policies = new GossipedPolicies(
