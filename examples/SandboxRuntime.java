@@ -27,7 +27,9 @@ class SandboxRuntime {
                 .pools(PoolsConfig.DEFAULT.stateFile(state.resolve("pools")));
         // Only the node is closed. Closing an endpoint or the network would delete devices.
         try (var node = OverlayNode.start(config)) {
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> close(node)));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                try { node.close(); } catch (IOException e) { throw new UncheckedIOException(e); }
+            }));
             var runtime = new SandboxRuntime(node, Files.createDirectories(state.resolve("sandboxes")));
             runtime.recover();
             for (String line = IO.readln(); line != null; line = IO.readln()) {
@@ -48,11 +50,12 @@ class SandboxRuntime {
             @Override public void endpointAdded(String network, PeerEndpoint endpoint) {
                 IO.println("event: " + endpoint.name() + " is on " + endpoint.node() + " at " + endpoint.addresses());
             }
+            @Override public void endpointRefused(String network, String name, String reason) { attachAgain(name); }
         });
     }
 
     /** Adopts the devices of the sandboxes that still exist, and then removes what is left of the others. */
-    void recover() throws IOException {
+    synchronized void recover() throws IOException {
         var wanted = new TreeSet<String>();
         try (var files = Files.newDirectoryStream(sandboxes)) {
             for (Path file : files) {
@@ -69,7 +72,13 @@ class SandboxRuntime {
         IO.println("recovered " + endpoints.size() + " sandboxes, and removed " + node.removeLeftovers() + " leftovers");
     }
 
-    String answer(String... words) {
+    synchronized void attachAgain(String name) { // Another holder has won the sandbox's address.
+        if (!endpoints.containsKey(name) || endpoints.get(name).refusal().isEmpty()) return;
+        String service = Objects.requireNonNullElse(endpoints.get(name).spec().service(), "");
+        IO.println(answer("detach", name) + "\n" + answer("attach", name, service));
+    }
+
+    synchronized String answer(String... words) {
         try {
             return switch (words[0] + "/" + words.length) {
                 case "attach/2", "attach/3" -> attach(words[1], declare(words.length == 3 ? words[2] : ""));
@@ -78,10 +87,8 @@ class SandboxRuntime {
                 case "metrics/1" -> new Exposition(node).text(TextFormat.OPENMETRICS);
                 default -> "failed: expected attach NAMESPACE [SERVICE], detach NAMESPACE, problems or metrics";
             };
-        } catch (RefusedException e) {
-            return (e.isTemporary() ? "try again: " : "failed: ") + e.getMessage();
-        } catch (AllocationTimeoutException e) {
-            return "try again: " + e.getMessage();
+        } catch (RefusedException | AllocationTimeoutException e) {
+            return (e instanceof RefusedException refused && !refused.isTemporary() ? "failed: " : "try again: ") + e.getMessage();
         } catch (IOException | IllegalArgumentException e) {
             return "failed: " + e;
         }
@@ -109,9 +116,5 @@ class SandboxRuntime {
         endpoint.close();
         Files.deleteIfExists(sandboxes.resolve(name));
         return "detached " + name;
-    }
-
-    static void close(OverlayNode node) {
-        try { node.close(); } catch (IOException e) { throw new UncheckedIOException(e); }
     }
 }

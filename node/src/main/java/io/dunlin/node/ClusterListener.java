@@ -4,8 +4,8 @@ package io.dunlin.node;
  * Receives the state of the other nodes and their endpoints, and then its changes. Register it with
  * {@link NodePeers#subscribe}, and override the methods that you need.
  *
- * <p><b>Order.</b> The current state comes first, as calls of {@link #nodeJoined}, {@link #nodeFailed} and
- * {@link #endpointAdded}, and ends with {@link #initialized}. The changes follow in the order in which the local node has
+ * <p><b>Order.</b> The current state comes first, as calls of {@link #nodeJoined}, {@link #nodeFailed},
+ * {@link #endpointAdded} and {@link #endpointRefused}, and ends with {@link #initialized}. The changes follow in the order in which the local node has
  * applied them, with no gap and no duplicate. A node joins before its endpoints are added, and they are removed before it
  * leaves or restarts. The node's own views, such as {@link NodePeers#all}, may be ahead of the calls.
  *
@@ -50,6 +50,15 @@ public interface ClusterListener {
 
     /** Called when an endpoint disappears, with the value that was last reported. */
     default void endpointRemoved(String network, PeerEndpoint endpoint) {}
+
+    /**
+     * Called when an endpoint of the <em>local</em> node has been cut off, because another holder of its address has the better
+     * claim. Unless the address is static, close the endpoint and attach it again. Check {@link Endpoint#refusal} first,
+     * because the name may belong to a newer endpoint by now. Not called in a swarm.
+     *
+     * @since 0.8.0
+     */
+    default void endpointRefused(String network, String endpoint, String reason) {}
 
     /**
      * Called once, when the state at the time of subscription has been reported. A node that has just started may not know

@@ -119,14 +119,24 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * Returns the reason why this endpoint's address allocation was rejected, or empty if the allocation is valid. The
-     * network's owner (the node that allocates its addresses) rejects an allocation if both sides of a network
-     * partition allocated the same address. Most peers then cannot reach the endpoint, so it must be reattached.
-     * {@link NetworkUpkeep} does this automatically. An endpoint with sockets on a {@linkplain NodeOptions#selfAssigning
-     * self-assigning} node moves to a free address instead, so it is refused only while its subnet is full.
+     * Returns why this endpoint has lost its address, or empty if it has it. If two holders have one address, as after a
+     * partition, the loser is cut off: it sends and receives nothing, and {@link ClusterListener#endpointRefused} is called.
+     * Close it and attach it again for another address, as {@link NetworkUpkeep} does. An endpoint with a static address
+     * resumes by itself when the winner has gone. One with sockets on a {@linkplain NodeOptions#selfAssigning self-assigning}
+     * node moves to a free address, so it is refused only while its subnet is full. In a swarm, the managers decide.
      */
     public Optional<String> refusal() {
         return network.reservations().refusal(attachment);
+    }
+
+    /**
+     * Returns the {@link #refusal} unless it ends by itself, so that attaching the endpoint again would not help.
+     *
+     * @hidden
+     * @since 0.8.0
+     */
+    public Optional<String> lastingRefusal() {
+        return network.reservations().lastingRefusal(attachment);
     }
 
     /**
@@ -161,13 +171,15 @@ public final class Endpoint implements AutoCloseable {
 
     /**
      * Detaches the endpoint but reserves its addresses for the next endpoint with the same name, as
-     * {@link OverlayNetwork#reserve} does.
+     * {@link OverlayNetwork#reserve} does. Addresses that it has lost for good are not reserved.
      */
     public void suspend() throws IOException {
         try {
             close();
         } finally {
-            network.reservations().reserve(spec());
+            if (!attachment.hasLostForGood()) {
+                network.reservations().reserve(spec());
+            }
         }
     }
 

@@ -86,7 +86,7 @@ public final class NetworkUpkeep implements AutoCloseable {
         try {
             Endpoint attached = network.attach(endpoint, options);
             news.accept("endpoint " + endpoint.name() + ": " + attached.spec().addresses());
-            return new AttachedEndpoint(attached::suspend, attached::close, attached::refusal);
+            return new AttachedEndpoint(attached::suspend, attached::close, attached::lastingRefusal);
             // the address is in use or the pool is exhausted, which may be temporary
         } catch (IllegalStateException | IOException e) {
             network.reserve(endpoint);

@@ -1,14 +1,9 @@
 package io.dunlin.node;
 
 import static io.dunlin.testkit.Await.await;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.gossip.GossipConfig;
-import io.dunlin.gossip.Profile;
-import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.TcpStack;
@@ -23,11 +18,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -40,19 +33,13 @@ class AddressConflictTest {
     private static final String SUBNET = "10.7.0.0/28";
     private static final int PORT = 80;
 
-    private final Set<InetAddress> cutOff = ConcurrentHashMap.newKeySet();
-    private final MemoryPlatform platform =
-            new MemoryPlatform((from, to) -> from.equals(to) || !cutOff.contains(from) && !cutOff.contains(to));
-    private final List<OverlayNode> nodes = new ArrayList<>();
-
-    /** The member that new nodes contact in addition to the first. */
-    private String seed = "192.0.2.1";
+    private final PartitionedNodes cluster = new PartitionedNodes();
+    private final Set<InetAddress> cutOff = cluster.cutOff;
+    private final List<OverlayNode> nodes = cluster.nodes;
 
     @AfterEach
     void stopNodes() throws IOException {
-        for (OverlayNode node : nodes.reversed()) {
-            node.close();
-        }
+        cluster.close();
     }
 
     @Test
@@ -141,14 +128,19 @@ class AddressConflictTest {
         try (ServerSocket listener = server.serverSocketFactory().createServerSocket(PORT);
                 Socket _ = connect(guest, server);
                 Socket _ = listener.accept()) {
+            cutOff.add(nodes.getLast().dataPath().toInetAddress());
+            await(() -> first.peers().all().getFirst().isHeld());
             first.attach(EndpointSpec.named("admin").address("10.7.0.3").sockets());
 
             List<TcpConnection> remaining = SocketStack.of(server.socketHost()).withTcp(TcpStack::connections);
             assertThat(remaining).isEmpty();
             assertThat(first.services().zone().orElseThrow().addressesOf("guest"))
                     .isEmpty();
-            await(() -> fatal(nodes.get(1)).contains("10.7.0.3 belongs to endpoint admin on node n1"));
-            assertThat(fatal(nodes.get(0))).isEmpty();
+
+            cutOff.clear();
+            await(() -> fatal(nodes.get(0)).contains("10.7.0.3 belongs to endpoint guest on node n2"));
+            awaitRoute(first, guest);
+            assertThat(fatal(nodes.get(1))).isEmpty();
         }
     }
 
@@ -204,11 +196,8 @@ class AddressConflictTest {
                 .hasMessageContaining("no free address");
 
         cutOff.clear();
-        await(() ->
-                fatal(nodes.get(1)).contains("no free address") && first.peers().count() == 1);
+        await(() -> fatal(nodes.get(1)).contains("no free address"));
         assertThat(late.explain("e0:80").cause().orElseThrow()).contains("belongs to endpoint");
-        assertThat(first.endpoints().getFirst().explain("late:80").cause().orElseThrow())
-                .contains("endpoint late has lost its address");
 
         first.endpoints().getLast().close();
         awaitRoute(first, late);
@@ -236,7 +225,7 @@ class AddressConflictTest {
     void oneOldMemberYieldsToALargerNetworkAndNewcomersJoinThatOne() throws Exception {
         String larger = "10.8.0.0/28";
         start(true);
-        seed = "192.0.2.2";
+        cluster.seed = "192.0.2.2";
         OverlayNetwork second = start(false, larger, NodeOptions.DEFAULT.selfAssigning());
         OverlayNetwork third = start(false, larger, NodeOptions.DEFAULT.selfAssigning());
         Endpoint web = second.attach(EndpointSpec.named("web").sockets());
@@ -251,7 +240,7 @@ class AddressConflictTest {
         assertThat(fatal(nodes.get(0))).contains(larger);
         // A new node waits for gossip to settle, which takes only 100 ms here: too little to meet both seeds on a busy
         // machine.
-        OverlayNode newcomer = startNode(false, NodeOptions.DEFAULT.selfAssigning());
+        OverlayNode newcomer = cluster.start(false, NodeOptions.DEFAULT.selfAssigning());
         await(() -> newcomer.pools().networks().stream()
                 .anyMatch(network -> network.subnets().contains(larger)));
         awaitRoute(open(newcomer, larger), web);
@@ -273,49 +262,26 @@ class AddressConflictTest {
                 .sockets());
 
         cutOff.clear();
-        await(() -> nodes.get(1).health().problems().toString().contains("virtual IP of service web"));
+        await(() -> nodes.get(0).health().problems().toString().contains("belongs to endpoint fixed"));
+        awaitRoute(first, fixed);
+        assertThat(first.services().status("web")).isEmpty();
         assertThat(fatal(nodes.get(1))).isEmpty();
 
         first.endpoints().getLast().close();
-        awaitRoute(first, fixed);
-        await(() -> !nodes.get(1).health().problems().toString().contains("virtual IP"));
+        await(() -> second.services().status("web").isPresent());
+        await(() -> !nodes.get(0).health().problems().toString().contains("virtual IP"));
     }
 
     @Test
     void anOrdinaryNodeGetsAddressesAfterTheFounderHasLeft() throws Exception {
         start(false);
         OverlayNetwork daemon = start(false, SUBNET, NodeOptions.DEFAULT);
-        await(() -> nodes.get(1).pools().networks().getFirst().owner().equals("n1"));
+        await(() -> !nodes.getLast().peers().all().isEmpty());
         nodes.getFirst().close();
 
         Endpoint endpoint = attachWhenAnswered(daemon, "db1");
 
         assertThat(daemon.service(ServiceSpec.named("db")).vips()).hasSize(1).doesNotContain(address(endpoint));
-    }
-
-    @Test
-    void anAddressThatBothSidesOfAPartitionAllocateIsAProblemUntilItsEndpointIsDetached() throws Exception {
-        OverlayNetwork creator = start(false, SUBNET, NodeOptions.DEFAULT);
-        OverlayNetwork successor = start(false, SUBNET, NodeOptions.DEFAULT);
-        awaitRoute(creator, attachWhenAnswered(successor, "early"));
-
-        cutOff.add(nodes.getFirst().dataPath().toInetAddress());
-        await(() -> nodes.getLast().health().problems().toString().contains("n1"));
-        Endpoint late = attachWhenAnswered(successor, "late");
-        Endpoint duplicate = creator.attach(EndpointSpec.named("e0").inMemory());
-        for (int i = 1; !address(duplicate).equals(address(late)); i++) {
-            duplicate = creator.attach(EndpointSpec.named("e" + i).inMemory());
-        }
-
-        cutOff.clear();
-        Endpoint rejected = duplicate;
-        await(() -> rejected.refusal().isPresent());
-        assertThat(nodes.getFirst().health().problems())
-                .anyMatch(problem -> problem.subject()
-                        .equals("endpoint net/" + rejected.spec().name()));
-
-        rejected.close();
-        await(() -> nodes.stream().allMatch(node -> node.health().problems().isEmpty()));
     }
 
     @Test
@@ -395,7 +361,7 @@ class AddressConflictTest {
             try {
                 return network.attach(EndpointSpec.named(name).inMemory());
             } catch (AllocationTimeoutException _) {
-                // The test's own timeout ends this if the owner never answers.
+                // The test's own timeout ends this if no address ever comes.
             }
         }
     }
@@ -405,43 +371,10 @@ class AddressConflictTest {
     }
 
     private OverlayNetwork start(boolean isCutOff, String subnet, NodeOptions options) throws IOException {
-        return open(startNode(isCutOff, options), subnet);
+        return open(cluster.start(isCutOff, options), subnet);
     }
 
     private static OverlayNetwork open(OverlayNode node, String subnet) throws IOException {
         return node.network(NetworkSpec.named("net").subnet(subnet).encrypted());
-    }
-
-    private OverlayNode startNode(boolean isCutOff, NodeOptions options) throws IOException {
-        String name = "n" + (nodes.size() + 1);
-        String host = "192.0.2." + (nodes.size() + 1);
-        if (isCutOff) {
-            cutOff.add(IpAddress.parse(host).toInetAddress());
-        }
-        Duration brief = Duration.ofMillis(300);
-        var profile = new Profile(
-                brief,
-                brief.dividedBy(2),
-                3,
-                6,
-                1,
-                8,
-                Duration.ofMillis(20),
-                3,
-                Duration.ofSeconds(30),
-                brief,
-                brief,
-                4);
-        GossipConfig gossip = GossipConfig.named(name)
-                .listen(host)
-                .profile(profile)
-                .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8)));
-        NodeConfig config = NodeConfig.named(name)
-                .dataPath(host)
-                .workers(1)
-                .pools(PoolsConfig.DEFAULT.patience(brief))
-                .gossip(nodes.isEmpty() ? gossip : gossip.join("192.0.2.1", seed));
-        nodes.add(new OverlayNode(config, options, null, platform, System::nanoTime));
-        return nodes.getLast();
     }
 }

@@ -168,9 +168,9 @@ final class DerivedState {
         GossipedPeers peers = parts.peers();
         parts.groups().publish(peers::vtepOf);
         for (AttachedNetwork network : networks) {
+            network.endpoints().resolveConflicts(); // The services then compete only with endpoints that stay.
             network.services().adoptOlderDefinitions();
             network.services().resolveConflicts();
-            network.endpoints().resolveConflicts();
         }
         peers.membershipLog().flush();
     }

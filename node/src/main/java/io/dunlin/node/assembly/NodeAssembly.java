@@ -44,6 +44,7 @@ import io.dunlin.node.network.NodeLostPeersAdapter;
 import io.dunlin.node.network.NodeNetworks;
 import io.dunlin.node.network.PublishedPorts;
 import io.dunlin.node.network.ReplyPathQueries;
+import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.IsolatedEndpoints;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.endpoints.NodeMulticast;
@@ -51,6 +52,7 @@ import io.dunlin.node.network.endpoints.Reservations;
 import io.dunlin.node.network.endpoints.SelfAssignment;
 import io.dunlin.node.network.endpoints.StaticRemotes;
 import io.dunlin.node.network.events.ClusterEvents;
+import io.dunlin.node.network.events.Refusal;
 import io.dunlin.node.network.services.LocalBackends;
 import io.dunlin.node.network.services.LocalServices;
 import io.dunlin.node.network.services.ServiceCatalog;
@@ -149,6 +151,7 @@ public final class NodeAssembly {
     @GuardedBy("lock")
     public final KnownServices services;
 
+    private final boolean isSelfAssigning;
     private final ShutdownSequence shutdown;
     private final PolicyStore policyStore;
     private final Guards guards;
@@ -200,6 +203,7 @@ public final class NodeAssembly {
             throw new IllegalArgumentException(refusal);
         });
         this.bufferBudget = bufferBudget;
+        this.isSelfAssigning = options.isSelfAssigning() && managers == null;
         this.lock = new NodeLock(name, nanoClock, this::endChange);
         this.shutdown = new ShutdownSequence(name);
         this.membership = new NodeMembership(name, lock, managers);
@@ -249,6 +253,7 @@ public final class NodeAssembly {
             var vteps = new PeerVteps(env.dataPath(), env.reachedAt(), config.port(), dataPaths.port(), rejections);
             if (managers != null) {
                 vteps.identifyByName();
+                services.setInSwarm();
             }
             this.peers = new GossipedPeers(name, vteps, rejections, services);
             this.routes = new NodeRoutes(table, peers, identityUpdates, services, standIns, dataPaths, rebuild);
@@ -339,7 +344,6 @@ public final class NodeAssembly {
             var problems = new NodeProblems(
                     env, membership, networks, peerStatuses, pathStatuses, encryption, dataPaths.port());
             this.problemSources = List.of(
-                    membership::joinProblems,
                     problems,
                     traversal::problems,
                     multicast::problems,
@@ -422,7 +426,7 @@ public final class NodeAssembly {
                     new NetworkState(env, lock, membership.addresses(), routes, peers, services.definitions(), spec);
             var conflicts = new AddressConflicts(
                     services.holders(), services.definitions(), state.vni(), spec.subnets(), state.addresses());
-            var assignment = new SelfAssignment(env.name(), lock, membership, state, conflicts);
+            var assignment = new SelfAssignment(env.name(), isSelfAssigning, lock, membership, state, conflicts);
             var reservations = new Reservations(lock, membership, state, assignment);
             var remotes = new StaticRemotes(
                     env, lock, membership, encryption::hasStaticKeysFor, state, services, multicast.directory());
@@ -456,7 +460,8 @@ public final class NodeAssembly {
                     clients,
                     names,
                     services,
-                    routes);
+                    routes,
+                    endpoint -> onCutOff(state.name(), endpoint));
             var ports = new PublishedPorts(
                     env, lock, state, endpoints, reservations, catalog, dataPaths, hostLoops, replyPaths, senders);
             return new AttachedNetwork(
@@ -483,6 +488,15 @@ public final class NodeAssembly {
         }
     }
 
+    private void onCutOff(String network, Attachment endpoint) {
+        synchronized (lock) {
+            if (events != null) {
+                events.onRefused(
+                        new Refusal(network, endpoint.name(), endpoint.loss().orElseThrow()));
+            }
+        }
+    }
+
     /** Publishes a change. The services follow the routes, because their watchers may call back into the node. */
     private void publish() {
         synchronized (lock) {
@@ -501,7 +515,13 @@ public final class NodeAssembly {
             if (events == null) {
                 events = new ClusterEvents(env.name(), lock, peers, this::networkNames, env.errors());
             }
-            return events.subscribe(listener);
+            List<Refusal> refused = networks.snapshot().stream()
+                    .map(AttachedNetwork::state)
+                    .flatMap(network -> network.endpoints().stream()
+                            .flatMap(each ->
+                                    each.loss().map(loss -> new Refusal(network.name(), each.name(), loss)).stream()))
+                    .toList();
+            return events.subscribe(listener, refused);
         }
     }
 

@@ -65,7 +65,7 @@ public abstract sealed class RareEvent extends Event {
         final String endpoint;
 
         @Label("Change")
-        @Description("attached or detached")
+        @Description("attached, moved, cut off or detached")
         final String change;
 
         public Endpoint(String node, String network, String endpoint, String change) {

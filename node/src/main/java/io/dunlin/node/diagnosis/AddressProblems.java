@@ -8,26 +8,24 @@ import io.dunlin.node.network.endpoints.NetworkMigration;
 import io.dunlin.node.network.endpoints.SelfAssignment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
-import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.security.KeyPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Reports the conflicts over addresses and subnets that this node cannot resolve by itself, and networks without an owner. */
+/** Reports the conflicts over addresses and subnets that this node cannot resolve by itself, and why it cannot allocate. */
 public record AddressProblems(NodeLock lock, NodeMembership membership, NodeNetworks networks)
         implements Supplier<List<Problem>> {
     @Override
     public List<Problem> get() {
-        var problems = new ArrayList<Problem>();
+        var problems = new ArrayList<>(membership.addresses().problems());
         synchronized (lock) {
             networks.snapshot().forEach(network -> collect(network, problems));
         }
         return problems;
     }
 
-    @SuppressWarnings("GuardedBy") // The assignment has the same lock, which the caller holds.
     private void collect(AttachedNetwork network, List<Problem> problems) {
         String name = network.state().name();
         if (network.state().migration().isPending()) {
@@ -35,33 +33,11 @@ public record AddressProblems(NodeLock lock, NodeMembership membership, NodeNetw
         }
         SelfAssignment assignment = network.reservations().assignment();
         for (Attachment endpoint : network.state().endpoints()) {
-            EndpointRecord record = endpoint.record();
-            String subject = "endpoint " + name + "/" + endpoint.name();
-            String remedy = record.isMovable() ? ", and " + assignment.full() : ": give one of them another address";
-            assignment
-                    .lossOf(endpoint)
+            endpoint.loss()
                     .ifPresent(loss -> problems.add(new Problem(
-                            record.hasUserSpaceTcp() ? Problem.FATAL : Problem.ERROR,
-                            subject,
-                            "its address " + loss + remedy)));
-            if (membership.managers().isEmpty()) {
-                if (!assignment.isEnabled() && assignment.lossOf(endpoint).isEmpty()) {
-                    network.reservations()
-                            .refusal(endpoint)
-                            .ifPresent(reason -> problems.add(new Problem(
-                                    Problem.ERROR,
-                                    subject,
-                                    "the network's owner rejects its address, so attach it again: " + reason)));
-                }
-                assignment
-                        .conflicts()
-                        .obstacleTo(record)
-                        .ifPresent(obstacle -> problems.add(new Problem(
-                                Problem.ERROR,
-                                subject,
-                                "its address " + obstacle
-                                        + ", which has yet to move: if this lasts, give one of them another address")));
-            }
+                            endpoint.record().hasUserSpaceTcp() ? Problem.FATAL : Problem.ERROR,
+                            "endpoint " + name + "/" + endpoint.name(),
+                            "its address " + loss + remedy(endpoint, assignment))));
         }
         for (ServiceRecord service : network.services().records()) {
             assignment
@@ -69,20 +45,26 @@ public record AddressProblems(NodeLock lock, NodeMembership membership, NodeNetw
                     .ifPresent(loss -> problems.add(new Problem(
                             Problem.SERVICE,
                             "service " + name + "/" + service.spec().name(),
-                            "its virtual IP " + loss + ": create the service again with a free address")));
+                            "its virtual IP " + loss
+                                    + ": if this lasts, create the service again with a free address")));
         }
         membership
                 .addresses()
                 .supersession(name)
                 .ifPresent(detail -> problems.add(new Problem(Problem.FATAL, "network " + name, detail)));
-        membership
-                .addresses()
-                .missingOwner(name)
-                .ifPresent(detail -> problems.add(new Problem(Problem.NODE, "network " + name, detail)));
         membership.addresses().plaintextMembers(name).stream()
                 .findFirst()
                 .map(node -> KeyPolicy.plaintextPeer(node) + ": " + KeyPolicy.PLAINTEXT_PEER_REMEDY)
                 .ifPresent(detail -> problems.add(new Problem(Problem.SECURITY, "network " + name, detail)));
         problems.addAll(network.dialed().problems());
+    }
+
+    private static String remedy(Attachment endpoint, SelfAssignment assignment) {
+        if (endpoint.record().isMovable()) {
+            return ", and " + assignment.full();
+        }
+        return endpoint.hasLostForGood()
+                ? ": attach the endpoint again, or restart its workload"
+                : ": give one of them another address";
     }
 }

@@ -251,7 +251,7 @@ public record NodeExplainAdapter(
         return paths.traversal()
                 .lostRelay()
                 .map(cause -> new ClusterProblem(cause, NodeTraversal.RESTORE_RELAY))
-                .or(() -> membership.joinProblems().stream()
+                .or(() -> membership.joinProblems(/* isLastHost= */ false).stream()
                         .findFirst()
                         .map(problem -> new ClusterProblem(
                                 problem.detail(),

@@ -45,7 +45,10 @@ public record NodeProblems(
     public List<Problem> get() {
         var problems = new ArrayList<Problem>();
         boolean isOutboundOnly = paths.reachability().state() == Reachability.State.OUTBOUND_ONLY;
-        List<PeerStatus> all = peers.all();
+        List<PeerStatus> known = peers.all();
+        List<PeerStatus> all =
+                known.stream().filter(peer -> !hasRetired(peer.name())).toList();
+        problems.addAll(membership.joinProblems(/* isLastHost= */ all.isEmpty() && !known.isEmpty()));
         Set<String> replaceable = replaceable(all);
         all.stream()
                 .filter(peer -> !isRemoved(peer.name()) && !replaceable.contains(peer.name()))
@@ -97,6 +100,11 @@ public record NodeProblems(
     /** Gossip keeps listing a node that the swarm has removed as failed for an hour. */
     private boolean isRemoved(String name) {
         return membership.managers().filter(swarm -> swarm.isRemoved(name)).isPresent();
+    }
+
+    /** Returns whether a host is gone for good. Gossip lists one that has been reclaimed as failed for an hour. */
+    private boolean hasRetired(String name) {
+        return membership.addresses().hasRetired(name) && !membership.isAlive(name);
     }
 
     private Optional<Problem> ofPeer(PeerStatus peer, boolean isOutboundOnly) {
@@ -159,36 +167,39 @@ public record NodeProblems(
                 .toList();
     }
 
-    private static Optional<Problem> ofService(
-            AttachedNetwork network, ServiceStatus service, Set<String> replaceable) {
+    private Optional<Problem> ofService(AttachedNetwork network, ServiceStatus service, Set<String> replaceable) {
         var readiness = network.catalog().readiness(service.spec().name());
-        long unhealthy = service.backends().stream()
+        List<ServiceStatus.BackendStatus> backends = service.backends().stream()
+                .filter(backend -> !hasRetired(backend.node()))
+                .toList();
+        long unhealthy = backends.stream()
                 .filter(backend -> backend.state() == Backend.State.UNHEALTHY && !replaceable.contains(backend.node()))
                 .filter(backend -> !readiness.apply(backend).isStarting())
                 .count();
-        boolean isServing = service.backends().stream().anyMatch(backend -> backend.state() == Backend.State.HEALTHY);
-        boolean isStarting = service.backends().stream()
-                .anyMatch(backend -> readiness.apply(backend).isStarting());
-        if (unhealthy == 0 && (isServing || isStarting || service.backends().isEmpty())) {
+        boolean isServing = backends.stream().anyMatch(backend -> backend.state() == Backend.State.HEALTHY);
+        boolean isStarting =
+                backends.stream().anyMatch(backend -> readiness.apply(backend).isStarting());
+        if (unhealthy == 0 && (isServing || isStarting || backends.isEmpty())) {
             return Optional.empty();
         }
         return Optional.of(new Problem(
                 Problem.SERVICE,
                 "service " + network.state().name() + "/" + service.spec().name(),
                 isServing
-                        ? unhealthy + " of " + service.backends().size() + " backends are unhealthy"
+                        ? unhealthy + " of " + backends.size() + " backends are unhealthy"
                         : "no backend is healthy"));
     }
 
     private Optional<Problem> ofKeys(KeysStatus keys) {
-        if (keys.epoch() == 0 || keys.waitingFor().isEmpty()) {
+        List<String> awaited =
+                keys.waitingFor().stream().filter(node -> !hasRetired(node)).toList();
+        if (keys.epoch() == 0 || awaited.isEmpty()) {
             return Optional.empty();
         }
         Instant began = keys.due().minus(env.config().keys().rotation().interval());
         if (began.plus(ROTATION_OVERDUE).isAfter(env.now())) {
             return Optional.empty();
         }
-        return Optional.of(
-                new Problem(Problem.WAITING, "key rotation", "waiting for " + String.join(", ", keys.waitingFor())));
+        return Optional.of(new Problem(Problem.WAITING, "key rotation", "waiting for " + String.join(", ", awaited)));
     }
 }

@@ -1,6 +1,7 @@
 package io.dunlin.node.network;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.CaptureOptions;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
@@ -44,21 +45,28 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Attaches and detaches the endpoints of one network on this node. Thread-safe. An endpoint is attached in these steps,
  * and a failure undoes the earlier ones:
  *
  * <ol>
- *   <li>Its addresses are allocated, or taken from its reservation. This may wait for the network's owner.
+ *   <li>Its addresses are allocated, or taken from its reservation. This may wait for other hosts.
  *   <li>{@link NetworkEgress} admits it to the gateway, and chooses its default routes.
  *   <li>Its device is created and handed to the workers.
  *   <li>In one change under the node's lock, it gets its DNS name, isolation, access rules and groups, and is
  *       announced. Its routes are published when that change ends, so no packet reaches it unguarded.
  * </ol>
+ *
+ * <p>An endpoint that loses a conflict over an address moves if it can. Otherwise it is cut off, in the change that reveals
+ * the winner: it keeps its device and its name on this node, but has no route and no announcement.
  */
 public final class LocalEndpoints {
+    private static final PrintableLog LOG = PrintableLog.of(LocalEndpoints.class);
+
     private final NodeEnvironment env;
     private final NodeLock lock;
     private final NodeMembership membership;
@@ -73,6 +81,7 @@ public final class LocalEndpoints {
     private final NetworkSockets stacks;
     private final NodeSockets sockets;
     private final ConnectionProbes probes;
+    private final Consumer<Attachment> onCutOff;
 
     @GuardedBy("lock")
     private final ExternalClients clients;
@@ -96,6 +105,9 @@ public final class LocalEndpoints {
     @GuardedBy("lock")
     private Traffic detachedTraffic = Traffic.NONE;
 
+    @GuardedBy("lock")
+    private @Nullable Attachment ingress;
+
     public LocalEndpoints(
             NodeEnvironment env,
             NodeLock lock,
@@ -113,7 +125,8 @@ public final class LocalEndpoints {
             ExternalClients clients,
             NodeDns names,
             KnownServices services,
-            NodeRoutes routes) {
+            NodeRoutes routes,
+            Consumer<Attachment> onCutOff) {
         this.env = env;
         this.lock = lock;
         this.membership = membership;
@@ -132,6 +145,7 @@ public final class LocalEndpoints {
         this.names = names;
         this.services = services;
         this.routes = routes;
+        this.onCutOff = onCutOff;
     }
 
     public Attachment attach(EndpointRequest request) throws IOException {
@@ -249,7 +263,10 @@ public final class LocalEndpoints {
                         options.reservation().orElse(""),
                         options.labels(),
                         request.isForSockets() && device instanceof MemoryDevice,
-                        request.canMove(env.name()) && reservations.assignment().isEnabled());
+                        request.canMove(env.name()) && reservations.assignment().isEnabled(),
+                        reservations
+                                .assignment()
+                                .rankOf(request, env.wallClock().getAsLong()));
                 EndpointGroups groups = multicast.groupsOf(network, endpoint, device);
                 var attached = new Attachment(
                         lock,
@@ -268,7 +285,7 @@ public final class LocalEndpoints {
                 multicast.attached(attached);
                 announce(attached);
                 RareEvents.endpoint(env.name(), network.name(), endpoint.name(), "attached");
-                moveIfLost(attached);
+                resolveConflict(attached);
                 return attached;
             }
         }
@@ -296,21 +313,65 @@ public final class LocalEndpoints {
         services.attached(env.name(), endpoint.name(), endpoint.record());
     }
 
-    /** Moves the endpoints that have lost a conflict to free addresses. Call this within a change. */
+    /** Moves or cuts off the endpoints that have lost a conflict, and resumes those that may. Call this within a change. */
     public void resolveConflicts() {
         synchronized (lock) {
             for (Attachment endpoint : network.endpoints()) {
-                moveIfLost(endpoint);
+                resolveConflict(endpoint);
             }
         }
     }
 
     @GuardedBy("lock")
-    private void moveIfLost(Attachment endpoint) {
-        Optional<List<IpAddress>> free = reservations.assignment().replace(endpoint);
+    private void resolveConflict(Attachment endpoint) {
+        if (endpoint.hasLostForGood()) {
+            return;
+        }
+        Optional<String> loss = reservations.assignment().lossOf(endpoint);
+        Optional<List<IpAddress>> free =
+                loss.isEmpty() ? Optional.empty() : reservations.assignment().replace(endpoint);
         if (free.isPresent()) {
             move(endpoint, free.get());
+        } else if (loss.isPresent()) {
+            cutOff(endpoint, loss.get());
+        } else if (endpoint.isCutOff()) {
+            connect(endpoint);
+            LOG.info("node {}: endpoint {} has its address again", env.name(), endpoint.name());
         }
+    }
+
+    @GuardedBy("lock")
+    private void cutOff(Attachment endpoint, String loss) {
+        boolean wasCutOff = endpoint.isCutOff();
+        endpoint.setLoss(loss);
+        if (wasCutOff) {
+            return;
+        }
+        // The traffic ends first, because the endpoint is about to lose its rules.
+        multicast.onLossChanged(endpoint);
+        clients.remove(network.vni(), endpoint.device(), endpoint.spec().addresses());
+        network.cutOff(endpoint.spec().addresses());
+        services.detached(env.name(), endpoint.name(), endpoint.record());
+        membership.member().ifPresent(member -> member.withdraw(network.vni(), endpoint.name()));
+        isolated.detached(network, endpoint);
+        policies.guard(endpoint);
+        sockets.reset(List.of(endpoint), sockets.peers(List.of(endpoint)).keySet());
+        onCutOff.accept(endpoint);
+        LOG.warn("node {}: endpoint {} is cut off, because {}", env.name(), endpoint.name(), loss);
+        RareEvents.endpoint(env.name(), network.name(), endpoint.name(), "cut off");
+    }
+
+    /** Connects an endpoint that has moved, or has been cut off. */
+    @GuardedBy("lock")
+    private void connect(Attachment endpoint) {
+        endpoint.setLoss(null);
+        policies.guard(endpoint);
+        route(endpoint);
+        multicast.onLossChanged(endpoint);
+        if (endpoint.equals(ingress)) {
+            setIngress(endpoint);
+        }
+        announce(endpoint);
     }
 
     /** Implements {@link io.dunlin.node.Endpoint#renewAddresses}. */
@@ -318,7 +379,7 @@ public final class LocalEndpoints {
         if (membership.managers().isEmpty() || !endpoint.equals(network.endpoint(endpoint.name()))) {
             return;
         }
-        String holder = endpoint.options().reservation().orElse(endpoint.name());
+        String holder = endpoint.request().holder();
         List<IpAddress> wanted = endpoint.request().canMove(env.name())
                 ? List.of()
                 : endpoint.spec().addresses();
@@ -348,8 +409,7 @@ public final class LocalEndpoints {
 
         endpoint.setAddresses(addresses);
         policies.moved(endpoint, before.addresses());
-        route(endpoint);
-        announce(endpoint);
+        connect(endpoint);
         RareEvents.endpoint(env.name(), network.name(), before.name(), "moved");
     }
 
@@ -444,8 +504,11 @@ public final class LocalEndpoints {
             policies.detached(endpoint);
             detachedTraffic = detachedTraffic.plus(endpoint.traffic());
             endpoint.stopBackgroundWork();
-            if (endpoint.options().reservation().isEmpty()) {
-                membership.addresses().detach(network.name(), endpoint.name());
+            if (endpoint.equals(ingress)) {
+                ingress = null;
+            }
+            if (endpoint.options().reservation().isEmpty() || endpoint.hasLostForGood()) {
+                membership.addresses().detach(network.name(), endpoint.request().holder());
             }
         }
     }
@@ -454,8 +517,12 @@ public final class LocalEndpoints {
     public void setIngress(Attachment endpoint) {
         synchronized (lock) {
             try (var _ = lock.change()) {
-                long mac = endpoint.record().macOf(endpoint.spec().addresses().getFirst());
-                clients.setIngress(network.vni(), new Route.Local(endpoint.device(), mac));
+                ingress = endpoint;
+                if (!endpoint.isCutOff()) {
+                    long mac =
+                            endpoint.record().macOf(endpoint.spec().addresses().getFirst());
+                    clients.setIngress(network.vni(), new Route.Local(endpoint.device(), mac));
+                }
             }
         }
     }

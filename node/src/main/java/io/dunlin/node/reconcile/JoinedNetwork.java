@@ -188,7 +188,7 @@ final class JoinedNetwork {
                     "endpoint " + desired.name() + ": " + attached.spec().addresses() + " on "
                             + desired.spec().device()
                             + describePlace(desired.spec().place()));
-            return new AttachedEndpoint(attached::suspend, attached::close, attached::refusal);
+            return new AttachedEndpoint(attached::suspend, attached::close, attached::lastingRefusal);
         } catch (IllegalArgumentException e) {
             throw new RejectedStateException(desired.errorPrefix() + e.getMessage(), e);
         } catch (LinuxException e) {

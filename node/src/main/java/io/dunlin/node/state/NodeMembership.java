@@ -118,8 +118,12 @@ public final class NodeMembership {
         return lock.await(condition, timeout);
     }
 
-    /** Reports a node that has been replaced, is split from its seeds, or has met another cluster. A swarm has its own checks. */
-    public List<Problem> joinProblems() {
+    /**
+     * Reports a node that has been replaced, is split from its seeds, or has met another cluster. A swarm has its own checks.
+     *
+     * @param isLastHost whether all other hosts have retired, so that no seed is expected to answer
+     */
+    public List<Problem> joinProblems(boolean isLastHost) {
         ClusterMember self = member;
         if (self == null || managers != null) {
             return List.of();
@@ -136,7 +140,7 @@ public final class NodeMembership {
                 ? "the cluster may be split, because it cannot reach a seed: "
                 : "it has joined none of its seeds: ";
         return Stream.concat(
-                        self.seedErrors().stream().limit(1).map(error -> cause + error),
+                        self.seedErrors().stream().limit(isLastHost ? 0 : 1).map(error -> cause + error),
                         self.foreignNodes().stream().limit(1))
                 .map(detail -> new Problem(Problem.NODE, "this node", detail))
                 .toList();

@@ -9,6 +9,7 @@ import io.dunlin.node.runtime.FacadeSlot;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.Rank;
 import io.dunlin.node.state.services.EndpointHealth;
 import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.io.MemoryDevice;
@@ -56,6 +57,9 @@ public final class Attachment {
     private volatile boolean isKept;
     private volatile boolean areServicesConfirmed;
     private volatile @Nullable DeviceFailure deviceFailure;
+
+    /** Why the endpoint is cut off, or null while it has its addresses. Written under the node's lock. */
+    private volatile @Nullable String loss;
 
     /** Replaced under the node's lock if the endpoint moves to other addresses. */
     private volatile EndpointSpec spec;
@@ -286,6 +290,31 @@ public final class Attachment {
     /** Returns the backend state, which is guarded by the node's lock. */
     public EndpointHealth health() {
         return health;
+    }
+
+    /** Returns who has the endpoint's address instead, while the endpoint is cut off. */
+    public Optional<String> loss() {
+        return Optional.ofNullable(loss);
+    }
+
+    public void setLoss(@Nullable String reason) {
+        loss = reason;
+    }
+
+    public boolean isCutOff() {
+        return loss != null;
+    }
+
+    /**
+     * Returns whether the endpoint is cut off until it is attached again. That is so unless it can move, or must have a
+     * static address.
+     */
+    public boolean hasLostForGood() {
+        if (!isCutOff()) {
+            return false;
+        }
+        Rank rank = record().rank();
+        return request.isDynamic() ? !record().isMovable() : rank != null && rank.tier() == Rank.Tier.ALLOCATED;
     }
 
     public Optional<DeviceFailure> deviceFailure() {

@@ -45,6 +45,11 @@ public record EndpointRequest(
                 && !spec.name().equals(EndpointRecord.ingressName(node));
     }
 
+    /** Returns the name to which the endpoint's addresses are allocated. */
+    public String holder() {
+        return options.reservation().orElse(spec.name());
+    }
+
     public EndpointRequest with(EndpointSpec changed) {
         return new EndpointRequest(changed, options, isForSockets, outlivesNode, isDynamic);
     }

@@ -46,7 +46,7 @@ public final class IsolatedEndpoints {
             if (isIsolated) {
                 requested.add(Key.of(network, name));
                 network.endpoints().stream()
-                        .filter(endpoint -> endpoint.name().equalsIgnoreCase(name))
+                        .filter(endpoint -> endpoint.name().equalsIgnoreCase(name) && !endpoint.isCutOff())
                         .forEach(endpoint -> attached(network, endpoint));
             } else {
                 requested.remove(Key.of(network, name));

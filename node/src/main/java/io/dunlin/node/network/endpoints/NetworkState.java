@@ -60,6 +60,10 @@ public final class NetworkState {
     @GuardedBy("lock")
     private final Map<IpAddress, String> owners = new HashMap<>();
 
+    /** The addresses of local endpoints that are cut off. Gossip decides their routes. */
+    @GuardedBy("lock")
+    private final Set<IpAddress> yielded = new HashSet<>();
+
     /** Volatile for the lookup of callers, which must not answer for a later network with the same VNI. */
     private volatile boolean isClosed;
 
@@ -247,17 +251,31 @@ public final class NetworkState {
     }
 
     /**
-     * Assigns addresses to a local or statically configured endpoint. If another node announces an endpoint with the
-     * same address, the assignment made here takes precedence.
+     * Assigns addresses to a local or statically configured endpoint, and routes them to it, whatever other nodes
+     * announce.
      */
     public void assign(String owner, List<IpAddress> addresses, Function<IpAddress, Route> route) {
         synchronized (lock) {
             names.add(owner);
             for (IpAddress address : addresses) {
                 owners.put(address, owner);
+                yielded.remove(address);
                 routes.edit(table -> table.putRoute(vni, address, route.apply(address)));
             }
             peers.taken(vni, addresses);
+        }
+    }
+
+    /**
+     * Ends all traffic of a local endpoint before it returns, and lets gossip route its addresses. No other local endpoint
+     * gets them until they are released.
+     */
+    public void cutOff(List<IpAddress> addresses) {
+        synchronized (lock) {
+            yielded.addAll(addresses);
+            // This undoes an assignment that the same change has queued.
+            routes.edit(table -> addresses.forEach(address -> table.removeRoute(vni, address)));
+            routes.suspend(vni, Set.copyOf(addresses));
         }
     }
 
@@ -272,6 +290,7 @@ public final class NetworkState {
                 if (owner.equals(owners.get(address))) {
                     routes.edit(table -> table.removeRoute(vni, address));
                     owners.remove(address);
+                    yielded.remove(address);
                 }
             }
             names.remove(owner);
@@ -306,7 +325,7 @@ public final class NetworkState {
             @Override
             public boolean isTaken(IpAddress address) {
                 synchronized (lock) {
-                    return owners.containsKey(address);
+                    return owners.containsKey(address) && !yielded.contains(address);
                 }
             }
         };

@@ -146,6 +146,14 @@ public final class NodeMulticast {
         }
     }
 
+    /** Stops or resumes an endpoint's multicast traffic, depending on whether it is cut off. It keeps its groups. */
+    public void onLossChanged(Attachment endpoint) {
+        GroupMember member = endpoint.groups().member();
+        if (member != null) {
+            directory.setPaused(member, endpoint.isCutOff());
+        }
+    }
+
     /** Stops delivering to an endpoint. Call this before its device is released. */
     public void detached(Attachment endpoint) {
         GroupMember member = endpoint.groups().member();

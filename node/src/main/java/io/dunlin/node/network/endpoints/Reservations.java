@@ -68,12 +68,18 @@ public record Reservations(NodeLock lock, NodeMembership membership, NetworkStat
         }
     }
 
-    /** Returns why an endpoint has lost its allocated addresses, or empty if they are valid. */
+    /** Returns the refusal of an endpoint that must be attached again. */
+    public Optional<String> lastingRefusal(Attachment endpoint) {
+        return refusal(endpoint)
+                .filter(_ -> endpoint.hasLostForGood() || membership.managers().isPresent());
+    }
+
+    /** Returns why an endpoint has lost its addresses in a conflict, or why a swarm's managers have revoked them. */
     public Optional<String> refusal(Attachment endpoint) {
-        if (assignment.isEnabled()) {
-            return endpoint.request().isDynamic() ? assignment.lossOf(endpoint) : Optional.empty();
-        }
-        String holder = endpoint.options().reservation().orElse(endpoint.name());
-        return membership.addresses().refusal(network.name(), holder);
+        return membership.managers().isEmpty()
+                ? endpoint.loss()
+                : membership
+                        .addresses()
+                        .refusal(network.name(), endpoint.request().holder());
     }
 }

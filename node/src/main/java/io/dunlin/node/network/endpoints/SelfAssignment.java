@@ -8,7 +8,7 @@ import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.addresses.HolderNames;
 import io.dunlin.node.state.peers.Claim;
-import io.dunlin.node.state.peers.ClusterMember;
+import io.dunlin.node.state.records.Rank;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.services.AddressConflicts;
@@ -21,10 +21,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** Obtains the addresses of one network from its owner or, if the node may, chooses them itself (docs/adr/0020). Thread-safe. */
+/**
+ * Obtains the addresses of one network and their ranks, and finds the conflicts that they lose. A host asks its
+ * {@link AddressAuthority}, and a self-assigning node derives addresses from names (docs/adr/0020). Thread-safe.
+ *
+ * @param isEnabled whether this node chooses its addresses, and must then replace those that lose a conflict
+ */
 public record SelfAssignment(
         String node,
+        boolean isEnabled,
         NodeLock lock,
         NodeMembership membership,
         NetworkState network,
@@ -32,28 +39,15 @@ public record SelfAssignment(
         implements AddressMoves.Ledger {
     private static final PrintableLog LOG = PrintableLog.of(SelfAssignment.class);
 
-    /** Returns whether this node may choose addresses, and must then replace those that lose a conflict. */
-    public boolean isEnabled() {
-        return membership.addresses().isSelfAssigning(network.name());
-    }
-
     /** Like {@link AddressAuthority#attach}. The caller must not hold the node's lock. */
     public List<IpAddress> allocate(String holder, List<IpAddress> wanted) throws IOException {
         AddressAuthority authority = membership.addresses();
-        if (!wanted.isEmpty() || !isEnabled()) {
+        if (!wanted.isEmpty() || !isEnabled) {
             return authority.attach(network.name(), holder, wanted);
         }
         List<IpAddress> reserved = authority.claims(network.name()).getOrDefault(holder, List.of());
-        if (reserved.isEmpty() && authority.hasLiveOwner(network.name())) {
-            try {
-                return authority.attach(network.name(), holder, wanted);
-            } catch (IOException e) {
-                LOG.debug("node {}: choosing an address without the network's owner", node, e);
-            }
-        }
         synchronized (lock) {
-            AddressConflicts known = conflicts; // The checker cannot see that the predicate runs at once.
-            List<IpAddress> chosen = !reserved.isEmpty() && reserved.stream().allMatch(known::isFree)
+            List<IpAddress> chosen = !reserved.isEmpty() && areFree(reserved)
                     ? reserved
                     : conflicts
                             .choose(node, holder, reserved())
@@ -63,24 +57,47 @@ public record SelfAssignment(
         }
     }
 
+    /** Returns the rank to announce for a new endpoint, which has its addresses. */
+    public @Nullable Rank rankOf(EndpointRequest endpoint, long nowMillis) {
+        if (!isDecidedByRank() || isEnabled && endpoint.isDynamic()) {
+            return null;
+        }
+        Optional<Rank> allocated = allocatedRank(endpoint.holder());
+        synchronized (lock) {
+            return allocated.orElse(conflicts.rankOfStatic(node, endpoint.spec().addresses(), nowMillis));
+        }
+    }
+
+    /** Returns the rank to announce for new virtual IPs. Those of a self-assigning node have none, as in 0.7.0. */
+    public @Nullable Rank rankOfVips(String service, boolean isDynamic, long nowMillis) {
+        if (!isDecidedByRank() || isEnabled) {
+            return null;
+        }
+        return isDynamic
+                ? allocatedRank(HolderNames.ofVips(service)).orElse(null)
+                : Rank.of(Rank.Tier.STATIC, nowMillis);
+    }
+
+    private Optional<Rank> allocatedRank(String holder) {
+        return membership.addresses().precedence(network.name(), holder).map(Rank::allocated);
+    }
+
+    /** In a swarm, the managers' allocations decide instead. */
+    private boolean isDecidedByRank() {
+        return membership.member().isPresent() && membership.managers().isEmpty();
+    }
+
     /** Claims new addresses for an endpoint that has lost a conflict, or returns empty if it stays. Does not block. */
     public Optional<List<IpAddress>> replace(Attachment endpoint) {
-        ClusterMember member = membership.member().orElse(null);
-        if (member == null || membership.managers().isPresent()) {
-            return Optional.empty();
-        }
         synchronized (lock) {
-            return new AddressMoves(node, conflicts, this)
-                    .ofEndpoint(endpoint.name(), member.generation(), endpoint.record());
+            return new AddressMoves(node, conflicts, this).ofEndpoint(endpoint.name(), generation(), endpoint.record());
         }
     }
 
     /** Claims new virtual IPs for a service that has lost a conflict, or returns empty if it stays. Does not block. */
     public Optional<ServiceRecord> replace(ServiceRecord service) {
         synchronized (lock) {
-            return isEnabled() && membership.managers().isEmpty()
-                    ? new AddressMoves(node, conflicts, this).ofService(service)
-                    : Optional.empty();
+            return new AddressMoves(node, conflicts, this).ofService(service);
         }
     }
 
@@ -103,30 +120,45 @@ public record SelfAssignment(
                 + network.spec().subnets() + ": stop some of its members, or create it again with a larger subnet";
     }
 
-    /** Returns why an endpoint cannot keep its addresses. In a swarm, the managers' allocations decide instead. */
+    /** Returns why an endpoint cannot have its addresses now. */
     public Optional<String> lossOf(Attachment endpoint) {
-        ClusterMember member = membership.member().orElse(null);
-        if (member == null || membership.managers().isPresent()) {
+        if (!isDecidedByRank()) {
             return Optional.empty();
         }
         String key = RowKey.of(network.vni(), endpoint.name());
         synchronized (lock) {
-            return conflicts.lossOf(new Claim(false, member.generation(), node, key, endpoint.record()));
+            return conflicts.lossOf(new Claim(false, generation(), node, key, endpoint.record()));
+        }
+    }
+
+    private long generation() {
+        return membership.member().orElseThrow().generation();
+    }
+
+    /** Returns whether the addresses are assignable, and nobody on a live node has them. */
+    public boolean areFree(List<IpAddress> addresses) {
+        synchronized (lock) {
+            AddressConflicts known = conflicts; // The checker cannot see that the predicate runs at once.
+            return addresses.stream().allMatch(known::isFree);
+        }
+    }
+
+    /** Returns the definition of a service that overrides all others, wherever it is announced. */
+    public Optional<ServiceRecord> oldest(String service) {
+        synchronized (lock) {
+            return Optional.ofNullable(conflicts.definitions().oldest(NameInNetwork.of(network.vni(), service)));
         }
     }
 
     /** Returns why the named service, wherever it is defined, cannot keep its virtual IPs. */
     public Optional<String> lossOfService(String name) {
-        synchronized (lock) {
-            return Optional.ofNullable(conflicts.definitions().oldest(NameInNetwork.of(network.vni(), name)))
-                    .flatMap(this::lossOf);
-        }
+        return oldest(name).flatMap(this::lossOf);
     }
 
     /** Returns why a service cannot keep its virtual IPs. */
     public Optional<String> lossOf(ServiceRecord service) {
         synchronized (lock) {
-            return membership.managers().isPresent() ? Optional.empty() : conflicts.lossOf(service);
+            return isDecidedByRank() ? conflicts.lossOf(service) : Optional.empty();
         }
     }
 }

@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The difference between two states of the other nodes and their endpoints. It has at most one entry for each node and
- * endpoint of those two states, however many changes lie between them. Not thread-safe.
+ * endpoint of those two states, however many changes lie between them, and for each local endpoint that has been refused. Not thread-safe.
  */
 final class ClusterDiff {
     private final Map<String, Change<NodeState>> nodes = new LinkedHashMap<>();
     private final Map<EndpointId, Change<EndpointState>> endpoints = new LinkedHashMap<>();
+    private final Map<EndpointId, Refusal> refusals = new LinkedHashMap<>();
 
     /** The state of a node. Each run of a node has another gossip generation. */
     record NodeState(long generation, boolean hasFailed) {}
@@ -35,10 +36,15 @@ final class ClusterDiff {
         put(endpoints, id, before, now);
     }
 
+    void putRefusal(Refusal refusal) {
+        refusals.put(new EndpointId(refusal.network(), "", refusal.endpoint()), refusal);
+    }
+
     /** Extends this difference by the one that follows it. */
     void append(ClusterDiff later) {
         later.nodes.forEach((name, change) -> put(nodes, name, change.before(), change.now()));
         later.endpoints.forEach((id, change) -> put(endpoints, id, change.before(), change.now()));
+        refusals.putAll(later.refusals);
     }
 
     private static <K, T> void put(Map<K, Change<T>> changes, K key, @Nullable T before, @Nullable T now) {
@@ -52,12 +58,12 @@ final class ClusterDiff {
     }
 
     int size() {
-        return nodes.size() + endpoints.size();
+        return nodes.size() + endpoints.size() + refusals.size();
     }
 
     /**
      * Passes the listener calls that describe this difference to {@code calls}: removed endpoints, nodes, changed
-     * endpoints, and added endpoints. An endpoint is thus only known while its node is, and an address that has moved
+     * endpoints, added endpoints, and refusals. An endpoint is thus only known while its node is, and an address that has moved
      * to a new endpoint is released first.
      */
     void describe(Consumer<Consumer<ClusterListener>> calls) {
@@ -81,6 +87,9 @@ final class ClusterDiff {
                 calls.accept(listener -> listener.endpointAdded(id.network(), now.endpoint()));
             }
         });
+        refusals.values()
+                .forEach(each -> calls.accept(
+                        listener -> listener.endpointRefused(each.network(), each.endpoint(), each.reason())));
     }
 
     private static boolean isSameRun(Change<EndpointState> change) {

@@ -9,6 +9,7 @@ import io.dunlin.vxlan.wire.Vni;
 import java.io.Closeable;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -65,21 +66,32 @@ public final class ClusterEvents {
         this.errors = errors;
     }
 
-    /** Implements {@link io.dunlin.node.NodePeers#subscribe}. */
-    public Closeable subscribe(ClusterListener listener) {
+    /** Implements {@link io.dunlin.node.NodePeers#subscribe}, given the local endpoints that are cut off. */
+    public Closeable subscribe(ClusterListener listener, List<Refusal> refused) {
         synchronized (lock) {
             if (view == null) {
                 view = new ClusterView(peers);
             }
             publish(view);
 
-            var subscription = new Subscription(listener, view.snapshot(), "dunlin-cluster-listener-" + node, errors);
+            ClusterDiff initial = view.snapshot();
+            refused.forEach(initial::putRefusal);
+            var subscription = new Subscription(listener, initial, "dunlin-cluster-listener-" + node, errors);
             subscription.start();
             subscriptions.add(subscription);
             return () -> {
                 subscription.close();
                 subscriptions.remove(subscription);
             };
+        }
+    }
+
+    /** Notes a refusal for the next {@link #publish}. */
+    public void onRefused(Refusal refusal) {
+        synchronized (lock) {
+            if (view != null) {
+                view.onRefused(refusal);
+            }
         }
     }
 

@@ -8,9 +8,11 @@ import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.vxlan.wire.Vni;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,6 +28,7 @@ final class ClusterView {
     private final GossipedPeers peers;
     private final Map<String, Published> published = new TreeMap<>();
     private final Set<String> stale = new LinkedHashSet<>();
+    private final List<Refusal> refusals = new ArrayList<>();
     private Map<Vni, String> networks = Map.of();
 
     /** The result of the latest update. Storing it needs memory, and must not fail once its difference is out. */
@@ -61,9 +64,15 @@ final class ClusterView {
             compare(name, published.getOrDefault(name, Published.ABSENT), now, diff);
             updated.put(name, now);
         }
+        refusals.forEach(diff::putRefusal);
         unstored = updated;
+        refusals.clear();
         stale.clear();
         return diff;
+    }
+
+    void onRefused(Refusal refusal) {
+        refusals.add(refusal);
     }
 
     private void store() {

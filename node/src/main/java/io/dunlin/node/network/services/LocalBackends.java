@@ -158,7 +158,7 @@ public final class LocalBackends {
                 }
                 reannounce(assigned, withServices(assigned, all));
                 List<IpAddress> addresses = assigned.spec().addresses();
-                clients.serve(network.vni(), all, addresses);
+                clients.serve(network.vni(), assigned.isCutOff() ? List.of() : all, addresses);
             }
         }
     }
@@ -282,6 +282,9 @@ public final class LocalBackends {
         }
         String name = endpoint.name();
         endpoint.setRecord(after);
+        if (endpoint.isCutOff()) {
+            return;
+        }
         if (!after.services().equals(before.services())) {
             policies.guard(endpoint);
         }

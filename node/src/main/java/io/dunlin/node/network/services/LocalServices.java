@@ -74,28 +74,14 @@ public final class LocalServices {
     public final class Announced {
         private final FacadeSlot facade = new FacadeSlot();
 
-        /** Whether the caller has left the choice of the virtual IPs to the node. */
-        private final boolean isDynamic;
+        private final Declaration declaration;
 
-        /** The definition, which is replaced if an older service with the same name is discovered. */
-        @GuardedBy("lock")
-        private ServiceRecord record;
-
-        private Announced(ServiceRecord record, boolean isDynamic) {
-            this.isDynamic = isDynamic;
-            this.record = record;
+        private Announced(Declaration declaration) {
+            this.declaration = declaration;
         }
 
         public ServiceRecord record() {
-            synchronized (lock) {
-                return record;
-            }
-        }
-
-        private void setRecord(ServiceRecord older) {
-            synchronized (lock) {
-                record = older;
-            }
+            return declaration.record();
         }
 
         public FacadeSlot facade() {
@@ -105,6 +91,7 @@ public final class LocalServices {
         /** Withdraws the service from gossip, but keeps it on this node. Returns whether it has flows. */
         public boolean drain() {
             synchronized (lock) {
+                ServiceRecord record = record();
                 if (equals(services.get(nameOf(record.spec())))) {
                     membership.member().ifPresent(member -> member.withdrawService(record.key()));
                 }
@@ -118,15 +105,13 @@ public final class LocalServices {
         public void close() {
             synchronized (lock) {
                 try (var _ = lock.change()) {
+                    ServiceRecord record = record();
                     if (!services.remove(nameOf(record.spec()), this)) {
                         return;
                     }
                     known.announce(record.key(), null);
                     membership.member().ifPresent(member -> member.withdrawService(record.key()));
-                    if (!record.vips().isEmpty()) {
-                        String holder = HolderNames.ofVips(record.spec().name());
-                        membership.addresses().detach(network.name(), holder);
-                    }
+                    declaration.close();
                 }
             }
         }
@@ -209,12 +194,17 @@ public final class LocalServices {
                     if (joined != null) {
                         return joined;
                     }
+                    long now = env.wallClock().getAsLong();
                     var created = new ServiceRecord(
                             network.vni(),
                             ServiceConflicts.with(requested, requested.name(), vips),
                             env.name(),
-                            env.wallClock().getAsLong());
-                    return register(requested, created);
+                            now,
+                            isVip
+                                    ? assignment.rankOfVips(
+                                            requested.name(), requested.vips().isEmpty(), now)
+                                    : null);
+                    return register(requested, created, vips);
                 }
             }
         } catch (RuntimeException e) {
@@ -226,8 +216,7 @@ public final class LocalServices {
     @GuardedBy("lock")
     private Announced join(ServiceSpec requested, ServiceRecord existing) {
         requireMatching(requested, existing);
-        claimVips(existing);
-        return register(requested, existing);
+        return register(requested, existing, List.of());
     }
 
     private void requireMatching(ServiceSpec requested, ServiceRecord existing) {
@@ -242,44 +231,42 @@ public final class LocalServices {
     }
 
     @GuardedBy("lock")
-    private Announced register(ServiceSpec requested, ServiceRecord record) {
-        var service = new Announced(record, requested.vips().isEmpty());
-        services.put(nameOf(requested), service);
+    private Announced register(ServiceSpec requested, ServiceRecord record, List<IpAddress> claimed) {
+        NameInNetwork name = nameOf(requested);
+        var service = new Announced(new Declaration(
+                env, assignment, record, claimed, requested.vips().isEmpty(), this::announce, () -> isDeclared(name)));
+        services.put(name, service);
         announce(record);
-        moveIfLost(service);
+        service.declaration.resolveConflict();
         return service;
     }
 
-    @GuardedBy("lock")
-    private void announce(ServiceRecord record) {
-        known.announce(record.key(), record);
-        ClusterMember member = membership.member().orElse(null);
-        if (member == null) {
-            return;
-        }
-        if (membership
-                .addresses()
-                .distributesService(network.name(), record.spec().name())) {
-            member.withdrawService(record.key()); // An earlier definition may have been announced.
-        } else {
-            member.announce(record);
+    private boolean isDeclared(NameInNetwork name) {
+        synchronized (lock) {
+            return services.containsKey(name) || creating.contains(name);
         }
     }
 
-    /**
-     * Claims the service's existing virtual IPs for this node, so that they stay allocated after the node that created
-     * the service leaves the cluster.
-     */
-    private void claimVips(ServiceRecord record) {
-        if (!record.vips().isEmpty()) {
-            String holder = HolderNames.ofVips(record.spec().name());
-            membership.addresses().claimStatic(network.name(), Map.of(holder, record.vips()));
+    private void announce(ServiceRecord record) {
+        synchronized (lock) {
+            known.announce(record.key(), record);
+            ClusterMember member = membership.member().orElse(null);
+            if (member == null) {
+                return;
+            }
+            if (membership
+                    .addresses()
+                    .distributesService(network.name(), record.spec().name())) {
+                member.withdrawService(record.key()); // An earlier definition may have been announced.
+            } else {
+                member.announce(record);
+            }
         }
     }
 
     /**
      * Resolves service name conflicts: if another node created an equivalent service with the same name earlier, the
-     * local service adopts that older definition.
+     * local service adopts that older definition, unless a better row holds its virtual IPs.
      */
     public void adoptOlderDefinitions() {
         synchronized (lock) {
@@ -294,9 +281,7 @@ public final class LocalServices {
                     return;
                 }
                 if (ServiceConflicts.isEquivalent(own.spec(), oldest.spec())) {
-                    service.setRecord(oldest);
-                    announce(oldest);
-                    claimVips(oldest);
+                    service.declaration.adopt(oldest);
                 } else if (warned.isNew(name.lowerCase() + " of " + oldest.creator())) {
                     LOG.warn(
                             "node {}: there are two services {} in network {}: the local service ({}) is newer, and is ignored as long as the service created by node {} exists ({})",
@@ -311,23 +296,10 @@ public final class LocalServices {
         }
     }
 
-    /** Moves the services that have lost a conflict to free virtual IPs. Call this within a change. */
+    /** Moves the services that have lost a conflict to free virtual IPs, and claims those of the others. Call this within a change. */
     public void resolveConflicts() {
         synchronized (lock) {
-            if (assignment.isEnabled()) {
-                for (Announced service : services.values()) {
-                    moveIfLost(service);
-                }
-            }
-        }
-    }
-
-    @GuardedBy("lock")
-    private void moveIfLost(Announced service) {
-        Optional<ServiceRecord> moved = service.isDynamic ? assignment.replace(service.record()) : Optional.empty();
-        if (moved.isPresent()) {
-            service.setRecord(moved.get());
-            announce(service.record());
+            services.values().forEach(service -> service.declaration.resolveConflict());
         }
     }
 

@@ -358,7 +358,7 @@ public final class ServicePolicies {
      * Guards an endpoint whose services are about to be announced. For a new endpoint, call this before its route is
      * published.
      */
-    void guard(Attachment endpoint) {
+    public void guard(Attachment endpoint) {
         synchronized (lock) {
             if (gossiped.hasSkipped()) {
                 learnedRows = null; // The endpoint may need a policy that was left out.
@@ -448,7 +448,9 @@ public final class ServicePolicies {
 
     @GuardedBy("lock")
     private void updateGuard(Attachment endpoint) {
-        if (endpoint.awaitsServices() || awaitsOthers && followsSharedPolicies(endpoint)) {
+        if (endpoint.isCutOff()) {
+            endpointGuards.remove(endpoint);
+        } else if (endpoint.awaitsServices() || awaitsOthers && followsSharedPolicies(endpoint)) {
             endpointGuards.markPending(endpoint);
         } else {
             endpointGuards.update(endpoint, policiesOf(endpoint));

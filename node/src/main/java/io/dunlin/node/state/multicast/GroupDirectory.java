@@ -43,6 +43,7 @@ public final class GroupDirectory implements RowConsumer {
 
     private final Map<GroupRecord, Set<GroupMember>> local = new HashMap<>();
     private final Set<GroupMember> attached = new HashSet<>();
+    private final Set<GroupMember> paused = new HashSet<>();
     private final Set<GroupRecord> changed = new HashSet<>();
     private final RemoteGroups remote = new RemoteGroups(changed::add);
 
@@ -121,11 +122,25 @@ public final class GroupDirectory implements RowConsumer {
     /** Removes an endpoint from all groups. Batches that start after this call do not use its device. */
     public synchronized void detach(GroupMember member) {
         if (attached.remove(member)) {
+            paused.remove(member);
             table.removeSender(member);
             member.memberships().groups().forEach(group -> setMember(member, group, false));
             member.memberships().clear();
             setMember(member, GroupAddress.ALL_HOSTS, false);
             publish();
+        }
+    }
+
+    /** Stops or resumes all traffic of an attached endpoint. It keeps its memberships, and may change them meanwhile. */
+    public synchronized void setPaused(GroupMember member, boolean isPaused) {
+        if (isPaused ? paused.add(member) : paused.remove(member)) {
+            if (isPaused) {
+                table.removeSender(member);
+            } else {
+                table.addSender(member);
+            }
+            setMember(member, GroupAddress.ALL_HOSTS, !isPaused);
+            reconcile(member, List.copyOf(member.memberships().groups()));
         }
     }
 
@@ -192,7 +207,7 @@ public final class GroupDirectory implements RowConsumer {
     private void reconcile(GroupMember member, List<IpAddress> groups) {
         for (IpAddress group : groups) {
             if (GroupAddress.isTracked(group)) {
-                setMember(member, group, member.memberships().contains(group));
+                setMember(member, group, member.memberships().contains(group) && !paused.contains(member));
             }
         }
         publish();

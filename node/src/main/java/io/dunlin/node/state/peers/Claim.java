@@ -1,6 +1,7 @@
 package io.dunlin.node.state.peers;
 
 import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.Rank;
 import io.dunlin.node.state.records.RowKey;
 import java.util.Comparator;
 
@@ -14,14 +15,22 @@ import java.util.Comparator;
  */
 public record Claim(boolean isRetained, long generation, String owner, String key, EndpointRecord endpoint) {
     /**
-     * Orders endpoints that claim the same address by priority: live nodes before failed nodes, and then the oldest
-     * gossip generation first. The order depends only on announced values, so all nodes agree on it. Arrival order
-     * could not be used, because a node that joins later receives all announcements at once.
+     * Orders the endpoints that claim one address: those of live nodes first, and then by {@linkplain #rank rank}. The
+     * order depends only on announced values, so all nodes agree on it. Arrival order could not be used, because a node
+     * that joins later receives all announcements at once.
      */
     public static final Comparator<Claim> BEST_FIRST = Comparator.comparing(Claim::isRetained)
-            .thenComparingLong(Claim::generation)
+            .thenComparing(Claim::rank)
             .thenComparing(Claim::owner)
             .thenComparing(Claim::key);
+
+    /** Returns the announced rank. An endpoint without one counts from the start of its node. */
+    public Rank rank() {
+        Rank announced = endpoint.rank();
+        return announced != null
+                ? announced
+                : Rank.of(endpoint.isMovable() ? Rank.Tier.MOVABLE : Rank.Tier.STATIC, generation);
+    }
 
     public Claim retained() {
         return new Claim(true, generation, owner, key, endpoint);

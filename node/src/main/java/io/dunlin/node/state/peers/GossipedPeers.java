@@ -34,9 +34,10 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A route requires two announcements from the same node: the node record, which has the VTEP, and the endpoint
  *       record.
- *   <li>Local and statically configured endpoints take precedence over gossiped ones.
- *   <li>If several nodes claim an address, the one with the oldest generation wins, with ties broken by name, so all
- *       nodes agree. When it releases the address, the next claimant takes over.
+ *   <li>An address that a local or statically configured endpoint has is not routed by gossip. A local endpoint that
+ *       loses a conflict gives its address up before the routes are written.
+ *   <li>If several nodes claim an address, {@link Claim#BEST_FIRST} decides, so all nodes agree. When the winner releases
+ *       the address, the next claimant takes over.
  *   <li>The routes of a failed node are retained, because only the control plane may be partitioned while the data path
  *       still works. A live node's claim to an address, however, takes precedence over that of a failed node.
  * </ul>

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * flags (1): 1 starting, 2 user-space TCP, 4 movable, 8 last resort while draining │ closed ports: count (1), each: first (2), last (2)
  * version 5, used for an endpoint with labels, even without a service, adds:
  * labels: count (1), each, sorted by key: length (1), key │ length (1), value
+ * version 6, used for an endpoint with a rank, even without a service, adds:
+ * {@linkplain Rank rank} (13)
  * </pre>
  *
  * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest. A
@@ -46,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * @param labels the endpoint's own labels, within the limits of {@link EndpointOptions#label}
  * @param hasUserSpaceTcp whether the endpoint's TCP stack runs in the node's process, and therefore ends with it
  * @param isMovable whether the endpoint takes other addresses, while it runs, if it loses a conflict
+ * @param rank the rank of its addresses, or null in a swarm, and if a self-assigning node has chosen them
  */
 public record EndpointRecord(
         Vni vni,
@@ -56,7 +59,8 @@ public record EndpointRecord(
         String reservation,
         Map<String, String> labels,
         boolean hasUserSpaceTcp,
-        boolean isMovable) {
+        boolean isMovable,
+        @Nullable Rank rank) {
     public static final String TABLE = "endpoint";
 
     /**
@@ -70,6 +74,7 @@ public record EndpointRecord(
     private static final int WITH_ADDITIONAL_SERVICES = 3;
     private static final int WITH_READINESS = 4;
     private static final int WITH_LABELS = 5;
+    private static final int WITH_RANK = 6;
 
     // Flags. Unknown flags are ignored.
     private static final int STARTING = 1;
@@ -117,7 +122,7 @@ public record EndpointRecord(
             String reservation,
             Map<String, String> labels,
             boolean hasUserSpaceTcp) {
-        this(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, false);
+        this(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, false, null);
     }
 
     /** Creates a record for an endpoint without labels. */
@@ -142,18 +147,23 @@ public record EndpointRecord(
     /** Returns a copy of this record with the given backend role and additional services. */
     public EndpointRecord withServices(@Nullable ServiceRole role, List<String> additionalServices) {
         return new EndpointRecord(
-                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable);
+                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable, rank);
     }
 
     /** Returns a copy of this record with the given labels. */
     public EndpointRecord withLabels(Map<String, String> labels) {
         return new EndpointRecord(
-                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable);
+                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable, rank);
     }
 
     public EndpointRecord withAddresses(List<IpAddress> addresses) {
         return new EndpointRecord(
-                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable);
+                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable, rank);
+    }
+
+    public EndpointRecord withRank(@Nullable Rank rank) {
+        return new EndpointRecord(
+                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable, rank);
     }
 
     /** Returns the MAC address of one of the endpoint's addresses. */
@@ -231,10 +241,16 @@ public record EndpointRecord(
             out.number(labels.size(), 1);
             new TreeMap<>(labels).forEach((key, value) -> out.string(key).string(value));
         }
+        if (rank != null) {
+            rank.write(out);
+        }
         return out.bytes();
     }
 
     private int oldestSufficientVersion(Readiness readiness) {
+        if (rank != null) {
+            return WITH_RANK;
+        }
         if (!labels.isEmpty()) {
             return WITH_LABELS;
         }
@@ -254,7 +270,7 @@ public record EndpointRecord(
         int vni = (int) in.number(VNI_BYTES);
         long mac = in.number(MAC_BYTES);
         List<IpAddress> addresses = in.addresses(MAX_ADDRESSES);
-        ServiceRole role = version >= WITH_ROLE ? readRole(in, version > WITH_LABELS) : null;
+        ServiceRole role = version >= WITH_ROLE ? readRole(in, version > WITH_RANK) : null;
         List<String> additionalServices =
                 version >= WITH_ADDITIONAL_SERVICES ? readAdditionalServices(in, role) : List.of();
         String reservation = version >= WITH_ADDITIONAL_SERVICES ? readName(in) : "";
@@ -267,7 +283,8 @@ public record EndpointRecord(
             }
         }
         Map<String, String> labels = version >= WITH_LABELS ? readLabels(in) : Map.of();
-        boolean hasValidLength = version > WITH_LABELS || version >= WITHOUT_ROLE && in.isAtEnd();
+        Rank rank = version >= WITH_RANK ? Rank.read(in, version > WITH_RANK) : null;
+        boolean hasValidLength = version > WITH_RANK || version >= WITHOUT_ROLE && in.isAtEnd();
         boolean isRecord = !in.isMalformed() && vni != 0 && !MacAddress.isGroup(mac) && hasValidLength;
         return isRecord
                 ? Optional.of(new EndpointRecord(
@@ -279,7 +296,8 @@ public record EndpointRecord(
                         reservation,
                         labels,
                         (flags & USER_SPACE_TCP) != 0,
-                        (flags & MOVABLE) != 0))
+                        (flags & MOVABLE) != 0,
+                        rank))
                 : Optional.empty();
     }
 

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * │ VIPs: count (1), each: 4 or 6 (1), address │ ports: count (1), each: protocol (1), port (2), target (2)
  * │ timeouts in milliseconds (4 each), mapped by {@link LegacyTimeouts}: established, opening, half-closed, closed, UDP, echo
  * │ health check: 0 none, 1 TCP, 2 UDP (1), and unless none: port (2), interval, timeout in milliseconds (4 each), retries (1)
+ * version 2, used for a service with a rank, adds:
+ * {@linkplain Rank rank} (13)
  * </pre>
  *
  * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest. It
@@ -33,17 +35,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param spec the complete specification
  * @param creator the node that created the service
- * @param createdAtMillis the creation time by the creator's clock. Of two services with the same name or virtual IP, the
- *     older one wins
+ * @param createdAtMillis the creation time by the creator's clock. Of two services with the same name, the older one wins
+ * @param rank the rank of the virtual IPs, or null in a swarm, and if a self-assigning node has created or moved the service
  */
-public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long createdAtMillis) {
+public record ServiceRecord(
+        Vni vni,
+        ServiceSpec spec,
+        String creator,
+        long createdAtMillis,
+        @Nullable Rank rank) {
     public static final String TABLE = "service";
 
     /** Orders service definitions from oldest to newest. The order is the same on every node. */
     public static final Comparator<ServiceRecord> OLDEST_FIRST =
             Comparator.comparingLong(ServiceRecord::createdAtMillis).thenComparing(ServiceRecord::creator);
 
-    private static final int VERSION = 1;
+    private static final int WITHOUT_RANK = 1;
+    private static final int WITH_RANK = 2;
     private static final int DNS_ROUND_ROBIN = 1;
     private static final int PREFERS_LOCAL = 2;
     private static final int VNI_BYTES = 3;
@@ -63,6 +71,11 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long crea
     private static final List<HealthCheck.Kind> CHECKS =
             List.of(HealthCheck.Kind.TCP_CONNECT, HealthCheck.Kind.UDP_ECHO);
 
+    /** Creates a definition without a rank. */
+    public ServiceRecord(Vni vni, ServiceSpec spec, String creator, long createdAtMillis) {
+        this(vni, spec, creator, createdAtMillis, null);
+    }
+
     /** Returns the key under which this service is stored in the gossip table. */
     public String key() {
         return RowKey.of(vni, spec.name());
@@ -73,11 +86,20 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long crea
     }
 
     /**
-     * Returns a definition that replaces this one on all nodes. It is dated a millisecond earlier, because the oldest wins
-     * in every version.
+     * Returns a definition with other virtual IPs that replaces this one on all nodes. It is dated a millisecond earlier,
+     * because the oldest wins in every version.
      */
-    public ServiceRecord replacedBy(ServiceSpec changed, String node) {
-        return new ServiceRecord(vni, changed, node, Math.max(0, createdAtMillis - 1));
+    public ServiceRecord movedTo(List<IpAddress> vips, @Nullable Rank rank, String node) {
+        var moved = new ServiceSpec(
+                spec.name(),
+                spec.mode(),
+                vips,
+                spec.ports(),
+                spec.strategy(),
+                spec.prefersLocal(),
+                spec.timeouts(),
+                spec.health());
+        return new ServiceRecord(vni, moved, node, Math.max(0, createdAtMillis - 1), rank);
     }
 
     public boolean isOlderThan(ServiceRecord other) {
@@ -88,7 +110,7 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long crea
         int flags = (spec.mode() == Service.Mode.DNS_ROUND_ROBIN ? DNS_ROUND_ROBIN : 0)
                 | (spec.prefersLocal() ? PREFERS_LOCAL : 0);
         var out = new RecordWriter()
-                .number(VERSION, 1)
+                .number(rank == null ? WITHOUT_RANK : WITH_RANK, 1)
                 .number(flags, 1)
                 .number(STRATEGIES.indexOf(spec.strategy()), 1)
                 .number(vni.value(), VNI_BYTES)
@@ -111,6 +133,9 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long crea
             out.number(timeout.toMillis(), MILLIS_BYTES);
         }
         write(spec.health(), out);
+        if (rank != null) {
+            rank.write(out);
+        }
         return out.bytes();
     }
 
@@ -149,11 +174,15 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long crea
         List<ServicePort> ports = readPorts(in);
         FlowTimeouts timeouts = LegacyTimeouts.swap(
                 new FlowTimeouts(millis(in), millis(in), millis(in), millis(in), millis(in), millis(in)));
-        HealthCheck health = readHealth(in, version > VERSION);
-        boolean hasValidLength = version > VERSION || version == VERSION && in.isAtEnd();
-        boolean isOfThisVersion = version != VERSION || (flags & ~(DNS_ROUND_ROBIN | PREFERS_LOCAL)) == 0;
+        boolean isNewerVersion = version > WITH_RANK;
+        HealthCheck health = readHealth(in, isNewerVersion);
+        Rank rank = version >= WITH_RANK ? Rank.read(in, isNewerVersion) : null;
         boolean isStrategy = strategy < STRATEGIES.size();
-        if (!hasValidLength || vni == 0 || !isOfThisVersion || !isStrategy && version == VERSION) {
+        boolean isOfThisVersion = version >= WITHOUT_RANK
+                && in.isAtEnd()
+                && (flags & ~(DNS_ROUND_ROBIN | PREFERS_LOCAL)) == 0
+                && isStrategy;
+        if (vni == 0 || !isNewerVersion && !isOfThisVersion) {
             in.markMalformed();
         }
         LegalName.check("node", creator);
@@ -170,7 +199,7 @@ public record ServiceRecord(Vni vni, ServiceSpec spec, String creator, long crea
         if (isVip && vips.isEmpty()) {
             in.markMalformed();
         }
-        return new ServiceRecord(new Vni(vni), spec, creator, since);
+        return new ServiceRecord(new Vni(vni), spec, creator, since, rank);
     }
 
     private static List<ServicePort> readPorts(RecordReader in) {

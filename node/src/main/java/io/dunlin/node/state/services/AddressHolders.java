@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks who receives the packets that this node sends to each address, so that no name leads to another workload
- * (docs/adr/0020). The holder is the service with that virtual IP, or else the endpoint to which the address is routed.
+ * (docs/adr/0020). The holder is the service or the endpoint with the best rank.
  * Static remotes are left out, because they often describe an endpoint that gossip announces under another name.
  *
  * <p>Guarded by the node's lock, except for the methods that are marked lock-free.

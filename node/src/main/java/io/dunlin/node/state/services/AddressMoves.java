@@ -1,6 +1,5 @@
 package io.dunlin.node.state.services;
 
-import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.state.addresses.HolderNames;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.records.EndpointRecord;
@@ -11,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Decides whether a node's own endpoints and services move after a conflict, and where. Guarded by the node's lock. */
+/** Decides whether a self-assigning node's endpoints and services move after a conflict, and where. Guarded by the node's lock. */
 public record AddressMoves(String node, AddressConflicts conflicts, Ledger ledger) {
     /** The addresses that the node has chosen, but may not have announced yet. */
     public interface Ledger {
@@ -39,19 +38,7 @@ public record AddressMoves(String node, AddressConflicts conflicts, Ledger ledge
         return conflicts
                 .lossOf(own)
                 .flatMap(loss -> replace(HolderNames.ofVips(name), loss))
-                .map(vips -> own.replacedBy(withVips(own.spec(), vips), node));
-    }
-
-    private static ServiceSpec withVips(ServiceSpec spec, List<IpAddress> vips) {
-        return new ServiceSpec(
-                spec.name(),
-                spec.mode(),
-                vips,
-                spec.ports(),
-                spec.strategy(),
-                spec.prefersLocal(),
-                spec.timeouts(),
-                spec.health());
+                .map(vips -> own.movedTo(vips, null, node));
     }
 
     private Optional<List<IpAddress>> replace(String holder, String loss) {

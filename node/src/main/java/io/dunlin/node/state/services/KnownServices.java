@@ -25,6 +25,7 @@ import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.services.ServiceDefinitions.Announcement;
+import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
@@ -59,7 +60,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
 
     /**
      * The sentinel gossip generation number for local and statically configured endpoints. It is lower than any real
-     * generation number, so these endpoints take precedence over endpoints learned through gossip.
+     * generation number, so these endpoints precede the gossiped ones that announce no rank. A local endpoint that loses
+     * by its real generation is removed before anything is published.
      */
     private static final long LOCAL_GENERATION = -1;
 
@@ -86,9 +88,11 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final SuspectedEndpoints suspected;
 
     private final ServiceDefinitions definitions =
-            new ServiceDefinitions(this::hasAssignableVips, this::hasLiveEndpoint);
+            new ServiceDefinitions(this::hasAssignableVips, this::claimsTo, this::derivableSubnets);
     private final AddressHolders holders = new AddressHolders(definitions);
     private final Map<Vni, GossipedPeers.Addresses> networks = new HashMap<>();
+    private final Map<Vni, List<Cidr>> subnets = new HashMap<>();
+    private boolean isInSwarm;
     private final GracePeriods grace = new GracePeriods();
     private final EndpointClaims endpoints = new EndpointClaims(holders, grace);
     private EndpointAliases endpointAliases = new EndpointAliases();
@@ -204,8 +208,17 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         onHandover = action;
     }
 
-    private boolean hasLiveEndpoint(Vni vni, IpAddress address) {
-        return holders.claims(vni, address).stream().anyMatch(claim -> !claim.isRetained());
+    /** Declares that a swarm's managers allocate all virtual IPs, so that none is taken for a derived one. */
+    public void setInSwarm() {
+        isInSwarm = true;
+    }
+
+    private List<Claim> claimsTo(Vni vni, IpAddress address) {
+        return holders.claims(vni, address);
+    }
+
+    private List<Cidr> derivableSubnets(Vni vni) {
+        return isInSwarm ? List.of() : subnets.getOrDefault(vni, List.of());
     }
 
     private boolean hasAssignableVips(ServiceRecord record) {
@@ -222,6 +235,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     public void opened(Vni vni, ZoneSpec zone, GossipedPeers.Addresses addresses) {
         rebuild.guard(() -> {
             networks.put(vni, addresses);
+            subnets.put(vni, zone.subnets());
             publish(directory.getPlain().with(edit -> edit.putZone(vni, zone)));
             definitions.review(vni, changedServices);
             changedEndpoints.addAll(endpoints.namesIn(vni));
@@ -236,6 +250,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     public void closed(Vni vni) {
         rebuild.guard(() -> {
             networks.remove(vni);
+            subnets.remove(vni);
             changedServices.addAll(definitions.namesIn(vni));
             changedEndpoints.addAll(endpoints.namesIn(vni));
         });

@@ -1,8 +1,11 @@
 package io.dunlin.node.state.services;
 
+import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.Rank;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
+import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.Comparator;
@@ -14,14 +17,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The service definitions announced by all nodes, including this one. If several definitions have the same name, the
- * oldest wins, regardless of which node announces it. If several services have the same virtual IP, the oldest service
- * keeps it and the others are ignored. All nodes resolve these conflicts identically.
+ * oldest wins, regardless of which node announces it. A service is ignored while one of its virtual IPs belongs to a
+ * service or an endpoint with a better {@link Rank}. All nodes resolve these conflicts identically.
  *
  * <p>Only the nodes that saw a node fail retain its definitions. These must therefore yield to every live service and
  * endpoint, or the nodes would disagree. Guarded by the node's lock.
@@ -53,12 +57,23 @@ public final class ServiceDefinitions {
     private Map<Vip, TreeSet<Announcement>> byVip = new HashMap<>();
     private Set<NameInNetwork> contested = new HashSet<>();
     private final Predicate<ServiceRecord> isUsable;
-    private final BiPredicate<Vni, IpAddress> hasLiveEndpoint;
+    private final BiFunction<Vni, IpAddress, List<Claim>> endpoints;
+    private final Function<Vni, List<Cidr>> derivable;
 
-    /** Ignores the definitions that are not usable, such as those from a network with the same VNI but another subnet. */
-    ServiceDefinitions(Predicate<ServiceRecord> isUsable, BiPredicate<Vni, IpAddress> hasLiveEndpoint) {
-        this.hasLiveEndpoint = hasLiveEndpoint;
+    /**
+     * Creates an instance without definitions.
+     *
+     * @param isUsable rejects definitions such as those from a network with the same VNI but another subnet
+     * @param endpoints returns the endpoints that claim an address, best first
+     * @param derivable returns the subnets of a network in which virtual IPs may have been derived from names
+     */
+    ServiceDefinitions(
+            Predicate<ServiceRecord> isUsable,
+            BiFunction<Vni, IpAddress, List<Claim>> endpoints,
+            Function<Vni, List<Cidr>> derivable) {
         this.isUsable = isUsable;
+        this.endpoints = endpoints;
+        this.derivable = derivable;
     }
 
     void adopt(ServiceDefinitions copy) {
@@ -174,7 +189,7 @@ public final class ServiceDefinitions {
 
     /**
      * Returns the effective definition of the named service. Returns null if no node announces the service, or if one
-     * of its virtual IPs belongs to an older service.
+     * of its virtual IPs belongs to another.
      */
     @Nullable
     public ServiceRecord service(NameInNetwork name) {
@@ -193,16 +208,53 @@ public final class ServiceDefinitions {
     /** Returns the name of the service that owns the given virtual IP, or null if no service does. */
     @Nullable
     public NameInNetwork ownerOf(Vni vni, IpAddress address) {
+        List<Claim> claims = endpoints.apply(vni, address);
+        return ownerAgainst(vni, address, claims.isEmpty() ? null : claims.getFirst());
+    }
+
+    /** Returns the service that has the best claim to an address, or null if there is none or the endpoint outranks it. */
+    @Nullable
+    NameInNetwork ownerAgainst(Vni vni, IpAddress address, @Nullable Claim endpoint) {
+        Announcement best = bestAt(vni, address);
+        if (best == null) {
+            return null;
+        }
+        boolean isOutranked = endpoint != null
+                && !endpoint.isRetained()
+                && (best.isHeld() || endpoint.rank().compareTo(rankOf(best, address)) < 0);
+        return isOutranked ? null : best.name();
+    }
+
+    /** Of the services that announce no rank, only the oldest competes, because that is the winner on nodes of 0.7.0. */
+    private @Nullable Announcement bestAt(Vni vni, IpAddress address) {
         TreeSet<Announcement> all = byVip.get(new Vip(vni, address));
         if (all == null) {
             return null;
         }
-        for (Announcement announcement : all) {
-            if (announcement.record().equals(oldest(announcement.name()))) {
-                return announcement.isHeld() && hasLiveEndpoint.test(vni, address) ? null : announcement.name();
+        Announcement best = null;
+        boolean hasSeenUnranked = false;
+        for (Announcement each : all) {
+            boolean isUnranked = each.record().rank() == null;
+            if (each.record().equals(oldest(each.name())) && !(isUnranked && hasSeenUnranked)) {
+                hasSeenUnranked |= isUnranked;
+                if (best == null
+                        || each.isHeld() == best.isHeld()
+                                && rankOf(each, address).compareTo(rankOf(best, address)) < 0) {
+                    best = each;
+                }
             }
         }
-        return null;
+        return best;
+    }
+
+    private Rank rankOf(Announcement announcement, IpAddress vip) {
+        ServiceRecord record = announcement.record();
+        Rank announced = record.rank();
+        if (announced != null) {
+            return announced;
+        }
+        boolean isDerived = DerivedAddresses.isDerived(vip, record.spec().name(), derivable.apply(record.vni()));
+        return Rank.of(isDerived ? Rank.Tier.DERIVED_VIP : Rank.Tier.CONFIGURED_VIP, record.createdAtMillis());
     }
 
     /** Marks the services that claim one of an endpoint's addresses, because that endpoint has appeared or disappeared. */

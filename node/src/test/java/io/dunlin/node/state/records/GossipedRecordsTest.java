@@ -79,6 +79,7 @@ class GossipedRecordsTest {
             BACKEND_RECORD.role(),
             List.of("api"),
             "d1");
+    private static final String UNKNOWN_RANK = "7f" + "00".repeat(12);
     private static final ServiceRecord SERVICE_RECORD = new ServiceRecord(
             new Vni(4096),
             ServiceSpec.named("web")
@@ -211,9 +212,9 @@ class GossipedRecordsTest {
     void readsTheKnownPrefixOfALaterVersion() {
         assertThat(NodeRecord.decode(bytes("05" + FREE_PORT_NODE.substring(2) + "cafe")))
                 .contains(FREE_PORT_NODE_RECORD);
-        assertThat(EndpointRecord.decode(bytes("ff" + CONTAINER.substring(2) + "0000" + "00" + "cafe")))
+        assertThat(EndpointRecord.decode(bytes("ff" + CONTAINER.substring(2) + "0000" + "00" + UNKNOWN_RANK + "cafe")))
                 .contains(CONTAINER_RECORD);
-        assertThat(ServiceRecord.decode(bytes("02" + SERVICE.substring(2) + "cafe")))
+        assertThat(ServiceRecord.decode(bytes("03" + SERVICE.substring(2) + UNKNOWN_RANK + "cafe")))
                 .contains(SERVICE_RECORD);
     }
 
@@ -234,8 +235,8 @@ class GossipedRecordsTest {
     void anEndpointOfALaterVersionMayHaveNoService() {
         assertThat(EndpointRecord.decode(bytes("02" + ENDPOINT.substring(2) + "00")))
                 .contains(ENDPOINT_RECORD);
-        assertThat(EndpointRecord.decode(
-                        bytes("06" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000" + "00" + "cafe")))
+        assertThat(EndpointRecord.decode(bytes(
+                        "07" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000" + "00" + UNKNOWN_RANK + "cafe")))
                 .contains(ENDPOINT_RECORD);
     }
 
@@ -283,6 +284,29 @@ class GossipedRecordsTest {
         }
     }
 
+    @Test
+    void aRankIsAppendedToAllFieldsThatOlderNodesKnow() {
+        String hex = "02" + "000000000102" + "000000000304";
+        Rank rank = Rank.allocated(new Precedence(0x102, 0x304));
+        String endpoint = "06" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000" + "00";
+        String service = "02" + SERVICE.substring(2);
+        var ranked = new ServiceRecord(
+                SERVICE_RECORD.vni(),
+                SERVICE_RECORD.spec(),
+                SERVICE_RECORD.creator(),
+                SERVICE_RECORD.createdAtMillis(),
+                rank);
+
+        assertThat(ENDPOINT_RECORD.withRank(rank).encode()).isEqualTo(bytes(endpoint + hex));
+        assertThat(EndpointRecord.decode(bytes(endpoint + hex))).contains(ENDPOINT_RECORD.withRank(rank));
+        assertThat(ranked.encode()).isEqualTo(bytes(service + hex));
+        assertThat(ServiceRecord.decode(bytes(service + hex))).contains(ranked);
+        for (String invalid : List.of("", hex.substring(0, hex.length() - 2), hex + "00", UNKNOWN_RANK)) {
+            assertThat(EndpointRecord.decode(bytes(endpoint + invalid))).isEmpty();
+            assertThat(ServiceRecord.decode(bytes(service + invalid))).isEmpty();
+        }
+    }
+
     /** Version 3 ends before the last field, so its readers see the states 2 (unhealthy) and 0 (healthy). */
     @Test
     void readinessIsAppendedToTheFieldsOfVersion3() {
@@ -311,11 +335,15 @@ class GossipedRecordsTest {
     @Test
     void unknownValuesOfALaterVersionMapToSafeDefaults() {
         String paused =
-                "06" + ENDPOINT.substring(2) + "03776562" + "02" + "07" + "00007530" + "00" + "00" + "0000" + "00";
-        assertThat(EndpointRecord.decode(bytes(paused)).orElseThrow().role())
+                "07" + ENDPOINT.substring(2) + "03776562" + "02" + "07" + "00007530" + "00" + "00" + "0000" + "00";
+        assertThat(EndpointRecord.decode(bytes(paused + UNKNOWN_RANK))
+                        .orElseThrow()
+                        .role())
                 .isEqualTo(ServiceRole.of("web", 2).state(Backend.State.UNHEALTHY));
-        String later = SERVICE.replaceFirst("^010202", "020203").replaceFirst("011f90", "031f90");
-        assertThat(ServiceRecord.decode(bytes(later + "cafe")).orElseThrow().spec())
+        String later = SERVICE.replaceFirst("^010202", "030203").replaceFirst("011f90", "031f90");
+        assertThat(ServiceRecord.decode(bytes(later + UNKNOWN_RANK + "cafe"))
+                        .orElseThrow()
+                        .spec())
                 .isEqualTo(SERVICE_RECORD.spec().strategy(Strategy.ROUND_ROBIN).health(null));
     }
 

@@ -254,7 +254,8 @@ class KnownServicesTest {
     @Test
     void endpointsOfOneNameThatServeDifferentThingsAreNamedWithTheirPlaces() {
         var claims = new EndpointClaims(
-                new AddressHolders(new ServiceDefinitions(_ -> true, (_, _) -> false)), new GracePeriods());
+                new AddressHolders(new ServiceDefinitions(_ -> true, (_, _) -> List.of(), _ -> List.of())),
+                new GracePeriods());
         var agent = NameInNetwork.of(VNI, "agent");
         claims.add(backend("a", "agent", "10.0.0.12"), 0, new HashSet<>());
         claims.add(backend("b", "agent", "10.0.0.13"), 0, new HashSet<>());

@@ -3,6 +3,7 @@ package io.dunlin.compatibility.fleet;
 import io.dunlin.node.packet.NodeRoutes;
 import io.dunlin.node.packet.path.StandIns;
 import io.dunlin.node.packet.workers.RouteReaders;
+import io.dunlin.node.settings.Settings;
 import io.dunlin.node.state.addresses.HolderNames;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.ServiceRole;
@@ -38,7 +39,7 @@ final class CurrentJvm extends SimulatedJvm implements RouteReaders, AddressMove
 
     @Override
     EndpointRecord record(long mac, List<IpAddress> addresses, ServiceRole role) {
-        return new EndpointRecord(VNI, mac, addresses, role, List.of(), "", Map.of(), true, true);
+        return new EndpointRecord(VNI, mac, addresses, role, List.of(), "", Map.of(), true, true, null);
     }
 
     @Override

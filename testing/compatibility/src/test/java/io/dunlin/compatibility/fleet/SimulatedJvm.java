@@ -120,7 +120,7 @@ abstract class SimulatedJvm implements GossipedPeers.Addresses {
         services.watchOwnEndpoints(identities);
         peers.opened(VNI, this);
         identities.opened(NetworkSpec.named("net").vni(VNI.value()), this, Callers.FACTORY);
-        services.opened(VNI, ZoneSpec.named("net"), this);
+        services.opened(VNI, ZoneSpec.named("net").subnets(List.of(subnet)), this);
         gossip.join(SimulatedHost.SEED_NAME);
         put(NodeRecord.TABLE, name, new NodeRecord(PORT, List.of(host.address), 1, null, null).encode());
         watch(NodeRecord.TABLE, peers);
