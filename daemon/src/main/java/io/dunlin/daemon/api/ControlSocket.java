@@ -49,6 +49,15 @@ public final class ControlSocket implements AutoCloseable {
     }
 
     /**
+     * Like {@link #serve}, for a node that can answer only some requests yet.
+     *
+     * @param reason the error message returned for all other requests
+     */
+    public synchronized void servePartly(RouteTable nodeRoutes, String reason) throws IOException {
+        route(hostRoutes.and(nodeRoutes), reason);
+    }
+
+    /**
      * Serves only the daemon-level routes. Used while no node is running.
      *
      * @param reason the error message returned for all other requests

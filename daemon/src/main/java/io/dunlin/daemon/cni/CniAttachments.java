@@ -55,6 +55,9 @@ final class CniAttachments {
                 // the reconciler retries if the endpoint cannot be created yet
                 var _ = networks.change(desired -> with(desired, each));
             } catch (RejectedStateException e) {
+                if (e.isUnavailable()) {
+                    throw e; // The daemon repeats its start until the cluster answers.
+                }
                 LOG.warn(
                         log,
                         "container " + each.container() + " has lost its interface " + each.device() + ": "

@@ -142,11 +142,10 @@ public final class Routes {
             ControlPlane plane = swarm.isPresent()
                     ? new SwarmControlPlane(swarm.get(), networks, services)
                     : new StandaloneControlPlane(reconciler, networks, services);
-            var routes = new ArrayList<>(
-                    nodeResources(new NodeHandler(node, reload, services), new KeyHandler(node, mayReveal)));
-            var paths = new PathHandler(node);
-            routes.addAll(
-                    rejectingConflicts(Route.of(Ping.class, paths::ping), Route.of(Netcheck.class, paths::netcheck)));
+            var handler = new NodeHandler(node, reload, services);
+            var routes =
+                    new ArrayList<>(nodeResources(handler, new KeyHandler(node, mayReveal), new PathHandler(node)));
+            routes.add(Route.of(Reload.class, handler::reload));
             routes.add(Route.of(Explain.class, new ExplainHandler(node, networks)::explain)
                     .rejectingConflicts());
             routes.add(Route.of(Whois.class, new WhoisHandler(node, services)::whois));
@@ -161,13 +160,22 @@ public final class Routes {
         });
     }
 
-    private static List<Route> nodeResources(NodeHandler node, KeyHandler keys) {
+    /** Returns the routes of a node that is still waiting to open its networks. */
+    public static RouteTable forWaitingNode(OverlayNode node, FileReload reload, boolean mayReveal) {
+        return new RouteTable(() -> nodeResources(
+                new NodeHandler(node, reload, new LocalServices(node, reload.networks())),
+                new KeyHandler(node, mayReveal),
+                new PathHandler(node)));
+    }
+
+    private static List<Route> nodeResources(NodeHandler node, KeyHandler keys, PathHandler paths) {
         return List.of(
                 Route.of(GetStatus.class, _ -> node.status()),
                 Route.of(GetStats.class, _ -> node.stats()),
                 Route.of(GetMetrics.class, node::metrics),
                 Route.streaming(TracePackets.class, node::trace),
-                Route.of(Reload.class, node::reload),
+                Route.of(Ping.class, paths::ping).rejectingConflicts(),
+                Route.of(Netcheck.class, paths::netcheck).rejectingConflicts(),
                 Route.of(GetPools.class, _ -> node.pools()),
                 Route.of(ReclaimAddresses.class, node::reclaim).rejectingConflicts(),
                 Route.of(GetKeys.class, _ -> keys.status()),

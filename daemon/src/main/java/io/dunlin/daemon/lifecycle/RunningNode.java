@@ -12,34 +12,54 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.Problem;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.swarm.overlay.FailureLog;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.ArrayDeque;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node started from a {@link NodePlan}. The node joins its networks at startup, and {@link ReconcileLoop} reconciles
  * its endpoints and services while it runs. On shutdown, or if a component fails to start, the components are closed in
  * reverse startup order.
+ *
+ * <p>A new host cannot open a network until its seeds answer. If that takes long, the start continues in the background, and
+ * the control socket meanwhile answers the requests that need no network.
  */
 public final class RunningNode implements AutoCloseable {
     private static final PrintableLog LOG = PrintableLog.of(RunningNode.class);
 
-    private final Deque<Closeable> components = new ArrayDeque<>();
+    /** Founding a cluster takes up to five seconds. During those, a control socket that answers would refuse commands. */
+    private static final Duration USUAL_START = Duration.ofSeconds(7);
+
+    private static final String WAITING =
+            "the node has not opened its networks yet: \"overlay-node status\" shows what it waits for";
+
+    private final Deque<Closeable> components = new ConcurrentLinkedDeque<>();
     private final OverlayNode node;
     private final ReconcileLoop loop;
     private final Consumer<String> log;
     private final FileReload reload;
     private volatile boolean isClosed;
+
+    /** Null if the networks are opened by the thread that starts the node. */
+    private volatile @Nullable NetworkStartup startup;
+
+    // Written under this object's lock.
+    private volatile boolean isServing;
+    private boolean isReloadDue;
 
     /**
      * Wraps a started node.
@@ -135,6 +155,46 @@ public final class RunningNode implements AutoCloseable {
                                     .map(each -> each.vtep().toString())
                                     .collect(Collectors.joining(", ")));
         }
+        Runnable open = () -> openNetworks(plan, mode, controlSocket, mayRevealKeys);
+        if (mode.mayWaitForPeers(plan)) {
+            var background = new NetworkStartup(node.supervisor(), node.name(), open, log);
+            background.start();
+            startup = background;
+            if (!awaitUsualStart(background)) {
+                serveWhileWaiting(controlSocket, mayRevealKeys);
+            }
+        } else {
+            open.run();
+        }
+    }
+
+    private static boolean awaitUsualStart(NetworkStartup background) {
+        try {
+            return background.await(USUAL_START);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new BadInput("interrupted while the node was starting", e);
+        }
+    }
+
+    private synchronized void serveWhileWaiting(ControlSocket controlSocket, boolean mayRevealKeys) {
+        if (isServing) {
+            return;
+        }
+        String causes = node.health().problems().stream().map(Problem::detail).collect(Collectors.joining("; "));
+        var problem =
+                new Problem(Problem.WAITING, "networks", "they open once the seeds and the other hosts have answered");
+        node.health().include(() -> isServing ? List.of() : List.of(problem));
+        runStep("", () -> {
+            controlSocket.servePartly(Routes.forWaitingNode(node, reload, mayRevealKeys), WAITING);
+            return controlSocket;
+        });
+        components.push(withdrawRoutes(controlSocket));
+        LOG.warn(log, "node " + node.name() + " waits to open its networks" + (causes.isEmpty() ? "" : ": " + causes));
+    }
+
+    /** Opens the networks, and starts what needs them. It can be repeated if the cluster was unavailable. */
+    private void openNetworks(NodePlan plan, ClusterMode mode, ControlSocket controlSocket, boolean mayRevealKeys) {
         reload.networks().start();
         ClusterMode.Session session = mode.startSession(node, reload.networks(), plan, log);
         components.push(session::close);
@@ -142,16 +202,27 @@ public final class RunningNode implements AutoCloseable {
         node.health().include(() -> FailureLog.asProblems(session.failures()));
         RouteTable routes = Routes.forNode(node, reload, mayRevealKeys, session.joinPolicy(), session.swarm())
                 .and(new RouteTable(session::routes));
-        runStep("", () -> {
-            controlSocket.serve(routes);
-            return controlSocket;
-        });
-        components.push(
-                () -> controlSocket.serveHostOnly("the node is shutting down or restarting: try again in a moment"));
+        boolean mustReload;
+        synchronized (this) {
+            runStep("", () -> {
+                controlSocket.serve(routes);
+                return controlSocket;
+            });
+            isServing = true;
+            mustReload = isReloadDue;
+        }
+        components.push(withdrawRoutes(controlSocket));
         LOG.info(
                 log,
                 "control socket " + controlSocket.path()
                         + (mayRevealKeys ? ", UNSAFE: clients can read the encryption keys" : ""));
+        if (mustReload) {
+            reload("postponed reload");
+        }
+    }
+
+    private static Closeable withdrawRoutes(ControlSocket controlSocket) {
+        return () -> controlSocket.serveHostOnly("the node is shutting down or restarting: try again in a moment");
     }
 
     /**
@@ -164,6 +235,10 @@ public final class RunningNode implements AutoCloseable {
      */
     public boolean awaitReady() throws InterruptedException {
         try {
+            NetworkStartup background = startup;
+            if (background != null) {
+                var _ = background.await(ChronoUnit.FOREVER.getDuration());
+            }
             loop.awaitSettled();
         } catch (RejectedStateException e) {
             throw badInput(e);
@@ -182,6 +257,13 @@ public final class RunningNode implements AutoCloseable {
      * @param reason the reason for the reload, used as the prefix of each log line
      */
     void reload(String reason) {
+        synchronized (this) {
+            if (!isServing) {
+                isReloadDue = true;
+                LOG.info(log, reason + ": the file will be reloaded once the networks are open");
+                return;
+            }
+        }
         try {
             ReloadReply.of(reload.run()).lines().forEach(line -> LOG.info(log, reason + ": " + line));
         } catch (BadInput e) {
@@ -193,6 +275,9 @@ public final class RunningNode implements AutoCloseable {
 
     /** Reloads the configuration file and returns the outcome. */
     FileReload.Outcome reload() throws InterruptedException {
+        if (!isServing) {
+            throw new IllegalStateException(WAITING);
+        }
         return reload.run();
     }
 
@@ -230,6 +315,10 @@ public final class RunningNode implements AutoCloseable {
     @Override
     public void close() throws IOException {
         isClosed = true;
+        NetworkStartup background = startup;
+        if (background != null) {
+            background.close();
+        }
         IOException first = null;
         while (!components.isEmpty()) {
             try {

@@ -29,6 +29,11 @@ public interface ClusterMode {
         }
 
         @Override
+        public boolean mayWaitForPeers(NodePlan plan) {
+            return plan.node().gossip() != null;
+        }
+
+        @Override
         public NodePlan initialPlan(NodePlan plan) {
             return plan;
         }
@@ -44,6 +49,11 @@ public interface ClusterMode {
 
     /** Returns the node's gossip configuration, or empty if gossip is disabled. */
     Optional<GossipConfig> gossip(NodePlan plan);
+
+    /** Returns whether opening the initial networks can wait indefinitely for other nodes. */
+    default boolean mayWaitForPeers(NodePlan plan) {
+        return false;
+    }
 
     /** Returns the part of the configuration that can be applied at startup. */
     NodePlan initialPlan(NodePlan plan);

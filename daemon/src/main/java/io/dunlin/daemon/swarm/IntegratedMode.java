@@ -26,6 +26,11 @@ record IntegratedMode(ClusterMode mode, Integration integration) implements Clus
     }
 
     @Override
+    public boolean mayWaitForPeers(NodePlan plan) {
+        return mode.mayWaitForPeers(plan);
+    }
+
+    @Override
     public NodePlan initialPlan(NodePlan plan) {
         return mode.initialPlan(plan);
     }

@@ -228,7 +228,11 @@ final class JoinedNetwork {
                                     : service.vips().toString()));
             return service::close;
         } catch (IllegalArgumentException | IllegalStateException e) {
-            throw new RejectedStateException(desired.errorPrefix() + e.getMessage(), e);
+            var rejected = new RejectedStateException(desired.errorPrefix() + e.getMessage(), e);
+            if (rejected.isUnavailable()) {
+                throw new IOException(e.getMessage(), e);
+            }
+            throw rejected;
         }
     }
 

@@ -94,7 +94,8 @@ public final class NetworkReconciler {
      * ports.
      *
      * @throws RejectedStateException if a network or a remote endpoint cannot be created; closing the node removes
-     *     whatever was created
+     *     whatever was created. If the cluster {@linkplain RejectedStateException#isUnavailable is unavailable}, the call can
+     *     be repeated
      */
     public synchronized void start() {
         List<DesiredNetwork> all = wanted.networks();

@@ -1,6 +1,8 @@
 package io.dunlin.node.reconcile;
 
-/** Thrown if a desired state is inconsistent or cannot be applied on this node, so that retrying would not help. The message is meant for the user. */
+import io.dunlin.node.RefusedException;
+
+/** Thrown if a desired state is inconsistent or cannot be applied on this node, so that retrying would not help unless it {@link #isUnavailable}. The message is meant for the user. */
 public final class RejectedStateException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
@@ -10,5 +12,12 @@ public final class RejectedStateException extends IllegalArgumentException {
 
     public RejectedStateException(String message, Throwable cause) {
         super(message, cause);
+    }
+
+    /** Returns whether the only cause is that other nodes did not answer, or that the wait for them was interrupted. */
+    public boolean isUnavailable() {
+        return getCause() instanceof RefusedException refused
+                && (refused.reason() == RefusedException.Reason.UNAVAILABLE
+                        || refused.reason() == RefusedException.Reason.INTERRUPTED);
     }
 }
