@@ -47,11 +47,17 @@ module io.dunlin.common {
             io.dunlin.node,
             io.dunlin.swarm;
     exports io.dunlin.common.text to
+            io.dunlin.cluster,
             io.dunlin.daemon,
             io.dunlin.engine,
+            io.dunlin.gossip,
+            io.dunlin.ipsec,
+            io.dunlin.lb,
+            io.dunlin.links,
             io.dunlin.node,
             io.dunlin.overlay,
-            io.dunlin.swarm;
+            io.dunlin.swarm,
+            io.dunlin.vxlan;
     exports io.dunlin.common.threads to
             io.dunlin.cluster,
             io.dunlin.daemon,

@@ -3,6 +3,7 @@ package io.dunlin.gossip;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
@@ -79,7 +80,7 @@ public record GossipConfig(
     public GossipConfig {
         int length = name.getBytes(UTF_8).length;
         if (length < 1 || length > MessageCodec.MAX_NAME || !name.codePoints().allMatch(GossipConfig::isPrintable)) {
-            throw new IllegalArgumentException("invalid member name \"" + name + "\": expected 1 to "
+            throw new IllegalArgumentException("invalid member name \"" + Excerpt.of(name) + "\": expected 1 to "
                     + MessageCodec.MAX_NAME + " bytes of UTF-8 without spaces or control characters");
         }
         requireNonNull(listen, "listen");

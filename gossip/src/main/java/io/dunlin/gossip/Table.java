@@ -2,6 +2,7 @@ package io.dunlin.gossip;
 
 import static java.util.Objects.requireNonNull;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.gossip.callbacks.Callbacks;
 import io.dunlin.gossip.table.TableCodec;
 import io.dunlin.gossip.wire.Bytes;
@@ -119,8 +120,8 @@ public final class Table {
     private static void checkKey(String key) {
         int bytes = TableCodec.utf8Length(key);
         if (bytes > TableCodec.MAX_KEY) {
-            throw new IllegalArgumentException(
-                    "key of " + bytes + " bytes is too long (the maximum is " + TableCodec.MAX_KEY + "): " + key);
+            throw new IllegalArgumentException("key of " + bytes + " bytes is too long (the maximum is "
+                    + TableCodec.MAX_KEY + "): " + Excerpt.of(key));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.gossip;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.gossip.hooks.NodeIds;
 import io.dunlin.gossip.hooks.NonBlocking;
 import io.dunlin.gossip.table.RowRange;
@@ -59,7 +60,7 @@ final class TableLayer implements Layer {
         int bytes = TableCodec.utf8Length(localName);
         if (bytes < 1 || bytes > TableCodec.MAX_NAME) {
             throw new IllegalArgumentException("invalid member name of " + bytes + " bytes (expected 1 to "
-                    + TableCodec.MAX_NAME + "): " + localName);
+                    + TableCodec.MAX_NAME + "): " + Excerpt.of(localName));
         }
         this.localName = localName;
         this.clock = clock;

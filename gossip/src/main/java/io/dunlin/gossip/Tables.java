@@ -2,6 +2,7 @@ package io.dunlin.gossip;
 
 import static java.util.Objects.requireNonNull;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.gossip.callbacks.Callbacks;
 import io.dunlin.gossip.hooks.NonBlocking;
 import io.dunlin.gossip.table.TableCodec;
@@ -53,8 +54,8 @@ public final class Tables {
     public Table table(String name) {
         int bytes = TableCodec.utf8Length(name);
         if (bytes < 1 || bytes > TableCodec.MAX_TABLE) {
-            throw new IllegalArgumentException(
-                    "invalid table name of " + bytes + " bytes (expected 1 to " + TableCodec.MAX_TABLE + "): " + name);
+            throw new IllegalArgumentException("invalid table name of " + bytes + " bytes (expected 1 to "
+                    + TableCodec.MAX_TABLE + "): " + Excerpt.of(name));
         }
         return new Table(name, layer.view(name), layer, callbacks);
     }

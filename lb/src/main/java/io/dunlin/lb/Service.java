@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.lb.internal.LegalName;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -52,7 +53,9 @@ public record Service(
             return switch (text.toLowerCase(Locale.ROOT)) {
                 case "vip" -> VIP;
                 case "dnsrr" -> DNS_ROUND_ROBIN;
-                default -> throw new IllegalArgumentException("unknown mode \"" + text + "\": expected vip or dnsrr");
+                default ->
+                    throw new IllegalArgumentException(
+                            "unknown mode \"" + Excerpt.of(text) + "\": expected vip or dnsrr");
             };
         }
 

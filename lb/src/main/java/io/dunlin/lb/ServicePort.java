@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -46,8 +47,8 @@ public record ServicePort(int protocol, int port, int target) {
     public static ServicePort parse(String text) {
         Matcher matcher = TEXT.matcher(text.toLowerCase(Locale.ROOT));
         if (!matcher.matches()) {
-            throw new IllegalArgumentException(
-                    "invalid port \"" + text + "\": expected PORT[:TARGET][/tcp|/udp], such as 80, 80:8080 or 53/udp");
+            throw new IllegalArgumentException("invalid port \"" + Excerpt.of(text)
+                    + "\": expected PORT[:TARGET][/tcp|/udp], such as 80, 80:8080 or 53/udp");
         }
         int port = Integer.parseInt(matcher.group(1));
         int target = matcher.group(2) == null ? port : Integer.parseInt(matcher.group(2));

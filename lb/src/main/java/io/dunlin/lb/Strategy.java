@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import io.dunlin.common.text.Excerpt;
 import java.util.Locale;
 
 /** The load balancing strategy that selects a healthy backend for a new flow. All strategies honor weights. */
@@ -28,8 +29,8 @@ public enum Strategy {
             case "least-flows" -> LEAST_FLOWS;
             case "client-hash" -> CLIENT_HASH;
             default ->
-                throw new IllegalArgumentException(
-                        "unknown strategy \"" + text + "\": expected round-robin, least-flows or client-hash");
+                throw new IllegalArgumentException("unknown strategy \"" + Excerpt.of(text)
+                        + "\": expected round-robin, least-flows or client-hash");
         };
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.internal.LegalName;
 import io.dunlin.vxlan.wire.Cidr;
@@ -70,7 +71,7 @@ public record EndpointSpec(
         addresses = List.copyOf(addresses);
         routes = List.copyOf(routes);
         if (!device.matches("[^\\s/:]{1,15}") || device.equals(".") || device.equals("..")) {
-            throw new IllegalArgumentException("endpoint \"" + name + "\": invalid device name \"" + device
+            throw new IllegalArgumentException("endpoint \"" + name + "\": invalid device name \"" + Excerpt.of(device)
                     + "\": expected 1 to 15 characters without spaces, slashes or colons");
         }
         if (addresses.size() > 2

@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import io.dunlin.common.text.Excerpt;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -98,7 +99,8 @@ public record HealthCheck(Kind kind, int port, Duration interval, Duration timeo
     public static HealthCheck parse(String text) {
         Matcher matcher = SYNTAX.matcher(text.toLowerCase(Locale.ROOT));
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("invalid health check \"" + text + "\": expected tcp:PORT or udp:PORT");
+            throw new IllegalArgumentException(
+                    "invalid health check \"" + Excerpt.of(text) + "\": expected tcp:PORT or udp:PORT");
         }
         int port = Integer.parseInt(matcher.group(2));
         return matcher.group(1).equals("tcp") ? tcp(port) : udp(port);

@@ -1,5 +1,6 @@
 package io.dunlin.agent.options;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.daemon.config.AccessMode;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
@@ -49,7 +50,7 @@ public record AccessOptions(AccessPolicy policy, RuleMode ruleMode, Map<String, 
                 return mode;
             }
         }
-        throw new IllegalArgumentException("invalid mode \"" + text + "\": expected own, shared or clear");
+        throw new IllegalArgumentException("invalid mode \"" + Excerpt.of(text) + "\": expected own, shared or clear");
     }
 
     static AccessPolicy policy(OptionValues values) {

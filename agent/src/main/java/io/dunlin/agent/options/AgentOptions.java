@@ -3,6 +3,7 @@ package io.dunlin.agent.options;
 import io.dunlin.agent.endpoint.NamePolicy;
 import io.dunlin.agent.firewall.HostPolicy;
 import io.dunlin.agent.log.Console;
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.common.text.GoDuration;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
@@ -250,7 +251,8 @@ public record AgentOptions(
         }
         HostPort listen = TypedAddress.parse(text, 0);
         if (listen.port() == 0 || listen.address().isUnresolved()) {
-            throw new IllegalArgumentException("invalid address \"" + text + "\": expected PORT or IP:PORT");
+            throw new IllegalArgumentException(
+                    "invalid address \"" + Excerpt.of(text) + "\": expected PORT or IP:PORT");
         }
         return listen;
     }
@@ -282,7 +284,8 @@ public record AgentOptions(
             return GoDuration.parse(withUnit(text), GoDuration.MAX);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "invalid duration \"" + text + "\": expected a time such as 500ms, 30s, 5m or 1h30m", e);
+                    "invalid duration \"" + Excerpt.of(text) + "\": expected a time such as 500ms, 30s, 5m or 1h30m",
+                    e);
         }
     }
 
@@ -294,7 +297,7 @@ public record AgentOptions(
             case "debug" -> Console.Level.DEBUG;
             default ->
                 throw new IllegalArgumentException(
-                        "invalid level \"" + text + "\": expected error, warn, info or debug");
+                        "invalid level \"" + Excerpt.of(text) + "\": expected error, warn, info or debug");
         };
     }
 }

@@ -1,6 +1,7 @@
 package io.dunlin.agent.options;
 
 import io.dunlin.agent.firewall.HostPolicy;
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.nio.routing.HostFirewall.Exposure;
 import io.dunlin.overlay.input.BadInput;
 import java.util.List;
@@ -39,7 +40,7 @@ final class HostOptions {
     static int port(String text) {
         int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
         if (port < 1 || port > MAX_PORT) {
-            throw new IllegalArgumentException("invalid port \"" + text + "\": expected 1 to " + MAX_PORT);
+            throw new IllegalArgumentException("invalid port \"" + Excerpt.of(text) + "\": expected 1 to " + MAX_PORT);
         }
         return port;
     }

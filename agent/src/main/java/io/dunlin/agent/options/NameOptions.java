@@ -1,6 +1,7 @@
 package io.dunlin.agent.options;
 
 import io.dunlin.agent.endpoint.NamePolicy;
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.overlay.input.MemberValues;
 import java.util.HashSet;
 import java.util.Locale;
@@ -23,7 +24,7 @@ final class NameOptions {
     private static String domain(String text) {
         String domain = text.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
         if (domain.length() > MAX_DOMAIN_LENGTH || !domain.matches("[a-z0-9-]+\\.svc(\\.[a-z0-9-]+)+")) {
-            throw new IllegalArgumentException("invalid domain \"" + text
+            throw new IllegalArgumentException("invalid domain \"" + Excerpt.of(text)
                     + "\": expected NAMESPACE.svc.CLUSTER_DOMAIN, such as " + Option.KUBERNETES_DOMAIN.example());
         }
         return domain;
@@ -32,8 +33,8 @@ final class NameOptions {
     /** A longer form such as {@code web.shop} is refused, because it would leave the other forms unprotected. */
     private static String shortName(String text) {
         if (text.contains(".")) {
-            throw new IllegalArgumentException(
-                    "invalid name \"" + text + "\": expected a service or an endpoint without dots, such as web");
+            throw new IllegalArgumentException("invalid name \"" + Excerpt.of(text)
+                    + "\": expected a service or an endpoint without dots, such as web");
         }
         return MemberValues.hostName("service", text).toLowerCase(Locale.ROOT);
     }

@@ -1,5 +1,6 @@
 package io.dunlin.agent.options;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.daemon.errors.Suggestion;
 import io.dunlin.overlay.input.BadInput;
 import java.util.ArrayList;
@@ -183,7 +184,8 @@ final class OptionValues {
     /** Returns whether the text is the first of two possible values, ignoring case. */
     static boolean isFirst(String text, String first, String second) {
         if (!text.equalsIgnoreCase(first) && !text.equalsIgnoreCase(second)) {
-            throw new IllegalArgumentException("invalid value \"" + text + "\": expected " + first + " or " + second);
+            throw new IllegalArgumentException(
+                    "invalid value \"" + Excerpt.of(text) + "\": expected " + first + " or " + second);
         }
         return text.equalsIgnoreCase(first);
     }

@@ -1,6 +1,7 @@
 package io.dunlin.agent.options;
 
 import io.dunlin.agent.log.Console;
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.overlay.input.BadInput;
@@ -92,7 +93,8 @@ public record PodOptions(
             int first = HostOptions.port(ends[0]);
             int last = HostOptions.port(ends[ends.length - 1]);
             if (last < first) {
-                throw new IllegalArgumentException("invalid range \"" + word + "\": expected the lower port first");
+                throw new IllegalArgumentException(
+                        "invalid range \"" + Excerpt.of(word) + "\": expected the lower port first");
             }
             IntStream.rangeClosed(first, last).forEach(ports::add);
         }
@@ -109,7 +111,7 @@ public record PodOptions(
             for (String probe : words(word, ",(?=\\d{1,5}/)")) {
                 if (!probe.matches("[1-9]\\d*/.*")) {
                     throw new IllegalArgumentException(
-                            "invalid probe \"" + probe + "\": expected PORT/PATH, as in 8080/health");
+                            "invalid probe \"" + Excerpt.of(probe) + "\": expected PORT/PATH, as in 8080/health");
                 }
                 var _ = HostOptions.port(probe.substring(0, probe.indexOf('/')));
                 probes.add(probe);

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
 import java.util.List;
@@ -23,7 +24,8 @@ public enum AccessMode {
                 return mode;
             }
         }
-        throw new IllegalArgumentException("unknown access mode \"" + text + "\": expected enforce or audit");
+        throw new IllegalArgumentException(
+                "unknown access mode \"" + Excerpt.of(text) + "\": expected enforce or audit");
     }
 
     public static AccessMode of(AccessPolicy policy) {

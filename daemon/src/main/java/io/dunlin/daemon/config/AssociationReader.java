@@ -1,5 +1,6 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.ipsec.InboundSa;
 import io.dunlin.ipsec.OutboundSa;
 import io.dunlin.ipsec.Spi;
@@ -86,10 +87,10 @@ final class AssociationReader {
             value = Long.decode(text);
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
-                    "\"" + text + "\" is not a valid SPI: expected a number such as " + SPI, e);
+                    "\"" + Excerpt.of(text) + "\" is not a valid SPI: expected a number such as " + SPI, e);
         }
         if (value < 0 || value > 0xffff_ffffL) {
-            throw new IllegalArgumentException("invalid SPI " + text + ": expected 256 to 4294967295");
+            throw new IllegalArgumentException("invalid SPI " + Excerpt.of(text) + ": expected 256 to 4294967295");
         }
         return new Spi((int) value);
     }
@@ -103,7 +104,8 @@ final class AssociationReader {
         try {
             return Long.decode(text);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("\"" + text + "\" is not a valid " + what + " (e.g. 4294967295)", e);
+            throw new IllegalArgumentException(
+                    "\"" + Excerpt.of(text) + "\" is not a valid " + what + " (e.g. 4294967295)", e);
         }
     }
 }

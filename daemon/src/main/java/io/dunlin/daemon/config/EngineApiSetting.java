@@ -1,5 +1,6 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.node.settings.ValueType;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -35,8 +36,8 @@ public record EngineApiSetting(boolean isEnabled, Optional<Path> path, boolean i
             return new EngineApiSetting(true, Optional.of(Path.of(text)), true, Optional.empty());
         }
         boolean isEnabled = ValueType.asBoolean(text)
-                .orElseThrow(
-                        () -> new IllegalArgumentException("\"" + text + "\": expected true, false, or the absolute"
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "\"" + Excerpt.of(text) + "\": expected true, false, or the absolute"
                                 + " path of a socket, such as /run/dunlin/host2/docker.sock, or [PATH,]group=NAME"));
         return isEnabled ? new EngineApiSetting(true, Optional.empty(), true, Optional.empty()) : DISABLED;
     }

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.TableLimits;
@@ -94,7 +95,7 @@ final class GossipReader {
             case "local" -> Profile.local();
             default ->
                 throw new IllegalArgumentException(
-                        "\"" + text + "\" is not a valid profile: expected one of lan, wan, local");
+                        "\"" + Excerpt.of(text) + "\" is not a valid profile: expected one of lan, wan, local");
         };
     }
 }

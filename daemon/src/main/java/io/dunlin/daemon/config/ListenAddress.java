@@ -1,5 +1,6 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.syntax.TypedAddress;
 import java.net.InetAddress;
@@ -24,8 +25,9 @@ public final class ListenAddress {
         var address = TypedAddress.parse(text, 0);
         boolean isIpv6 = address.host().contains(":");
         if (address.port() == 0 && !text.endsWith(isIpv6 ? "]:0" : ":0")) {
-            throw new IllegalArgumentException("\"" + text + "\": the port is missing: expected an address such as "
-                    + (isIpv6 ? "[::1]:9464" : "127.0.0.1:9464"));
+            throw new IllegalArgumentException(
+                    "\"" + Excerpt.of(text) + "\": the port is missing: expected an address such as "
+                            + (isIpv6 ? "[::1]:9464" : "127.0.0.1:9464"));
         }
         return address;
     }

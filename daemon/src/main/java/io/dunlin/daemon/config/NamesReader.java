@@ -1,5 +1,6 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.common.text.GoDuration;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
@@ -68,7 +69,7 @@ public final class NamesReader {
     public static InetSocketAddress server(String text) {
         HostPort server = TypedAddress.parse(text, DNS_PORT);
         if (server.port() == 0) {
-            throw new IllegalArgumentException("\"" + text + "\": invalid port 0: expected 1 to 65535");
+            throw new IllegalArgumentException("\"" + Excerpt.of(text) + "\": invalid port 0: expected 1 to 65535");
         }
         return new InetSocketAddress(address(server.host()), server.port());
     }
@@ -87,16 +88,16 @@ public final class NamesReader {
         try {
             NetworkInterface found = NetworkInterface.getByName(device);
             if (!(address instanceof Inet6Address) || !address.isLinkLocalAddress()) {
-                throw new IllegalArgumentException(
-                        "\"" + text + "\": only link-local addresses can specify an interface, as in fe80::1%eth0");
+                throw new IllegalArgumentException("\"" + Excerpt.of(text)
+                        + "\": only link-local addresses can specify an interface, as in fe80::1%eth0");
             }
             if (found == null) {
-                throw new IllegalArgumentException("\"" + text + "\": this host has no interface " + device
+                throw new IllegalArgumentException("\"" + Excerpt.of(text) + "\": this host has no interface " + device
                         + " (ip address lists the available interfaces)");
             }
             return Inet6Address.getByAddress(null, address.getAddress(), found.getIndex());
         } catch (IOException e) {
-            throw new IllegalArgumentException("\"" + text + "\": " + e.getMessage(), e);
+            throw new IllegalArgumentException("\"" + Excerpt.of(text) + "\": " + e.getMessage(), e);
         }
     }
 }

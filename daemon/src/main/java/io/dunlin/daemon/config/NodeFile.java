@@ -1,5 +1,6 @@
 package io.dunlin.daemon.config;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.common.text.GoDuration;
 import io.dunlin.common.text.Utf8Text;
 import io.dunlin.gossip.GossipConfig;
@@ -270,7 +271,7 @@ public final class NodeFile {
             return Optional.of(Path.of(text));
         }
         boolean isEnabled = ValueType.asBoolean(text)
-                .orElseThrow(() -> new IllegalArgumentException("\"" + text
+                .orElseThrow(() -> new IllegalArgumentException("\"" + Excerpt.of(text)
                         + "\": expected true, false, or the directory that contains docker.sock, such as /run"));
         return isEnabled ? Optional.of(DOCKER_RUN) : Optional.empty();
     }

@@ -1,5 +1,6 @@
 package io.dunlin.gossip.transport;
 
+import io.dunlin.common.text.Excerpt;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,8 +16,8 @@ public record HostPort(String host, int port) {
 
     public HostPort {
         if (host.isEmpty() || host.length() > MAX_HOST || !host.matches("[A-Za-z0-9._-]+|[0-9A-Fa-f:.]+(%[\\w.-]+)?")) {
-            throw new IllegalArgumentException(
-                    "invalid host \"" + host + "\": expected a host name, an IPv4 address or an IPv6 address");
+            throw new IllegalArgumentException("invalid host \"" + Excerpt.of(host)
+                    + "\": expected a host name, an IPv4 address or an IPv6 address");
         }
         if (port < 0 || port > 65_535) {
             throw new IllegalArgumentException("invalid port " + port + ": expected 0 to 65535");
@@ -36,9 +37,9 @@ public record HostPort(String host, int port) {
         boolean hasPort = colon > bracket && !bareIpv6;
         if (bareIpv6 && bracket < 0 && !isIpv6(text)) {
             throw new IllegalArgumentException(
-                    "\"" + text + "\" is not an IPv6 address: an address with a port needs brackets, as in "
+                    "\"" + Excerpt.of(text) + "\" is not an IPv6 address: an address with a port needs brackets, as in "
                             + (isIpv6(text.substring(0, colon))
-                                    ? "[" + text.substring(0, colon) + "]" + text.substring(colon)
+                                    ? Excerpt.of("[" + text.substring(0, colon) + "]" + text.substring(colon))
                                     : "[fd00::1]:7946"));
         }
         String host = hasPort ? text.substring(0, colon) : text;
@@ -50,11 +51,11 @@ public record HostPort(String host, int port) {
             return new HostPort(host, port);
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
-                    "\"" + text
+                    "\"" + Excerpt.of(text)
                             + "\": the port is not a number: expected HOST:PORT, as in 10.0.0.1:7946 or [fd00::1]:7946",
                     e);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("\"" + text + "\": " + e.getMessage(), e);
+            throw new IllegalArgumentException("\"" + Excerpt.of(text) + "\": " + e.getMessage(), e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.dunlin.ipsec.aead;
 
 import io.dunlin.common.host.NativeCalls;
+import io.dunlin.common.text.Excerpt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -203,8 +204,8 @@ public final class AeadEngines {
         var names = tested.stream().map(each -> each.engine().name()).toList();
         var whyNot =
                 missing.stream().map(each -> each.engine() + ": " + each.why()).toList();
-        throw new IllegalArgumentException("no AEAD engine \"" + name + "\"; available: " + String.join(", ", names)
-                + (whyNot.isEmpty() ? "" : " (missing: " + String.join("; ", whyNot) + ")"));
+        throw new IllegalArgumentException("no AEAD engine \"" + Excerpt.of(name) + "\"; available: "
+                + String.join(", ", names) + (whyNot.isEmpty() ? "" : " (missing: " + String.join("; ", whyNot) + ")"));
     }
 
     private static boolean startsWithIgnoreCase(String name, String prefix) {

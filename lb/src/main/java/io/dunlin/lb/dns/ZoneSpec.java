@@ -1,5 +1,6 @@
 package io.dunlin.lb.dns;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.lb.dns.internal.DnsName;
 import io.dunlin.vxlan.wire.Cidr;
 import java.util.List;
@@ -28,7 +29,7 @@ public record ZoneSpec(String network, List<Cidr> subnets, boolean isInternal, i
         subnets = List.copyOf(subnets);
         if (DnsName.encode(network).length == 0) {
             throw new IllegalArgumentException(
-                    "network name \"" + network
+                    "network name \"" + Excerpt.of(network)
                             + "\" is not a valid DNS name: expected up to 253 ASCII characters, in dot-separated labels of 1 to 63 characters");
         }
         if (ttlSeconds < 0 || ttlSeconds > MAX_TTL_SECONDS) {

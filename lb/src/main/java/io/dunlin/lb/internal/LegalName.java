@@ -1,5 +1,6 @@
 package io.dunlin.lb.internal;
 
+import io.dunlin.common.text.Excerpt;
 import java.util.regex.Pattern;
 
 /**
@@ -58,7 +59,7 @@ public final class LegalName {
                     ? "; it has " + name.length() + " characters, more than DNS allows: shorten it, for example to the"
                             + " first 12 characters of a container ID"
                     : "";
-            throw new IllegalArgumentException("invalid " + what + " name \"" + name
+            throw new IllegalArgumentException("invalid " + what + " name \"" + Excerpt.of(name)
                     + "\": expected 1 to 63 letters, digits, dots, underscores or hyphens, starting with a letter or digit, with no consecutive or trailing dots"
                     + remedy);
         }

@@ -1,5 +1,6 @@
 package io.dunlin.node.reconcile;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkOptions;
@@ -338,7 +339,7 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
                 .toList();
         if (remaining.size() == parts.size()) {
             throw new RejectedStateException(
-                    "network \"" + network + "\" has no " + kind + " \"" + name + "\" on this node: it has "
+                    "network \"" + network + "\" has no " + kind + " \"" + Excerpt.of(name) + "\" on this node: it has "
                             + parts.stream().map(DesiredNetwork.Part::name).toList());
         }
         return remaining;
@@ -357,8 +358,8 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
 
     private DesiredNetwork require(String name, String remedy) {
         return network(name)
-                .orElseThrow(
-                        () -> new RejectedStateException("node \"" + node + "\" is not attached to network \"" + name
+                .orElseThrow(() -> new RejectedStateException(
+                        "node \"" + node + "\" is not attached to network \"" + Excerpt.of(name)
                                 + "\": its networks are "
                                 + networks().stream().map(DesiredNetwork::name).toList() + remedy));
     }

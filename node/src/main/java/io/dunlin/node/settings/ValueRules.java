@@ -1,5 +1,6 @@
 package io.dunlin.node.settings;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.syntax.TypedAddress;
@@ -40,7 +41,9 @@ final class ValueRules {
             return checkUnicast(IpAddress.parse(text));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "cannot advertise \"" + text + "\": expected the IP address of one host, without a port", e);
+                    "cannot advertise \"" + Excerpt.of(text)
+                            + "\": expected the IP address of one host, without a port",
+                    e);
         }
     }
 
@@ -69,7 +72,7 @@ final class ValueRules {
                         / Byte.SIZE
                 : 0;
         if (bytesPerSecond == 0) {
-            throw new IllegalArgumentException("\"" + text
+            throw new IllegalArgumentException("\"" + Excerpt.of(text)
                     + "\" is not a valid rate: expected a positive number with kbit, Mbit or Gbit, such as 500Mbit");
         }
         return bytesPerSecond;
@@ -89,8 +92,8 @@ final class ValueRules {
                 ? Integer.parseInt(text)
                 : TypedAddress.parse(text, NodeSettings.HTTPS_PORT).port();
         if (port < 1 || port > MAX_PORT) {
-            throw new IllegalArgumentException("\"" + text + "\" has an invalid port: expected 1 to " + MAX_PORT
-                    + ", usually " + NodeSettings.HTTPS_PORT);
+            throw new IllegalArgumentException("\"" + Excerpt.of(text) + "\" has an invalid port: expected 1 to "
+                    + MAX_PORT + ", usually " + NodeSettings.HTTPS_PORT);
         }
         return isPort ? new HostPort("0.0.0.0", port) : HostPort.parse(text, port);
     }
@@ -104,7 +107,7 @@ final class ValueRules {
             throw new IllegalArgumentException("the URL contains credentials, which other users could read here:"
                     + " set it in the environment variable HTTPS_PROXY instead");
         }
-        String invalid = "\"" + text + "\" is not a valid proxy: expected http://HOST[:PORT] or none";
+        String invalid = "\"" + Excerpt.of(text) + "\" is not a valid proxy: expected http://HOST[:PORT] or none";
         try {
             var url = new URI(text);
             if (url.getHost() == null

@@ -1,5 +1,6 @@
 package io.dunlin.node.settings;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.common.text.GoDuration;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ public record ValueType<T>(String label, String values, Function<String, T> pars
                 + what.replace("#", text) + ": expected " + values + (zero.isEmpty() ? "" : ", or 0 to " + zero));
         Function<String, Integer> parser = text -> {
             if (!text.matches("[+-]?\\d{1,9}")) {
-                throw invalid.apply("\"" + text + "\"");
+                throw invalid.apply("\"" + Excerpt.of(text) + "\"");
             }
             return Integer.valueOf(text);
         };
@@ -70,8 +71,8 @@ public record ValueType<T>(String label, String values, Function<String, T> pars
         return text(String.join("|", names), "`" + String.join("`, `", names) + "`", text -> {
             int index = names.indexOf(text.toLowerCase(Locale.ROOT));
             if (index < 0) {
-                throw new IllegalArgumentException(
-                        "\"" + text + "\" is not a valid " + what + ": expected one of " + String.join(", ", names));
+                throw new IllegalArgumentException("\"" + Excerpt.of(text) + "\" is not a valid " + what
+                        + ": expected one of " + String.join(", ", names));
             }
             return constants[index];
         });
@@ -92,7 +93,8 @@ public record ValueType<T>(String label, String values, Function<String, T> pars
 
     public static boolean parseBoolean(String text) {
         return asBoolean(text)
-                .orElseThrow(() -> new IllegalArgumentException("\"" + text + "\": expected true or false"));
+                .orElseThrow(
+                        () -> new IllegalArgumentException("\"" + Excerpt.of(text) + "\": expected true or false"));
     }
 
     /** Reads the Boolean values of YAML 1.1 and 1.2, ignoring case. */

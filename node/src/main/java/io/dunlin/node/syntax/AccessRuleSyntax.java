@@ -1,5 +1,6 @@
 package io.dunlin.node.syntax;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.AccessRule.Kind;
@@ -57,7 +58,7 @@ public final class AccessRuleSyntax {
             }
             rule = withPorts(source(text), factory);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("invalid rule \"" + text + "\": " + e.getMessage(), e);
+            throw new IllegalArgumentException("invalid rule \"" + Excerpt.of(text) + "\": " + e.getMessage(), e);
         }
         if (rule.toString().length() > AccessRule.MAX_LENGTH) {
             throw tooLong(text);
@@ -66,7 +67,7 @@ public final class AccessRuleSyntax {
     }
 
     private static IllegalArgumentException tooLong(String text) {
-        return new IllegalArgumentException("rule \"" + text.substring(0, 40) + "...\" has " + text.length()
+        return new IllegalArgumentException("rule \"" + Excerpt.of(text.substring(0, 40)) + "...\" has " + text.length()
                 + " characters: expected at most " + AccessRule.MAX_LENGTH);
     }
 
@@ -83,7 +84,7 @@ public final class AccessRuleSyntax {
             case "label" -> label(value);
             case "subnet" -> subnet(value);
             default ->
-                throw new IllegalArgumentException("unknown source \"" + type
+                throw new IllegalArgumentException("unknown source \"" + Excerpt.of(type)
                         + "=\": expected service=NAME, endpoint=NAME, label=KEY=VALUE, subnet=CIDR or outside");
         };
     }
@@ -163,7 +164,7 @@ public final class AccessRuleSyntax {
     private static AccessRule withPorts(Source source, RuleFactory factory) {
         Matcher rest = PORTS_AND_PROTOCOL.matcher(source.rest());
         if (!rest.matches()) {
-            throw new IllegalArgumentException("unexpected \"" + source.rest()
+            throw new IllegalArgumentException("unexpected \"" + Excerpt.of(source.rest())
                     + "\" after the source: expected [:PORT[-PORT]][/tcp|udp|sctp|icmp]");
         }
         int first = rest.group(1) == null ? 0 : port(rest.group(1));
@@ -195,7 +196,7 @@ public final class AccessRuleSyntax {
             case "icmp" -> IpProtocol.ICMP;
             default ->
                 throw new IllegalArgumentException(
-                        "unknown protocol \"" + name + "\": expected tcp, udp, sctp or icmp");
+                        "unknown protocol \"" + Excerpt.of(name) + "\": expected tcp, udp, sctp or icmp");
         };
     }
 

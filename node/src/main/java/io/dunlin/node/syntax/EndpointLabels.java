@@ -1,5 +1,6 @@
 package io.dunlin.node.syntax;
 
+import io.dunlin.common.text.Excerpt;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -34,17 +35,17 @@ public final class EndpointLabels {
     private static int checkedSize(String key, String value) {
         if (!KEY.matcher(key).matches()) {
             throw new IllegalArgumentException(
-                    "invalid label key \"" + key
+                    "invalid label key \"" + Excerpt.of(key)
                             + "\": expected 1 to 128 letters, digits, dots, slashes, underscores or hyphens, starting with a letter or digit");
         }
         int size = value.getBytes(StandardCharsets.UTF_8).length;
         if (size > MAX_VALUE_BYTES) {
-            throw new IllegalArgumentException(
-                    "the value of label \"" + key + "\" has " + size + " bytes: expected at most " + MAX_VALUE_BYTES);
+            throw new IllegalArgumentException("the value of label \"" + Excerpt.of(key) + "\" has " + size
+                    + " bytes: expected at most " + MAX_VALUE_BYTES);
         }
         if (!VALUE.matcher(value).matches()) {
-            throw new IllegalArgumentException(
-                    "the value of label \"" + key + "\" is not printable: expected text without control characters");
+            throw new IllegalArgumentException("the value of label \"" + Excerpt.of(key)
+                    + "\" is not printable: expected text without control characters");
         }
         return key.length() + size;
     }

@@ -1,5 +1,6 @@
 package io.dunlin.node.syntax;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.node.PortOptions;
 import io.dunlin.node.PortOptions.Proxy;
 import io.dunlin.vxlan.wire.Cidr;
@@ -36,7 +37,7 @@ public final class PortOptionsParser {
             }
             default ->
                 throw new IllegalArgumentException(
-                        "invalid field \"" + field + "\": expected proxy=, snat= or balancer=");
+                        "invalid field \"" + Excerpt.of(field) + "\": expected proxy=, snat= or balancer=");
         };
     }
 
@@ -44,7 +45,7 @@ public final class PortOptionsParser {
         return switch (value.toLowerCase(Locale.ROOT)) {
             case "v1" -> Proxy.V1;
             case "v2" -> Proxy.V2;
-            default -> throw new IllegalArgumentException("invalid proxy " + value + ": expected v1 or v2");
+            default -> throw new IllegalArgumentException("invalid proxy " + Excerpt.of(value) + ": expected v1 or v2");
         };
     }
 
@@ -52,7 +53,8 @@ public final class PortOptionsParser {
         return switch (value.toLowerCase(Locale.ROOT)) {
             case "true" -> true;
             case "false" -> false;
-            default -> throw new IllegalArgumentException("invalid snat " + value + ": expected true or false");
+            default ->
+                throw new IllegalArgumentException("invalid snat " + Excerpt.of(value) + ": expected true or false");
         };
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.node.syntax;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.node.PortOptions;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -35,7 +36,7 @@ public final class PublishedPortParser {
     }
 
     private IllegalArgumentException invalid(String reason) {
-        return new IllegalArgumentException("published port \"" + text + "\": " + reason);
+        return new IllegalArgumentException("published port \"" + Excerpt.of(text) + "\": " + reason);
     }
 
     public List<PublishedPort> read() {
@@ -58,7 +59,7 @@ public final class PublishedPortParser {
             String[] pair = field.strip().toLowerCase(Locale.ROOT).split("\\s*=\\s*", 2);
             boolean isOption = PortOptionsParser.FIELDS.contains(pair[0]);
             if (pair.length < 2 || !isOption && !FIELDS.contains(pair[0])) {
-                throw invalid("invalid field \"" + field
+                throw invalid("invalid field \"" + Excerpt.of(field)
                         + "\": expected published=, target=, protocol=, mode=, proxy=, snat= or balancer=");
             }
             if (fields.put(pair[0], pair[1]) != null && !pair[0].equals(PortOptionsParser.BALANCER)) {
@@ -92,7 +93,7 @@ public final class PublishedPortParser {
         try {
             options = PortOptionsParser.with(options, field, value);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("published port \"" + text + "\": " + e.getMessage(), e);
+            throw new IllegalArgumentException("published port \"" + Excerpt.of(text) + "\": " + e.getMessage(), e);
         }
     }
 
@@ -135,7 +136,7 @@ public final class PublishedPortParser {
         try {
             return IpAddress.parse(literal.startsWith("[") ? literal.substring(1, literal.length() - 1) : literal);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("published port \"" + text + "\": " + e.getMessage(), e);
+            throw new IllegalArgumentException("published port \"" + Excerpt.of(text) + "\": " + e.getMessage(), e);
         }
     }
 
@@ -145,7 +146,7 @@ public final class PublishedPortParser {
             case "tcp" -> IpProtocol.TCP;
             case "udp" -> IpProtocol.UDP;
             case "sctp" -> IpProtocol.SCTP;
-            default -> throw invalid("invalid protocol " + name + ": expected tcp, udp or sctp");
+            default -> throw invalid("invalid protocol " + Excerpt.of(name) + ": expected tcp, udp or sctp");
         };
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.node.syntax;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.gossip.transport.HostPort;
 
 /**
@@ -27,15 +28,15 @@ public final class TypedAddress {
     public static HostPort parse(String text, int defaultPort) {
         int scheme = text.indexOf("://");
         if (scheme >= 0) {
-            throw new IllegalArgumentException(
-                    "expected HOST[:PORT], not a URL: remove \"" + text.substring(0, scheme) + "://\" and any path");
+            throw new IllegalArgumentException("expected HOST[:PORT], not a URL: remove \""
+                    + Excerpt.of(text.substring(0, scheme)) + "://\" and any path");
         }
         HostPort address = HostPort.parse(text, defaultPort);
         int colon = text.lastIndexOf(':');
         if (address.host().equals(text) && colon > 0 && endsInPort(text, colon, defaultPort)) {
-            throw new IllegalArgumentException(
-                    "\"" + text + "\" is ambiguous: write [" + text.substring(0, colon) + "]" + text.substring(colon)
-                            + " for an address with a port, or [" + text + "] for an address without one");
+            throw new IllegalArgumentException("\"" + Excerpt.of(text) + "\" is ambiguous: write ["
+                    + text.substring(0, colon) + "]" + text.substring(colon) + " for an address with a port, or ["
+                    + text + "] for an address without one");
         }
         return address;
     }

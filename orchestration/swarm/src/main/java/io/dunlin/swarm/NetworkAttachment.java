@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.swarm.spec.Fields;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,11 +20,11 @@ public record NetworkAttachment(String name, List<String> aliases) {
     public NetworkAttachment {
         aliases = aliases.stream().distinct().toList();
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("\"" + name + "\" is not a network name");
+            throw new IllegalArgumentException("\"" + Excerpt.of(name) + "\" is not a network name");
         }
         for (String alias : aliases) {
             if (!NAME.matcher(alias).matches() || alias.contains("..") || alias.endsWith(".")) {
-                throw new IllegalArgumentException("alias \"" + alias
+                throw new IllegalArgumentException("alias \"" + Excerpt.of(alias)
                         + "\": expected a name of up to 63 letters, digits, dots, underscores and hyphens");
             }
         }
@@ -55,7 +56,7 @@ public record NetworkAttachment(String name, List<String> aliases) {
                 case "alias" -> aliases.add(field.getValue().strip());
                 default ->
                     throw new IllegalArgumentException(
-                            "unknown field \"" + field.getKey() + "\": expected name=NAME[,alias=ALIAS]");
+                            "unknown field \"" + Excerpt.of(field.getKey()) + "\": expected name=NAME[,alias=ALIAS]");
             }
         }
         return new NetworkAttachment(name, aliases);

@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import io.dunlin.common.text.Excerpt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -134,8 +135,8 @@ public final class Replicas {
         boolean wasRemoved =
                 all.removeIf(each -> withoutWhitespace(each).equalsIgnoreCase(withoutWhitespace(condition)));
         if (!wasRemoved) {
-            throw new IllegalArgumentException(
-                    "there is no constraint \"" + condition + "\": the current constraints are " + constraints());
+            throw new IllegalArgumentException("there is no constraint \"" + Excerpt.of(condition)
+                    + "\": the current constraints are " + constraints());
         }
         return with(copy -> copy.constraints = List.copyOf(all));
     }

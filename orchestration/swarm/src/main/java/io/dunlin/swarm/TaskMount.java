@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.swarm.spec.Fields;
 import io.dunlin.swarm.spec.Quantities;
 import io.dunlin.swarm.spec.Values;
@@ -71,19 +72,19 @@ public final class TaskMount {
         }
         require(
                 target.startsWith("/") && target.length() > 1,
-                "target \"" + target + "\": expected an absolute path below /");
+                "target \"" + Excerpt.of(target) + "\": expected an absolute path below /");
         boolean isTemplate = source.contains("{{");
         switch (type) {
             case BIND ->
                 require(
                         source.startsWith("/"),
-                        "source \"" + source + "\": a bind mount needs an absolute path on the host");
+                        "source \"" + Excerpt.of(source) + "\": a bind mount needs an absolute path on the host");
             case VOLUME ->
                 require(
                         source.isEmpty()
                                 || isTemplate
                                 || VOLUME_NAME.matcher(source).matches(),
-                        "source \"" + source
+                        "source \"" + Excerpt.of(source)
                                 + "\": expected a volume name of at least two characters, or type=bind for a host directory");
             case TMPFS -> require(source.isEmpty(), "a tmpfs has no source: remove it");
         }
@@ -125,11 +126,12 @@ public final class TaskMount {
                 "volume-opt needs the long form: type=volume,source=NAME,target=PATH,volume-opt=KEY=VALUE");
         require(
                 text.matches("[^:]+:[^:]+(:r[ow])?"),
-                "\"" + text + "\": expected type=volume,source=NAME,target=PATH or SOURCE:TARGET[:ro]");
+                "\"" + Excerpt.of(text) + "\": expected type=volume,source=NAME,target=PATH or SOURCE:TARGET[:ro]");
         String[] parts = text.split(":", -1);
         require(
                 parts[0].indexOf('/') <= 0 || parts[0].contains("{{"),
-                "source \"" + parts[0] + "\": expected an absolute host path, or a volume name without a slash");
+                "source \"" + Excerpt.of(parts[0])
+                        + "\": expected an absolute host path, or a volume name without a slash");
         TaskMount mount = of(parts[0].startsWith("/") ? Type.BIND : Type.VOLUME, parts[0], parts[1]);
         return text.endsWith(":ro") ? mount.readOnly() : mount;
     }
@@ -141,7 +143,7 @@ public final class TaskMount {
                         .filter(each -> each.text().equalsIgnoreCase(value.strip()))
                         .findFirst()
                         .orElseThrow(() -> new IllegalArgumentException(
-                                "unknown type \"" + value + "\": expected volume, bind or tmpfs"));
+                                "unknown type \"" + Excerpt.of(value) + "\": expected volume, bind or tmpfs"));
             case "source", "src" -> source = value;
             case "target", "destination", "dst" ->
                 target = value.replaceAll("/+", "/").replaceFirst("(?<=.)/$", "");
@@ -151,7 +153,7 @@ public final class TaskMount {
                 propagation = value.toLowerCase(Locale.ROOT);
                 require(
                         PROPAGATIONS.contains(propagation),
-                        "unknown bind-propagation \"" + value + "\": expected one of "
+                        "unknown bind-propagation \"" + Excerpt.of(value) + "\": expected one of "
                                 + String.join(", ", PROPAGATIONS));
             }
             case "volume-nocopy" -> isNoCopy = Values.flag(value);
@@ -162,13 +164,13 @@ public final class TaskMount {
             case "tmpfs-mode" -> {
                 require(
                         value.matches("0?[0-7]{1,4}"),
-                        "tmpfs-mode \"" + value + "\": expected an octal mode such as 1777");
+                        "tmpfs-mode \"" + Excerpt.of(value) + "\": expected an octal mode such as 1777");
                 tmpfsMode = Integer.parseInt(value, OCTAL);
             }
             default ->
                 throw new IllegalArgumentException(
                         (driverOptions.isEmpty()
-                                        ? "unknown field \"" + key + "\""
+                                        ? "unknown field \"" + Excerpt.of(key) + "\""
                                         : "unknown field after a volume-opt, which needs double quotes if it contains a comma")
                                 + ": expected type, source, target, readonly, bind-propagation, volume-driver, volume-opt, volume-label, volume-nocopy, tmpfs-size or tmpfs-mode");
         }

@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import io.dunlin.common.text.Excerpt;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -31,12 +32,12 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
     public TaskSecret {
         if (!NAME.matcher(source).matches()) {
             throw new IllegalArgumentException(
-                    "secret \"" + source
+                    "secret \"" + Excerpt.of(source)
                             + "\": the name must have up to 64 letters, digits, dots, underscores and hyphens, starting with a letter or digit");
         }
         if (target.length() > MAX_TARGET_LENGTH || !TARGET.matcher(target).matches()) {
             throw new IllegalArgumentException(
-                    "secret " + source + ", target \"" + target
+                    "secret " + Excerpt.of(source) + ", target \"" + Excerpt.of(target)
                             + "\": expected a file name or an absolute path consisting of letters, digits, dots, underscores and hyphens");
         }
         if (uid < 0 || gid < 0 || (mode & ~ALL_PERMISSIONS) != 0) {
@@ -95,7 +96,7 @@ public record TaskSecret(String source, String target, int uid, int gid, int mod
 
     private static IllegalArgumentException syntaxError(String text, @Nullable Exception cause) {
         return new IllegalArgumentException(
-                "secret \"" + text
+                "secret \"" + Excerpt.of(text)
                         + "\": expected NAME or source=NAME[,target=FILE][,uid=NUMBER][,gid=NUMBER][,mode=0400]",
                 cause);
     }

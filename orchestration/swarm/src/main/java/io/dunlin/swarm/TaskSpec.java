@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.swarm.spec.OptionKeys;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,8 +89,8 @@ public final class TaskSpec {
             return Arrays.stream(values())
                     .filter(each -> each.text.equalsIgnoreCase(text))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException(
-                            "unknown restart condition \"" + text + "\": expected any, on-failure or none"));
+                    .orElseThrow(() -> new IllegalArgumentException("unknown restart condition \"" + Excerpt.of(text)
+                            + "\": expected any, on-failure or none"));
         }
     }
 
@@ -175,8 +176,8 @@ public final class TaskSpec {
         if (name.isEmpty() || name.contains("=")) {
             // Omit everything after the equals sign from the message: it is probably the value, which may be a
             // password.
-            throw new IllegalArgumentException(
-                    "variable \"" + name.split("=", -1)[0] + "\": its name must not be empty or contain \"=\"");
+            throw new IllegalArgumentException("variable \"" + Excerpt.of(name.split("=", -1)[0])
+                    + "\": its name must not be empty or contain \"=\"");
         }
         if (environment().contains(name + "=" + value)) {
             return this; // Moving the variable to the end would count as a change, and replace the tasks.
@@ -210,7 +211,7 @@ public final class TaskSpec {
     public TaskSpec user(String name) {
         if (!name.matches("[A-Za-z0-9_][A-Za-z0-9_.-]*(:[A-Za-z0-9_][A-Za-z0-9_.-]*)?")) {
             throw new IllegalArgumentException(
-                    "invalid user \"" + name + "\": expected USER[:GROUP], as names or numeric IDs");
+                    "invalid user \"" + Excerpt.of(name) + "\": expected USER[:GROUP], as names or numeric IDs");
         }
         return with(USER, name);
     }
@@ -222,7 +223,7 @@ public final class TaskSpec {
      */
     public TaskSpec mount(String mount) {
         if (!mount.matches("/[^:]*:/[^:]*(:r[ow])?")) {
-            throw new IllegalArgumentException("invalid mount \"" + mount
+            throw new IllegalArgumentException("invalid mount \"" + Excerpt.of(mount)
                     + "\": expected /on/the/host:/in/the/container, optionally followed by :ro");
         }
         var all = new ArrayList<>(strings(MOUNTS));

@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import io.dunlin.common.text.Excerpt;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -36,7 +37,7 @@ public record Ulimit(String name, long soft, long hard) {
     public Ulimit {
         if (!NAMES.contains(name)) {
             throw new IllegalArgumentException(
-                    "unknown resource \"" + name + "\": expected one of " + String.join(", ", NAMES));
+                    "unknown resource \"" + Excerpt.of(name) + "\": expected one of " + String.join(", ", NAMES));
         }
         if (soft < UNLIMITED || hard < UNLIMITED || Long.compareUnsigned(soft, hard) > 0) {
             throw new IllegalArgumentException(name + "=" + soft + ":" + hard
@@ -52,7 +53,8 @@ public record Ulimit(String name, long soft, long hard) {
     public static Ulimit parse(String text) {
         Matcher parts = SYNTAX.matcher(text.strip().toLowerCase(Locale.ROOT).replace("unlimited", "-1"));
         if (!parts.matches()) {
-            throw new IllegalArgumentException("\"" + text + "\": expected NAME=SOFT[:HARD], such as nofile=1024:4096");
+            throw new IllegalArgumentException(
+                    "\"" + Excerpt.of(text) + "\": expected NAME=SOFT[:HARD], such as nofile=1024:4096");
         }
         long soft = Long.parseLong(parts.group(2));
         return new Ulimit(parts.group(1), soft, parts.group(3) == null ? soft : Long.parseLong(parts.group(3)));

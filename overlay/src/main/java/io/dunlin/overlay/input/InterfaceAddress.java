@@ -1,5 +1,6 @@
 package io.dunlin.overlay.input;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -86,7 +87,7 @@ public final class InterfaceAddress {
     /** Returns the interface's address as {@link #find} does, but throws a configuration error if there is none. */
     public static IpAddress require(String name) {
         return find(name)
-                .orElseThrow(() -> new IllegalArgumentException("interface \"" + name
+                .orElseThrow(() -> new IllegalArgumentException("interface \"" + Excerpt.of(name)
                         + "\" has no address on this host: 'ip address' lists the available interfaces"));
     }
 

@@ -1,5 +1,6 @@
 package io.dunlin.overlay.input;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.lb.internal.LegalName;
@@ -24,7 +25,7 @@ public final class MemberValues {
     public static String hostName(String kind, String text) {
         if (text.equalsIgnoreCase("localhost") || text.chars().allMatch(c -> c == '.' || c >= '0' && c <= '9')) {
             throw new IllegalArgumentException(
-                    "\"" + text + "\" cannot be resolved as a name on the overlay: choose another");
+                    "\"" + Excerpt.of(text) + "\" cannot be resolved as a name on the overlay: choose another");
         }
         LegalName.check(kind, text);
         return text;
@@ -33,7 +34,7 @@ public final class MemberValues {
     /** Returns the {@code HOST[:PORT]} of a member. */
     public static String member(String text) {
         if (TypedAddress.parse(text, GossipConfig.DEFAULT_PORT).port() == 0) {
-            throw new IllegalArgumentException("\"" + text + "\" has port 0: expected 1 to 65535");
+            throw new IllegalArgumentException("\"" + Excerpt.of(text) + "\" has port 0: expected 1 to 65535");
         }
         return text;
     }
@@ -44,8 +45,8 @@ public final class MemberValues {
         if (!InterfaceAddress.isName(parsed.host())) {
             InetAddress address = IpAddress.parse(parsed.host()).toInetAddress();
             if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
-                throw new IllegalArgumentException(
-                        "other nodes cannot reach " + text + ": expected one address or interface of this host");
+                throw new IllegalArgumentException("other nodes cannot reach " + Excerpt.of(text)
+                        + ": expected one address or interface of this host");
             }
         }
         return parsed;

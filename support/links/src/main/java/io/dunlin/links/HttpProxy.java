@@ -3,6 +3,7 @@ package io.dunlin.links;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.links.streams.ProxyExclusions;
 import java.net.InetAddress;
@@ -47,7 +48,8 @@ public final class HttpProxy {
         if (rest.matches("(?s)[A-Za-z][A-Za-z0-9]*://.*")) {
             String scheme = rest.substring(0, rest.indexOf(':')).toLowerCase(Locale.ROOT);
             if (!scheme.equals("http")) {
-                throw new IllegalArgumentException("unsupported proxy scheme \"" + scheme + "\": " + EXPECTED);
+                throw new IllegalArgumentException(
+                        "unsupported proxy scheme \"" + Excerpt.of(scheme) + "\": " + EXPECTED);
             }
             rest = rest.substring("http://".length());
         }

@@ -82,11 +82,12 @@ class ArchitectureTest {
         classes()
                 .that(resideInAPackage("io.dunlin.vxlan.wire.."))
                 .should()
-                .onlyDependOnClassesThat(resideInAnyPackage("io.dunlin.vxlan.wire..", "io.dunlin.common.crypto")
-                        .or(JDK_AND_ANNOTATIONS)
-                        // This stands for the JDK's allocator. It is in another package only so that it is not
-                        // exported.
-                        .or(nameMatching("io\\.dunlin\\.common\\.host\\.DirectBuffers")))
+                .onlyDependOnClassesThat(
+                        resideInAnyPackage("io.dunlin.vxlan.wire..", "io.dunlin.common.crypto", "io.dunlin.common.text")
+                                .or(JDK_AND_ANNOTATIONS)
+                                // This stands for the JDK's allocator. It is in another package only so that it is not
+                                // exported.
+                                .or(nameMatching("io\\.dunlin\\.common\\.host\\.DirectBuffers")))
                 .check(CLASSES);
         classes()
                 .that(resideInAPackage("io.dunlin.gossip.wire.."))

@@ -1,5 +1,7 @@
 package io.dunlin.vxlan.wire;
 
+import io.dunlin.common.text.Excerpt;
+
 /**
  * An address range in CIDR notation, such as 10.0.0.0/24 or fd00::/64. An IPv6 range never contains an IPv4 address.
  * This holds even for ::/0, although {@link IpAddress} stores IPv4 addresses in IPv4-mapped IPv6 form.
@@ -32,7 +34,8 @@ public record Cidr(IpAddress base, int prefix) {
     public static Cidr parse(String text) {
         int slash = text.indexOf('/');
         if (slash < 0 || !text.substring(slash + 1).matches("\\d{1,3}")) {
-            throw new IllegalArgumentException("not a CIDR: \"" + text + "\" (like 10.0.0.0/24 or fd00::/64)");
+            throw new IllegalArgumentException(
+                    "not a CIDR: \"" + Excerpt.of(text) + "\" (like 10.0.0.0/24 or fd00::/64)");
         }
         return new Cidr(IpAddress.parse(text.substring(0, slash)), Integer.parseInt(text.substring(slash + 1)));
     }

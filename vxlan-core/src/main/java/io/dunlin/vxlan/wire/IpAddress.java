@@ -1,5 +1,6 @@
 package io.dunlin.vxlan.wire;
 
+import io.dunlin.common.text.Excerpt;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -66,7 +67,8 @@ public record IpAddress(long high, long low) implements Comparable<IpAddress> {
     }
 
     private static IllegalArgumentException notAnAddress(String text) {
-        return new IllegalArgumentException("not an IP address: \"" + text + "\" (like 10.0.0.2 or fd00::2)");
+        return new IllegalArgumentException(
+                "not an IP address: \"" + Excerpt.of(text) + "\" (like 10.0.0.2 or fd00::2)");
     }
 
     /** Returns whether the address with these high and low 64 bits is an IPv4 address, without allocating. */

@@ -1,5 +1,6 @@
 package io.dunlin.vxlan.wire;
 
+import io.dunlin.common.text.Excerpt;
 import java.util.HexFormat;
 
 /**
@@ -51,7 +52,8 @@ public record MacAddress(long bits) {
      */
     public static MacAddress parse(String text) {
         if (!text.matches("[0-9a-fA-F]{2}(:[0-9a-fA-F]{2}){5}")) {
-            throw new IllegalArgumentException("not a MAC address: \"" + text + "\" (like 02:42:0a:00:00:02)");
+            throw new IllegalArgumentException(
+                    "not a MAC address: \"" + Excerpt.of(text) + "\" (like 02:42:0a:00:00:02)");
         }
         return new MacAddress(HexFormat.fromHexDigitsToLong(text.replace(":", "")));
     }

@@ -1,5 +1,6 @@
 package io.dunlin.engine.json;
 
+import io.dunlin.common.text.Excerpt;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -44,8 +45,8 @@ public final class DockerTime {
     public static Instant parseUnix(String text) {
         Matcher matcher = UNIX.matcher(text);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException(
-                    "invalid time \"" + text + "\": expected Unix seconds, such as 1700000000 or 1700000000.5");
+            throw new IllegalArgumentException("invalid time \"" + Excerpt.of(text)
+                    + "\": expected Unix seconds, such as 1700000000 or 1700000000.5");
         }
         String fraction = matcher.group(2) == null ? "" : matcher.group(2);
         return Instant.ofEpochSecond(

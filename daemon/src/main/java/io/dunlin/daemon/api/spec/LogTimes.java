@@ -1,5 +1,6 @@
 package io.dunlin.daemon.api.spec;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.swarm.spec.Durations;
 import java.time.Clock;
 import java.time.DateTimeException;
@@ -54,7 +55,7 @@ public final class LogTimes {
                     : OffsetDateTime.of(local, ZoneOffset.of(date.group(3))).toInstant();
         } catch (DateTimeException | IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "\"" + text + "\": expected a duration of up to 8760h such as 10m, a time such as"
+                    "\"" + Excerpt.of(text) + "\": expected a duration of up to 8760h such as 10m, a time such as"
                             + " 2026-03-01T12:00:00Z, or a Unix time",
                     e);
         }

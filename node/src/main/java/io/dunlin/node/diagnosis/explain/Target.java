@@ -1,6 +1,6 @@
 package io.dunlin.node.diagnosis.explain;
 
-import io.dunlin.common.log.PrintableText;
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.internal.ServiceDirectory;
 import io.dunlin.node.NetworkSpec;
@@ -33,7 +33,7 @@ public record Target(String host, Port port) {
         Matcher parts = SYNTAX.matcher(text);
         int number = parts.matches() ? Integer.parseInt(parts.group("port")) : 0;
         if (number < 1 || number > MAX_PORT) {
-            throw new IllegalArgumentException("invalid target \"" + PrintableText.of(text)
+            throw new IllegalArgumentException("invalid target \"" + Excerpt.of(text)
                     + "\": expected NAME:PORT[/udp] with a port from 1 to 65535, such as db:5432, dns:53/udp or"
                     + " [fd00::2]:80");
         }

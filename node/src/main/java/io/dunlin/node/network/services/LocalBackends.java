@@ -1,6 +1,7 @@
 package io.dunlin.node.network.services;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.EndpointSpec;
@@ -241,7 +242,7 @@ public final class LocalBackends {
         Attachment endpoint = network.endpoint(name);
         if (endpoint == null) {
             network.requireOpen();
-            throw new IllegalStateException("network \"" + network.name() + "\" has no endpoint \"" + name
+            throw new IllegalStateException("network \"" + network.name() + "\" has no endpoint \"" + Excerpt.of(name)
                     + "\" on node \"" + env.name() + "\"" + locationHint(name));
         }
         return endpoint;

@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.capture;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.node.CaptureOptions;
 import io.dunlin.vxlan.io.PacketDevice;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ public final class Captures {
                 .toList();
         if (names.stream().noneMatch(endpoint::equalsIgnoreCase)) {
             String some = String.join(", ", names.subList(0, Math.min(names.size(), MAX_LISTED_NAMES)));
-            throw new IllegalArgumentException("endpoint \"" + endpoint + "\" is not attached to " + origin
+            throw new IllegalArgumentException("endpoint \"" + Excerpt.of(endpoint) + "\" is not attached to " + origin
                     + " (attached: " + (names.isEmpty() ? "none" : some)
                     + (names.size() > MAX_LISTED_NAMES ? ", ..." : "") + "): capture on the node that has it");
         }

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.state;
 
+import io.dunlin.common.text.Excerpt;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -154,7 +155,8 @@ public final class ServiceVersions {
     private static PublishedPort port(String text) {
         String[] parts = text.split(":", -1);
         if (parts.length != 4) {
-            throw new IllegalArgumentException("invalid previous port \"" + text + "\": expected four fields");
+            throw new IllegalArgumentException(
+                    "invalid previous port \"" + Excerpt.of(text) + "\": expected four fields");
         }
         return new PublishedPort(
                 PublishedPort.Protocol.valueOf(parts[0]),

@@ -3,6 +3,7 @@ package io.dunlin.swarm.service;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.NodeDescription;
 import io.dunlin.cluster.state.NodeEntry;
+import io.dunlin.common.text.Excerpt;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -34,7 +35,7 @@ public record Constraint(String key, boolean isEqual, String value) {
     public static Constraint parse(String text) {
         Matcher matcher = PATTERN.matcher(text);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("invalid constraint \"" + text + "\": " + KEYS
+            throw new IllegalArgumentException("invalid constraint \"" + Excerpt.of(text) + "\": " + KEYS
                     + ", with == or != and a value (like node.role==worker)");
         }
         return new Constraint(parseKey(matcher.group(1)), matcher.group(2).equals("=="), matcher.group(3));
@@ -53,7 +54,7 @@ public record Constraint(String key, boolean isEqual, String value) {
             }
         }
         if (!ATTRIBUTES.contains(lowerCase)) {
-            throw new IllegalArgumentException("\"" + text + "\" is not a node attribute: " + KEYS);
+            throw new IllegalArgumentException("\"" + Excerpt.of(text) + "\" is not a node attribute: " + KEYS);
         }
         return lowerCase;
     }

@@ -7,6 +7,7 @@ import static java.lang.Integer.parseInt;
 import static java.util.Locale.ROOT;
 
 import io.dunlin.cluster.state.ServiceKeys;
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.common.text.GoDuration;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.TaskOption;
@@ -148,8 +149,8 @@ public record ServiceSetting(
         return Stream.of(allowed)
                 .filter(value::equalsIgnoreCase)
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "invalid " + setting + " \"" + value + "\": expected " + String.join(" or ", allowed)));
+                .orElseThrow(() -> new IllegalArgumentException("invalid " + setting + " \"" + Excerpt.of(value)
+                        + "\": expected " + String.join(" or ", allowed)));
     }
 
     private static ServiceSetting text(String field, String usage) {

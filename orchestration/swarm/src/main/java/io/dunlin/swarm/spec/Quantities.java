@@ -1,5 +1,6 @@
 package io.dunlin.swarm.spec;
 
+import io.dunlin.common.text.Excerpt;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -14,11 +15,12 @@ public final class Quantities {
     private Quantities() {}
 
     public static double cpus(String text) {
-        return number(text, "invalid CPU count \"" + text + "\": expected a number such as 0.5 or 2");
+        return number(text, "invalid CPU count \"" + Excerpt.of(text) + "\": expected a number such as 0.5 or 2");
     }
 
     public static double ratio(String text) {
-        return number(text, "invalid failure ratio \"" + text + "\": expected a number from 0 to 1, such as 0.2");
+        return number(
+                text, "invalid failure ratio \"" + Excerpt.of(text) + "\": expected a number from 0 to 1, such as 0.2");
     }
 
     /** Parses a number of bytes, or a size such as 512k, 64M, 64MB or 1.5g. Units are powers of 1024, as in Docker. */
@@ -26,7 +28,7 @@ public final class Quantities {
         Matcher size = SIZE.matcher(text.strip().toLowerCase(Locale.ROOT));
         Integer shift = size.matches() ? SHIFTS.get(size.group(2)) : null;
         if (shift == null) {
-            throw new IllegalArgumentException("invalid memory size \"" + text
+            throw new IllegalArgumentException("invalid memory size \"" + Excerpt.of(text)
                     + "\": expected a number of bytes, or a size such as 512k, 64M or 1.5G");
         }
         return Math.round(Double.parseDouble(size.group(1)) * (1L << shift));

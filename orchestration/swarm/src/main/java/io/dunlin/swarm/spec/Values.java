@@ -1,5 +1,6 @@
 package io.dunlin.swarm.spec;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
 import java.util.Locale;
@@ -79,7 +80,7 @@ public final class Values {
         try {
             return IpAddress.parse(bare).toString();
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("\"" + text + "\": expected an IP address", e);
+            throw new IllegalArgumentException("\"" + Excerpt.of(text) + "\": expected an IP address", e);
         }
     }
 
@@ -130,6 +131,6 @@ public final class Values {
     }
 
     private static IllegalArgumentException unexpected(String text, String expected) {
-        return new IllegalArgumentException("\"" + text + "\": expected " + expected);
+        return new IllegalArgumentException("\"" + Excerpt.of(text) + "\": expected " + expected);
     }
 }

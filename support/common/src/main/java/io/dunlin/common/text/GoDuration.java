@@ -70,7 +70,7 @@ public final class GoDuration {
 
     private static IllegalArgumentException invalid(String text) {
         return new IllegalArgumentException(
-                "\"" + text + "\" is not a duration: expected a value such as 500ms, 10s or 1m30s");
+                "\"" + Excerpt.of(text) + "\" is not a duration: expected a value such as 500ms, 10s or 1m30s");
     }
 
     /** Formats a duration of at most {@link #MAX} so that {@link #parse(String)} reads it back. */

@@ -1,4 +1,4 @@
-/** The text that users write: the encoding of their files, and the syntax of durations. */
+/** The text that users write: the encoding of their files, the syntax of durations, and its excerpts in errors. */
 @NullMarked
 package io.dunlin.common.text;
 

@@ -1,5 +1,6 @@
 package io.dunlin.vxlan.io.linux;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.vxlan.io.linux.internal.AbandonedTuns;
 import io.dunlin.vxlan.io.linux.internal.Errno;
 import io.dunlin.vxlan.io.linux.internal.Link;
@@ -76,8 +77,8 @@ public final class TunBuilder {
             isValid &= c > ' ' && c < 127 && c != '/' && c != ':' && c != '%';
         }
         if (!isValid) {
-            throw new IllegalArgumentException("invalid device name \"" + name + "\": expected 1 to " + MAX_NAME
-                    + " printable ASCII characters other than space, '/', ':' and '%'");
+            throw new IllegalArgumentException("invalid device name \"" + Excerpt.of(name) + "\": expected 1 to "
+                    + MAX_NAME + " printable ASCII characters other than space, '/', ':' and '%'");
         }
         this.name = name;
     }

@@ -2,6 +2,7 @@ package io.dunlin.swarm.service.stored;
 
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceKeys;
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
 import io.dunlin.node.syntax.StoredRule;
@@ -40,7 +41,7 @@ public final class PolicyCodec {
         try {
             String mode = service.settings().getOrDefault(ServiceKeys.ALLOW_MODE, AUDIT);
             if (!mode.equals(AUDIT)) {
-                throw new IllegalArgumentException("unknown mode \"" + mode + "\"");
+                throw new IllegalArgumentException("unknown mode \"" + Excerpt.of(mode) + "\"");
             }
             return inMode(
                     service,

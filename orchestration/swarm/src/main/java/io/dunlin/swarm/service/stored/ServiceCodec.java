@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.cluster.state.ServiceEntry;
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.ipam.Address;
 import io.dunlin.lb.FlowTimeouts;
 import io.dunlin.lb.Service;
@@ -128,7 +129,8 @@ public final class ServiceCodec {
                 .map(millis -> Duration.ofMillis(Long.parseLong(millis)))
                 .toList();
         if (all.size() < 6) {
-            throw new IllegalArgumentException("invalid idle timeouts \"" + text + "\": expected six numbers");
+            throw new IllegalArgumentException(
+                    "invalid idle timeouts \"" + Excerpt.of(text) + "\": expected six numbers");
         }
         return new FlowTimeouts(all.get(0), all.get(1), all.get(2), all.get(3), all.get(4), all.get(5));
     }

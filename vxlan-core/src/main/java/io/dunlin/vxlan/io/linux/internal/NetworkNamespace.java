@@ -1,5 +1,6 @@
 package io.dunlin.vxlan.io.linux.internal;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.vxlan.io.linux.LinuxException;
 import java.io.IOError;
 import java.io.IOException;
@@ -56,7 +57,7 @@ public final class NetworkNamespace {
      */
     public static NetworkNamespace named(String name) {
         if (name.isEmpty() || name.equals(".") || name.equals("..") || name.contains("/")) {
-            throw new IllegalArgumentException("invalid network namespace name: \"" + name + "\"");
+            throw new IllegalArgumentException("invalid network namespace name: \"" + Excerpt.of(name) + "\"");
         }
         return new NetworkNamespace(NAMED_DIRECTORY + name);
     }

@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.vxlan.io.linux.LinuxException;
 import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.Arena;
@@ -58,7 +59,7 @@ public final class UnixDatagram {
     private static void send(String address, byte[] message, int flags) throws LinuxException {
         byte[] path = address.getBytes(UTF_8);
         if (path.length == 0 || path.length >= MAX_PATH || path[0] != '/' && path[0] != '@') {
-            throw new IllegalArgumentException("\"" + address
+            throw new IllegalArgumentException("\"" + Excerpt.of(address)
                     + "\" is not a Unix domain socket address: expected an absolute path or @NAME of up to "
                     + (MAX_PATH - 1) + " bytes");
         }
