@@ -1,5 +1,6 @@
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.node.ClusterListener;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
@@ -71,6 +72,7 @@ public final class NetworkCosts {
             nodes.add(OverlayNode.start(NodeConfig.named("host" + i)
                     .dataPath(address)
                     .gossip(i == 1 ? gossip : gossip.join("127.0.77.1"))));
+            nodes.getLast().peers().subscribe(new ClusterListener() {}); // as a runtime does, to learn of refusals
         }
     }
 

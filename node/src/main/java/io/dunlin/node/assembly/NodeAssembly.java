@@ -104,9 +104,7 @@ import io.dunlin.vxlan.wire.Vni;
 import java.io.Closeable;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
@@ -513,7 +511,7 @@ public final class NodeAssembly {
         synchronized (lock) {
             requireOpen();
             if (events == null) {
-                events = new ClusterEvents(env.name(), lock, peers, this::networkNames, env.errors());
+                events = new ClusterEvents(env.name(), lock, peers, this::networkName, env.errors());
             }
             List<Refusal> refused = networks.snapshot().stream()
                     .map(AttachedNetwork::state)
@@ -525,12 +523,9 @@ public final class NodeAssembly {
         }
     }
 
-    private Map<Vni, String> networkNames() {
-        var attached = new HashMap<Vni, String>();
-        for (AttachedNetwork network : networks.snapshot()) {
-            attached.put(network.state().vni(), network.state().name());
-        }
-        return attached;
+    private @Nullable String networkName(Vni vni) {
+        List<AttachedNetwork> found = networks.withVnis(Set.of(vni));
+        return found.isEmpty() ? null : found.getFirst().state().name();
     }
 
     /** Throws a {@link RefusedException} if the node has been closed. */

@@ -10,10 +10,9 @@ import java.io.Closeable;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterEvents {
     private final String node;
     private final NodeLock lock;
-    private final Supplier<Map<Vni, String>> networks;
+    private final Function<Vni, @Nullable String> networks;
     private final ErrorLog errors;
 
     /** Closing a subscription does not take the node's lock, which an attach can hold for a long time. */
@@ -58,7 +57,11 @@ public final class ClusterEvents {
      * @param networks supplies the names of the networks that the node is attached to
      */
     public ClusterEvents(
-            String node, NodeLock lock, GossipedPeers peers, Supplier<Map<Vni, String>> networks, ErrorLog errors) {
+            String node,
+            NodeLock lock,
+            GossipedPeers peers,
+            Function<Vni, @Nullable String> networks,
+            ErrorLog errors) {
         this.node = node;
         this.lock = lock;
         this.peers = peers;
@@ -111,7 +114,7 @@ public final class ClusterEvents {
     private void publish(ClusterView current) {
         deliver();
         waiting.addAll(subscriptions);
-        undelivered = current.update(networks.get());
+        undelivered = current.update(networks);
         deliver();
     }
 

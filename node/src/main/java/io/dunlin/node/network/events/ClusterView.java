@@ -10,13 +10,16 @@ import io.dunlin.node.state.records.RowKey;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
 
 /**
  * The other nodes and their endpoints, as last published to the listeners. Guarded by the node's lock.
@@ -24,50 +27,71 @@ import org.jspecify.annotations.Nullable;
  * <p>A node's rows arrive in any order, and may be split between two batches. The node record therefore decides for all of
  * them: an endpoint counts only if it has that record's generation, and is held exactly while the node has failed.
  */
-final class ClusterView {
+final class ClusterView implements GossipedPeers.ChangeWatcher {
     private final GossipedPeers peers;
     private final Map<String, Published> published = new TreeMap<>();
-    private final Set<String> stale = new LinkedHashSet<>();
+    private final Set<String> staleNodes = new HashSet<>();
+
+    /** The nodes to read again, with the networks to read unless they are among the {@link #staleNodes}. */
+    private final Map<String, Set<Vni>> stale = new LinkedHashMap<>();
+
+    private final Set<Vni> staleNetworks = new HashSet<>();
     private final List<Refusal> refusals = new ArrayList<>();
-    private Map<Vni, String> networks = Map.of();
 
     /** The result of the latest update. Storing it needs memory, and must not fail once its difference is out. */
     private Map<String, Published> unstored = Map.of();
 
-    private record Published(@Nullable NodeState node, Map<EndpointId, EndpointState> endpoints) {
-        static final Published ABSENT = new Published(null, Map.of());
+    private record Published(@Nullable NodeState node, PMap<Vni, Map<EndpointId, EndpointState>> byNetwork) {
+        static final Published ABSENT = new Published(null, HashTreePMap.empty());
+
+        Map<EndpointId, EndpointState> in(Vni network) {
+            return byNetwork.getOrDefault(network, Map.of());
+        }
     }
 
     /** Creates an empty view, which follows {@code peers} until it is closed. */
     ClusterView(GossipedPeers peers) {
         this.peers = peers;
-        peers.nodes().forEach(node -> stale.add(node.name()));
-        peers.collectChangedNodes(stale);
+        peers.nodes().forEach(node -> nodeChanged(node.name()));
+        peers.watchChanges(this);
+    }
+
+    @Override
+    public void nodeChanged(String node) {
+        staleNodes.add(node);
+        stale.computeIfAbsent(node, _ -> new HashSet<>());
+    }
+
+    @Override
+    public void endpointsChanged(String node, Vni network) {
+        stale.computeIfAbsent(node, _ -> new HashSet<>()).add(network);
+    }
+
+    @Override
+    public void networkChanged(Vni network) {
+        staleNetworks.add(network);
     }
 
     /**
-     * Brings the view up to date, and returns what has changed. Takes time proportional to the number of endpoints on the
-     * nodes that have changed.
+     * Brings the view up to date, and returns what has changed. Takes time proportional to the number of endpoints
+     * that share a node and a network with a change.
      *
-     * @param attached the names of the networks that the local node is attached to
+     * @param attached returns the name of a network, or null if the local node is not attached to it
      */
-    ClusterDiff update(Map<Vni, String> attached) {
+    ClusterDiff update(Function<Vni, @Nullable String> attached) {
         store();
-        if (!attached.equals(networks)) {
-            stale.addAll(published.keySet());
-            networks = attached;
+        for (Vni network : staleNetworks) {
+            published.keySet().forEach(node -> endpointsChanged(node, network));
         }
         var diff = new ClusterDiff();
         var updated = new HashMap<String, Published>();
-        for (String name : stale) {
-            Published now = read(name);
-            compare(name, published.getOrDefault(name, Published.ABSENT), now, diff);
-            updated.put(name, now);
-        }
+        stale.forEach((name, networks) -> updated.put(name, read(name, networks, attached, diff)));
         refusals.forEach(diff::putRefusal);
         unstored = updated;
         refusals.clear();
         stale.clear();
+        staleNodes.clear();
+        staleNetworks.clear();
         return diff;
     }
 
@@ -84,40 +108,60 @@ final class ClusterView {
     ClusterDiff snapshot() {
         store();
         var diff = new ClusterDiff();
-        published.forEach((name, now) -> compare(name, Published.ABSENT, now, diff));
+        published.forEach((name, now) -> {
+            diff.putNode(name, null, now.node());
+            now.byNetwork().values().forEach(endpoints -> compare(Map.of(), endpoints, diff));
+        });
         return diff;
     }
 
-    private Published read(String name) {
+    /** Reads a node's record and its endpoints in the given networks, and adds the changes to {@code diff}. */
+    private Published read(String name, Set<Vni> changed, Function<Vni, @Nullable String> attached, ClusterDiff diff) {
+        Published before = published.getOrDefault(name, Published.ABSENT);
         GossipedPeers.Run run = peers.runOf(name);
-        if (run == null) {
-            return Published.ABSENT;
+        NodeState node = run == null ? null : new NodeState(run.generation(), run.hasFailed());
+        diff.putNode(name, before.node(), node);
+        var networks = new HashSet<>(changed);
+        if (staleNodes.contains(name)) {
+            networks.addAll(before.byNetwork().keySet());
+            networks.addAll(run == null ? Set.of() : run.networks());
         }
+        PMap<Vni, Map<EndpointId, EndpointState>> byNetwork = before.byNetwork();
+        for (Vni vni : networks) {
+            String network = attached.apply(vni);
+            Map<EndpointId, EndpointState> now =
+                    run == null || network == null ? Map.of() : endpoints(name, run, vni, network);
+            compare(before.in(vni), now, diff);
+            byNetwork = now.isEmpty() ? byNetwork.minus(vni) : byNetwork.plus(vni, now);
+        }
+        return new Published(node, byNetwork);
+    }
+
+    private static Map<EndpointId, EndpointState> endpoints(
+            String name, GossipedPeers.Run run, Vni vni, String network) {
         var endpoints = new LinkedHashMap<EndpointId, EndpointState>();
-        for (Claim claim : run.endpoints()) {
-            String network = networks.get(claim.endpoint().vni());
-            if (network != null && claim.generation() == run.generation()) {
+        for (Claim claim : run.endpoints().apply(vni)) {
+            if (claim.generation() == run.generation()) {
                 var endpoint = new PeerEndpoint(
                         RowKey.name(claim.key()), name, claim.endpoint().addresses(), run.hasFailed());
                 endpoints.put(
                         new EndpointId(network, name, endpoint.name()), new EndpointState(run.generation(), endpoint));
             }
         }
-        return new Published(new NodeState(run.generation(), run.hasFailed()), endpoints);
+        return endpoints;
     }
 
-    private static void compare(String name, Published before, Published now, ClusterDiff diff) {
-        diff.putNode(name, before.node(), now.node());
-        before.endpoints().forEach((id, state) -> {
-            if (!now.endpoints().containsKey(id)) {
+    private static void compare(
+            Map<EndpointId, EndpointState> before, Map<EndpointId, EndpointState> now, ClusterDiff diff) {
+        before.forEach((id, state) -> {
+            if (!now.containsKey(id)) {
                 diff.putEndpoint(id, state, null);
             }
         });
-        now.endpoints()
-                .forEach((id, state) -> diff.putEndpoint(id, before.endpoints().get(id), state));
+        now.forEach((id, state) -> diff.putEndpoint(id, before.get(id), state));
     }
 
     void close() {
-        peers.collectChangedNodes(null);
+        peers.watchChanges(null);
     }
 }

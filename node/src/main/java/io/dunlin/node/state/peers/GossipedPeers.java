@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ public final class GossipedPeers implements RowConsumer {
     private final RejectionLog rejections;
     private final MembershipLog membershipLog;
     private BiConsumer<MembershipLog.Event, String> onMembership;
-    private @Nullable Set<String> changedNodes;
+    private @Nullable ChangeWatcher changeWatcher;
     private long conflicts;
 
     /** Reports which addresses of a network are assignable, and which are in use on this node. */
@@ -123,9 +124,9 @@ public final class GossipedPeers implements RowConsumer {
     /** Takes over the contents of an {@link #emptyCopy} that has been filled, and marks all of them as changed. */
     public void adopt(GossipedPeers copy) {
         changed.addAll(copy.changed);
-        if (changedNodes != null) {
-            changedNodes.addAll(peers.keySet());
-            changedNodes.addAll(copy.peers.keySet());
+        if (changeWatcher != null) {
+            peers.keySet().forEach(changeWatcher::nodeChanged);
+            copy.peers.keySet().forEach(changeWatcher::nodeChanged);
         }
         peers = copy.peers;
         claims = copy.claims;
@@ -169,7 +170,7 @@ public final class GossipedPeers implements RowConsumer {
         } else {
             replace(peer, row.key(), claimIn(row));
         }
-        afterChange(row.owner(), peer);
+        afterChange(row.owner(), peer, networkOf(row));
     }
 
     @Override
@@ -192,7 +193,7 @@ public final class GossipedPeers implements RowConsumer {
                 setVtep(peer, null);
             }
         }
-        afterChange(row.owner(), peer);
+        afterChange(row.owner(), peer, networkOf(row));
     }
 
     @Override
@@ -212,7 +213,7 @@ public final class GossipedPeers implements RowConsumer {
             setVtep(peer, null);
             peer.hasFailed = false;
         }
-        afterChange(owner, peer);
+        afterChange(owner, peer, null);
     }
 
     /** Returns a node's VTEP address, or null if the node has not announced a usable address. */
@@ -235,29 +236,50 @@ public final class GossipedPeers implements RowConsumer {
         return vteps;
     }
 
-    /** Adds the name of each node whose announcements change from now on to the set. Null stops that. */
-    public void collectChangedNodes(@Nullable Set<String> names) {
-        changedNodes = names;
+    /** Is told where something may have changed. Called under the node's lock. */
+    public interface ChangeWatcher {
+        /** The node's record or any of its endpoints may have changed. */
+        void nodeChanged(String node);
+
+        void endpointsChanged(String node, Vni network);
+
+        /** The local node has attached to a network, or left it. */
+        void networkChanged(Vni network);
+    }
+
+    /** Replaces the watcher. Null removes it. */
+    public void watchChanges(@Nullable ChangeWatcher changes) {
+        changeWatcher = changes;
     }
 
     /**
      * The current run of a node.
      *
-     * @param endpoints a live view of the node's endpoints in all networks, which may briefly include those of another run
+     * @param networks a live view of the networks in which the node has endpoints
+     * @param endpoints returns those of one network, which may briefly include those of another run
      */
-    public record Run(long generation, boolean hasFailed, Collection<Claim> endpoints) {}
+    public record Run(
+            long generation, boolean hasFailed, Set<Vni> networks, Function<Vni, Collection<Claim>> endpoints) {}
 
     /** Returns the run of one of the {@link #nodes}, or null for any other name. */
     public @Nullable Run runOf(String name) {
         Peer peer = peers.get(name);
         return peer == null || peer.vtep == null
                 ? null
-                : new Run(peer.generation, peer.hasFailed, peer.endpoints.values());
+                : new Run(peer.generation, peer.hasFailed, peer.endpoints.networks(), peer.endpoints::valuesIn);
     }
 
-    private void afterChange(String owner, Peer peer) {
-        if (changedNodes != null) {
-            changedNodes.add(owner);
+    private static @Nullable Vni networkOf(Row row) {
+        return row.table().equals(NodeRecord.TABLE)
+                ? null
+                : RowKey.vni(row.key()).orElse(null);
+    }
+
+    private void afterChange(String owner, Peer peer, @Nullable Vni network) {
+        if (changeWatcher != null && network == null) {
+            changeWatcher.nodeChanged(owner);
+        } else if (changeWatcher != null && network != null) {
+            changeWatcher.endpointsChanged(owner, network);
         }
         if (peer.vtep == null && peer.endpoints.isEmpty()) {
             peers.remove(owner);
@@ -346,6 +368,9 @@ public final class GossipedPeers implements RowConsumer {
      */
     public void opened(Vni vni, Addresses network) {
         networks.put(vni, network);
+        if (changeWatcher != null) {
+            changeWatcher.networkChanged(vni);
+        }
         claims.of(vni).forEach((address, claimants) -> {
             changed.add(new NetworkAddress(vni, address));
             claimants.forEach(claim -> validate(network, vni, address, claim));
@@ -359,6 +384,9 @@ public final class GossipedPeers implements RowConsumer {
      */
     public Consumer<ForwardingTable.Edit> closed(Vni vni) {
         Addresses network = networks.remove(vni);
+        if (changeWatcher != null) {
+            changeWatcher.networkChanged(vni);
+        }
         List<IpAddress> routed = network == null
                 ? List.of()
                 : Stream.concat(

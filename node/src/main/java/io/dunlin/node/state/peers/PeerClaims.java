@@ -31,6 +31,10 @@ final class PeerClaims {
         return byKey.subMap(RowKey.first(network), RowKey.end(network)).values();
     }
 
+    Set<Vni> networks() {
+        return counts.keySet();
+    }
+
     boolean isEmpty() {
         return byKey.isEmpty();
     }

@@ -48,6 +48,7 @@ class ClusterViewTest {
     private final ClusterView view = new ClusterView(peers);
     private final List<Mirror> mirrors = new ArrayList<>();
     private Map<Vni, String> networks = ATTACHED;
+    private Map<Vni, String> publishedNetworks = ATTACHED;
 
     /** A listener that rebuilds the state, and fails on a call that does not fit what it has been told. */
     private static final class Mirror implements ClusterListener {
@@ -145,7 +146,11 @@ class ClusterViewTest {
     }
 
     private void publish() {
-        ClusterDiff diff = view.update(networks);
+        if (!networks.equals(publishedNetworks)) {
+            view.networkChanged(VNI);
+            publishedNetworks = networks;
+        }
+        ClusterDiff diff = view.update(networks::get);
         mirrors.forEach(mirror -> mirror.queue.add(diff));
     }
 
