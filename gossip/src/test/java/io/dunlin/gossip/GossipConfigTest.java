@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.gossip.wire.KeyRing;
@@ -60,7 +61,7 @@ class GossipConfigTest {
     void aNameHasNoSpacesAndIsPrintable(String name) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> GossipConfig.named(name))
-                .withMessageContaining("\"" + name + "\"")
+                .withMessageContaining("\"" + Excerpt.of(name) + "\"")
                 .withMessageContaining("1 to 255 bytes");
     }
 

@@ -9,13 +9,27 @@ public final class Excerpt {
 
     private Excerpt() {}
 
-    /** Returns the {@linkplain PrintableText printable} form of a value. A long one is cut, and ends in "...". */
+    /**
+     * Returns a value with Java's escapes for the characters that are not {@linkplain PrintableText#isPrintable printable}.
+     * A long one is cut, and ends in "...".
+     */
     public static String of(Object value) {
         String text = String.valueOf(value);
-        if (text.length() <= MAX_LENGTH) {
-            return PrintableText.of(text);
+        var excerpt = new StringBuilder();
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (excerpt.length() >= MAX_LENGTH) {
+                int end = excerpt.length() - (Character.isHighSurrogate(text.charAt(i - 1)) ? 1 : 0);
+                return excerpt.substring(0, end) + "...";
+            }
+            switch (c) {
+                case '\n' -> excerpt.append("\\n");
+                case '\r' -> excerpt.append("\\r");
+                case '\t' -> excerpt.append("\\t");
+                default ->
+                    excerpt.append(PrintableText.isPrintable(c) ? String.valueOf(c) : "\\u%04x".formatted((int) c));
+            }
         }
-        int end = Character.isHighSurrogate(text.charAt(MAX_LENGTH - 1)) ? MAX_LENGTH - 1 : MAX_LENGTH;
-        return PrintableText.of(text.substring(0, end)) + "...";
+        return excerpt.toString();
     }
 }
