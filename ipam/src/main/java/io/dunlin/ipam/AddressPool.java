@@ -30,13 +30,21 @@ public record AddressPool(Subnet range, int subnetPrefix) {
         return subnetPrefix - range.prefix();
     }
 
-    /** Returns the number of subnets in the pool. */
-    long size() {
+    /**
+     * Returns the number of subnets in the pool.
+     *
+     * @since 0.8.0
+     */
+    public long size() {
         return 1L << bits();
     }
 
-    /** Returns the subnet with the given index. */
-    Subnet subnet(long number) {
+    /**
+     * Returns the subnet with the given index, which must be less than {@link #size}.
+     *
+     * @since 0.8.0
+     */
+    public Subnet subnet(long number) {
         int shift = range.family().bits() - subnetPrefix;
         Address base = range.base();
         return new Subnet(
@@ -46,8 +54,12 @@ public record AddressPool(Subnet range, int subnetPrefix) {
                 subnetPrefix);
     }
 
-    /** Returns the index of the subnet that contains {@code address}, which must be in this pool. */
-    long numberOf(Address address) {
+    /**
+     * Returns the index of the subnet that contains {@code address}, which must be in this pool.
+     *
+     * @since 0.8.0
+     */
+    public long numberOf(Address address) {
         int shift = range.family().bits() - subnetPrefix;
         long high = address.high() ^ range.base().high();
         long low = address.low() ^ range.base().low();

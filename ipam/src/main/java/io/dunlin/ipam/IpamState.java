@@ -265,74 +265,6 @@ public final class IpamState {
     }
 
     /**
-     * Releases an address without a quarantine, so that any requester can get it at once. Use this only if no packet can
-     * be in flight to the address, for example because its holder never used it. The requester must have a name.
-     *
-     * @since 0.7.0
-     */
-    public Result<Address> abandon(ReleaseAddress release) {
-        if (release.requester().isAnonymous()) {
-            return Invalid.because("only a named requester can abandon an address");
-        }
-        Result<Address> result = apply(release);
-        if (result instanceof Granted) {
-            ValuePool<Address> pool =
-                    Objects.requireNonNull(addresses.get(release.subnet())).pool();
-            pool.numbers().endQuarantine(release.requester());
-            pool.warn(listener);
-        }
-        return result;
-    }
-
-    /**
-     * Returns whether an address that the requester has released in a subnet is still in quarantine. Its next request
-     * then returns that address.
-     *
-     * @since 0.7.0
-     */
-    public boolean hasInQuarantine(Subnet subnet, Requester requester, long nowMillis) {
-        Objects.requireNonNull(requester, "requester");
-        SubnetAddresses pool = addresses.get(subnet);
-        if (pool == null) {
-            return false;
-        }
-        NumberPool hosts = pool.pool().numbers();
-        hosts.expireQuarantine(nowMillis);
-        return hosts.quarantine().of(requester) != CellTree.NONE;
-    }
-
-    /**
-     * Moves the allocation cursor of one subnet past an address, and then past a percentage of the subnet's free
-     * addresses. Use this to continue the work of another allocator that may still be running. It has no effect under
-     * {@link Policy#LOWEST_FIRST}, or if the subnet is not allocated.
-     *
-     * @param latest the address that the other allocator handed out last; ignored unless it is in the allocation range
-     * @param percent the percentage of the free addresses to skip, from 0 to 99
-     * @since 0.7.0
-     */
-    public void skipAfter(Subnet subnet, Address latest, int percent) {
-        requireSkippable(percent);
-        boolean isInSubnet = subnet.contains(latest);
-        SubnetAddresses pool = addressesOf(subnet);
-        if (pool != null) {
-            Segment range = pool.pool().numbers().segments().getFirst();
-            if (isInSubnet && range.contains(subnet.hostOf(latest))) {
-                range.movePast(subnet.hostOf(latest));
-                if (range.isRoundComplete()) {
-                    range.beginRound();
-                }
-            }
-            CursorSkip.skip(pool.pool().numbers(), percent);
-        }
-    }
-
-    private static void requireSkippable(int percent) {
-        if (percent < 0 || percent > 99) {
-            throw new IllegalArgumentException("cannot skip " + percent + " % of a pool: expected 0 to 99");
-        }
-    }
-
-    /**
      * Advances the allocation cursor of every pool past a percentage of its free values. This applies to the subnet,
      * VNI and port pools, and to the addresses of the given subnets. Skipped values stay free and can be requested
      * explicitly, but {@link Policy#NEXT_FIT} allocates them last. Use this after restoring an old backup, because the
@@ -343,7 +275,9 @@ public final class IpamState {
      * @param granted the subnets whose addresses are skipped; subnets that are not allocated are ignored
      */
     public void skip(int percent, Collection<Subnet> granted) {
-        requireSkippable(percent);
+        if (percent < 0 || percent > 99) {
+            throw new IllegalArgumentException("cannot skip " + percent + " % of a pool: expected 0 to 99");
+        }
         List<Subnet> skipped = List.copyOf(granted); // This rejects null before anything changes.
         subnets.values().forEach(pools -> CursorSkip.skip(pools.pool().numbers(), percent));
         numbers.values().forEach(pool -> CursorSkip.skip(pool.numbers(), percent));

@@ -194,15 +194,6 @@ final class NumberPool {
         return new Outcome(Kind.RELEASED, number);
     }
 
-    /** Frees the number that a named requester has released last, if it is in quarantine. */
-    void endQuarantine(Requester requester) {
-        long number = quarantine.of(requester);
-        if (number != CellTree.NONE) {
-            quarantine.reclaim(requester);
-            freeRange(number, number);
-        }
-    }
-
     boolean isHeld(long number, Requester requester) {
         return requester.isAnonymous()
                 ? taken.isTaken(number) && kindOfTaken(number) == Kind.TAKEN && !index.isHeld(number)

@@ -406,8 +406,8 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Releases the addresses allocated to a node that has permanently left the cluster. Affects only the networks whose
-     * addresses this node allocates.
+     * Releases the addresses allocated to a node that has permanently left the cluster. Without managers, every host then
+     * stops waiting for that node, and no longer reports it as a problem.
      *
      * @return the number of endpoints whose addresses were released
      * @throws IllegalStateException if that node is still a live member
@@ -424,6 +424,16 @@ public final class OverlayNode implements AutoCloseable {
      */
     public long collectedAllocations() {
         return node.membership.addresses().collected();
+    }
+
+    /**
+     * Returns how often this node has taken addresses without an answer from every host, since its start. Two hosts can
+     * allocate the same address after such a takeover. Always 0 in a swarm.
+     *
+     * @since 0.8.0
+     */
+    public long addressTakeovers() {
+        return node.membership.addresses().takeovers();
     }
 
     /**

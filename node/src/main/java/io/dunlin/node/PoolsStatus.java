@@ -19,8 +19,9 @@ public record PoolsStatus(List<Usage> pools, List<Network> networks) {
     /**
      * A known network.
      *
-     * @param owner the node that allocates the network's addresses
-     * @param usage the usage of each subnet if this node is the owner, and otherwise empty
+     * @param owner the node that has created the network, or the managers in a swarm
+     * @param usage the usage of each subnet if this node allocates addresses in the network, and otherwise empty
+     * @param shares without managers, the number of free addresses in this node's share of each of those subnets
      */
     public record Network(
             String name,
@@ -29,11 +30,13 @@ public record PoolsStatus(List<Usage> pools, List<Network> networks) {
             boolean isEncrypted,
             boolean isInternal,
             String owner,
-            List<Usage> usage) {
+            List<Usage> usage,
+            List<Long> shares) {
         /** Creates a snapshot with copies of the lists. */
         public Network {
             subnets = List.copyOf(subnets);
             usage = List.copyOf(usage);
+            shares = List.copyOf(shares);
         }
     }
 }

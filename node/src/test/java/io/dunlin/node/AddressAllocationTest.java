@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.ipam.IpamConfig;
-import io.dunlin.ipam.Subnet;
 import io.dunlin.node.state.addresses.AddressAuthority;
+import io.dunlin.testkit.Await;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -124,13 +124,13 @@ class AddressAllocationTest {
                     .isInstanceOf(IllegalArgumentException.class);
             assertThat(node.pools().networks().getFirst().usage().getFirst().granted())
                     .isZero();
-            for (int i = 0; i < 60; i++) {
+            for (int i = 0; i < 61; i++) {
                 attach(network, "e" + i);
             }
             assertThatThrownBy(() -> attach(network, "one-too-many"))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessage("endpoint \"one-too-many\": 10.20.0.0/26 is exhausted:"
-                            + " 61 of 61 are allocated or in quarantine; an address will be free soon");
+                            + " 61 of 61 are allocated or in quarantine");
         }
     }
 
@@ -173,7 +173,7 @@ class AddressAllocationTest {
     }
 
     @Test
-    void aNetworkIsFoundByNameAndItsOwnerAllocatesForAllNodes() throws IOException {
+    void aNetworkIsFoundByNameAndEachHostAllocatesFromItsShare() throws IOException {
         try (var a = start("127.0.11.1");
                 var b = start("127.0.11.2");
                 var c = start("127.0.11.3")) {
@@ -188,8 +188,8 @@ class AddressAllocationTest {
             }
             given.add(addressOf(attach(made, "own")));
             assertThat(given).hasSize(11);
-            assertThat(a.pools().networks().getFirst().usage().getFirst().granted())
-                    .isEqualTo(11);
+            Await.await(() -> a.pools().networks().getFirst().usage().getFirst().granted() == 11);
+            assertThat(b.pools().networks().getFirst().shares().getFirst()).isPositive();
             assertThat(b.pools().networks().getFirst().owner()).isEqualTo("n1");
             assertThatThrownBy(() -> c.network(NetworkSpec.named("backend").vni(10)))
                     .hasMessage("node \"n3\" already has a network \"backend\"");
@@ -227,7 +227,7 @@ class AddressAllocationTest {
     }
 
     @Test
-    void anotherNodeTakesOverFromAnOwnerThatHasLeft() throws Exception {
+    void aHostKeepsAllocatingAfterTheCreatorHasRetired() throws Exception {
         try (var b = start("127.0.11.2")) {
             OverlayNetwork joined;
             var used = new ArrayList<IpAddress>();
@@ -239,36 +239,50 @@ class AddressAllocationTest {
             used.addAll(joined.service(ServiceSpec.named("web").port(80)).vips());
             used.add(addressOf(attach(joined, "after")));
             assertThat(used).hasSize(4).doesNotHaveDuplicates();
-            assertThat(b.pools().networks().getFirst().owner()).isEqualTo("n2");
+            assertThat(b.addressTakeovers()).isZero();
         }
     }
 
     @Test
-    void anOwnerThatNobodyCanReplaceIsReportedAndStaticAddressesStillWork() throws Exception {
-        NodeConfig config = alone("127.0.11.2");
-        var excluding =
-                config.pools(config.pools().ranges(config.pools().ranges().exclude(Subnet.parse("10.20.0.0/28"))));
-        try (var b = loopback.start(excluding.gossip(loopback.gossip(config.name())))) {
-            OverlayNetwork joined;
-            try (var a = start("127.0.11.1")) {
-                a.network(BACKEND);
-                joined = b.network(BACKEND);
-                attach(joined, "before");
+    void theLastCloseFreesASubnetAndEndsTheNetwork() throws IOException {
+        try (var a = start("127.0.11.1");
+                var b = start("127.0.11.2")) {
+            var existing = NetworkOptions.DEFAULT.existing();
+            assertRefused(() -> b.network(BACKEND, existing), RefusedException.Reason.NOT_FOUND);
+            OverlayNetwork created = a.network(BACKEND);
+            OverlayNetwork joined = b.network(BACKEND, existing);
+            created.close();
+            attach(joined, "last");
+            joined.close();
+            Await.await(
+                    () -> a.pools().networks().isEmpty() && b.pools().networks().isEmpty());
+            assertThat(a.network(NetworkSpec.named("next")).spec().subnets())
+                    .isEqualTo(created.spec().subnets());
+        }
+    }
+
+    @Test
+    void twoNetworksMayHaveTheSameExplicitSubnet() throws IOException {
+        try (var node = OverlayNode.start(alone("127.0.11.1"))) {
+            for (String name : List.of("one", "two")) {
+                assertThat(addressOf(attach(node.network(NetworkSpec.named(name).subnet("172.28.0.0/24")), "app")))
+                        .isEqualTo(IpAddress.parse("172.28.0.2"));
             }
-            assertThatThrownBy(() -> attach(joined, "e"))
-                    .isInstanceOf(AllocationTimeoutException.class)
-                    .hasMessageStartingWith("endpoint \"e\" has no address: node n1, which owns network \"backend\"")
-                    .hasMessageContaining("no node can take over, because the subnet overlaps an exclusion");
-            assertThat(b.health().problems())
-                    .anyMatch(problem -> problem.subject().equals("network backend")
-                            && problem.detail().contains("its owner n1 is absent"));
-            joined.attach(EndpointSpec.named("e").address("10.20.0.9").inMemory());
-            assertThat(joined.endpoints()).hasSize(2);
         }
     }
 
     @Test
-    void refusalsOfARemoteOwnerHaveReasons() throws IOException {
+    void aCompleteSpecificationThatDiffersFromTheLiveNetworkIsRefused() throws IOException {
+        try (var a = start("127.0.11.1");
+                var b = start("127.0.11.2")) {
+            a.network(BACKEND);
+            Await.await(() -> !b.pools().networks().isEmpty());
+            assertRefused(() -> b.network(BACKEND.vni(9).subnet("10.9.0.0/24")), RefusedException.Reason.MISMATCH);
+        }
+    }
+
+    @Test
+    void refusalsHaveReasons() throws IOException {
         try (var a = start("127.0.11.1");
                 var b = start("127.0.11.2")) {
             a.network(BACKEND.subnet("10.20.0.0/30"));
@@ -309,7 +323,7 @@ class AddressAllocationTest {
             assertThatThrownBy(() -> b.network(BACKEND.vni(10)))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessage(
-                            "network \"backend\" already exists with VNI 9, [10.20.0.0/26], owner n1, but the request specifies:"
+                            "network \"backend\" already exists with VNI 9, [10.20.0.0/26], created by n1, but the request specifies:"
                                     + " VNI 10, not encrypted");
             assertThat(b.network(BACKEND).vni().value()).isEqualTo(9);
         }

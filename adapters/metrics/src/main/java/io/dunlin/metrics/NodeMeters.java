@@ -228,7 +228,13 @@ final class NodeMeters {
                         "",
                         "Address allocations in a swarm that this node has released because they had no owner.",
                         NONE,
-                        (snapshot, series) -> series.add(snapshot.node().collectedAllocations())));
+                        (snapshot, series) -> series.add(snapshot.node().collectedAllocations())),
+                Meter.counter(
+                        "dunlin_address_takeovers",
+                        "",
+                        "Times that this node has taken addresses without an answer from every host.",
+                        NONE,
+                        (snapshot, series) -> series.add(snapshot.node().addressTakeovers())));
     }
 
     private static Meter<NodeSnapshot> traffic(

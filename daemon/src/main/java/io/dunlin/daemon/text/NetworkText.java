@@ -88,10 +88,14 @@ public final class NetworkText {
         var lines = new ArrayList<String>();
         reply.pools().forEach(pool -> lines.add(usage(pool)));
         for (PoolsReply.Network network : reply.networks()) {
-            lines.add("network " + network.name() + ": VNI " + network.vni() + ", " + network.subnets() + ", owner "
-                    + network.owner() + (network.encrypted() ? ", encrypted" : "")
-                    + (network.internal() ? ", internal" : ""));
-            network.usage().forEach(subnet -> lines.add("  " + usage(subnet)));
+            lines.add("network " + network.name() + ": VNI " + network.vni() + ", " + network.subnets()
+                    + (network.encrypted() ? ", encrypted" : "") + (network.internal() ? ", internal" : ""));
+            for (int i = 0; i < network.usage().size(); i++) {
+                lines.add("  " + usage(network.usage().get(i))
+                        + (i < network.shares().size()
+                                ? ", " + network.shares().get(i) + " free in this node's share"
+                                : ""));
+            }
         }
         return lines;
     }

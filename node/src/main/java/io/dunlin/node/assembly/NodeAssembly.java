@@ -357,7 +357,16 @@ public final class NodeAssembly {
                     networks, traversal, multicast.directory(), peers, services, identityUpdates, routes);
             this.derived = new DerivedState(lock, shutdown, rebuild, parts, this::publish);
             this.cluster = new NodeCluster(
-                    env, membership, shutdown, options, ENTROPY.get(), traversal, prober, queries, derived);
+                    env,
+                    membership,
+                    shutdown,
+                    options,
+                    ENTROPY.get(),
+                    traversal,
+                    prober,
+                    queries,
+                    derived,
+                    new HostSubnetOrder(env, survey));
             cluster.start(
                     new NodeLostPeersAdapter(env, lock, membership, peers, services, networks, sockets, traversal),
                     new NodeKeyAdapter(lock, membership, peers, encryption, traversal::renewKey),
@@ -581,6 +590,7 @@ public final class NodeAssembly {
             shutdown.requireOpen();
             names.removeLeftovers();
         }
+        membership.addresses().removeLeftovers();
         return devices.deleteLeftovers();
     }
 
@@ -588,9 +598,11 @@ public final class NodeAssembly {
     public void close() throws IOException {
         sockets.shutDown(networks.endpoints());
         env.supervisor().close();
-        cluster.stop();
+        boolean keepsDevices =
+                networks.endpoints().stream().anyMatch(each -> each.options().isPersistent());
+        cluster.stop(keepsDevices);
         policyStore.close();
-        if (networks.endpoints().stream().anyMatch(each -> each.options().isPersistent())) {
+        if (keepsDevices) {
             membership.member().ifPresent(ClusterMember::stopWithoutLeaving);
         }
         synchronized (lock) {

@@ -29,6 +29,7 @@ import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.addresses.AddressCluster;
 import io.dunlin.node.state.addresses.GossipedAddresses;
 import io.dunlin.node.state.addresses.MemberAddresses;
+import io.dunlin.node.state.addresses.SubnetOrder;
 import io.dunlin.node.state.keys.ClusterKeys;
 import io.dunlin.node.state.keys.KeyWarmUp;
 import io.dunlin.node.state.peers.ClusterMember;
@@ -45,6 +46,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +66,7 @@ final class NodeCluster {
     private final PathProber prober;
     private final PeerQueries queries;
     private final DerivedState derived;
+    private final Supplier<SubnetOrder> subnetOrder;
     private final @Nullable Managers managers;
     private final Agent<List<ClusterMember.Update>> lostPeersThread;
     private final AtomicBoolean isGraceCheckScheduled = new AtomicBoolean();
@@ -86,7 +89,8 @@ final class NodeCluster {
             NodeTraversal traversal,
             PathProber prober,
             PeerQueries queries,
-            DerivedState derived) {
+            DerivedState derived,
+            Supplier<SubnetOrder> subnetOrder) {
         this.env = env;
         this.membership = membership;
         this.shutdown = shutdown;
@@ -96,6 +100,7 @@ final class NodeCluster {
         this.prober = prober;
         this.queries = queries;
         this.derived = derived;
+        this.subnetOrder = subnetOrder;
         this.managers = membership.managers().orElse(null);
         this.lostPeersThread = new Agent<>(
                 "lost peers",
@@ -117,7 +122,7 @@ final class NodeCluster {
         GossipConfig gossip = config.gossip();
         if (gossip == null) {
             derived.start(env, () -> {});
-            startAddresses(config, AddressCluster.STANDALONE);
+            startAddresses(AddressCluster.STANDALONE);
             return;
         }
         shutdown.add(Component.KEY_WARM_UP, KeyWarmUp.start(config, entropy));
@@ -150,7 +155,7 @@ final class NodeCluster {
             managers.onMembers(member::dialableAddresses);
         }
         traversal.onMemberStarted(member, self);
-        startAddresses(config, new MemberAddresses(member));
+        startAddresses(new MemberAddresses(member));
         if (member.isEncrypted()) {
             startKeys(config, forKeys);
         }
@@ -232,21 +237,14 @@ final class NodeCluster {
                         .toList();
     }
 
-    private void startAddresses(NodeConfig config, AddressCluster others) throws IOException {
+    private void startAddresses(AddressCluster others) throws IOException {
         if (managers != null) {
             shutdown.add(Component.ADDRESSES, managers::stop);
             membership.setAddresses(managers.addresses(env.dataPath(), others, env.nanoClock()));
             return;
         }
-        GossipedAddresses started = GossipedAddresses.start(
-                config,
-                options.isSelfAssigning(),
-                env.dataPath(),
-                others,
-                env.nanoClock(),
-                env.wallClock(),
-                env.errors());
-        shutdown.add(Component.ADDRESSES, started::stop);
+        GossipedAddresses started = GossipedAddresses.start(env, options.isSelfAssigning(), others, subnetOrder);
+        shutdown.add(Component.ADDRESSES, () -> started.stop(true));
         membership.setAddresses(started);
         addresses = started;
     }
@@ -356,15 +354,17 @@ final class NodeCluster {
     /**
      * Stops the background threads. They may be waiting for the node's lock, so the caller must not hold that lock.
      * Idempotent.
+     *
+     * @param keepsDevices whether persistent devices outlive the node
      */
-    void stop() {
+    void stop(boolean keepsDevices) {
         prober.stop();
         lostPeersThread.stop();
         traversal.stop();
         membership.keys().ifPresent(ClusterKeys::stop);
         GossipedAddresses allocator = addresses;
         if (allocator != null) {
-            allocator.stop();
+            allocator.stop(keepsDevices);
         }
         if (managers != null) {
             managers.stop();

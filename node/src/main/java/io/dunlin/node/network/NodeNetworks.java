@@ -145,7 +145,7 @@ public final class NodeNetworks {
                 for (NetworkSpec spec : specs) {
                     // Another thread may have attached the node to this network in the meantime.
                     if (!networks.containsKey(spec.name())) {
-                        authority.close(spec.name());
+                        authority.abandonNetwork(spec.name());
                     }
                 }
             }
@@ -229,6 +229,7 @@ public final class NodeNetworks {
 
     /** Closes a network that has no endpoints yet. */
     private void abandon(AttachedNetwork network) {
+        membership.addresses().abandonNetwork(network.state().name());
         try {
             closeWithoutDraining(network);
         } catch (IOException e) {

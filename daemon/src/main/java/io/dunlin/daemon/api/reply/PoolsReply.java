@@ -35,6 +35,7 @@ public record PoolsReply(List<PoolUsage> pools, List<Network> networks) {
      * A network and its address usage.
      *
      * @param usage the usage of each subnet if this node allocates the network's addresses; otherwise empty
+     * @param shares without managers, the number of free addresses in this node's share of each of those subnets
      */
     public record Network(
             String name,
@@ -43,8 +44,10 @@ public record PoolsReply(List<PoolUsage> pools, List<Network> networks) {
             boolean encrypted,
             boolean internal,
             String owner,
-            List<PoolUsage> usage) {
+            List<PoolUsage> usage,
+            List<Long> shares) {
         public Network {
+            shares = List.copyOf(shares);
             subnets = List.copyOf(subnets);
             usage = List.copyOf(usage);
         }
@@ -61,7 +64,8 @@ public record PoolsReply(List<PoolUsage> pools, List<Network> networks) {
                                 network.isEncrypted(),
                                 network.isInternal(),
                                 network.owner(),
-                                network.usage().stream().map(PoolUsage::of).toList()))
+                                network.usage().stream().map(PoolUsage::of).toList(),
+                                network.shares()))
                         .toList());
     }
 

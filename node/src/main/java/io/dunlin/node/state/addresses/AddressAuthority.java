@@ -60,6 +60,14 @@ public interface AddressAuthority {
     /** Detaches the node from a network. */
     void close(String network);
 
+    /** Undoes an {@link #open} after the node has failed to set the network up. Addresses from before a restart stay stored. */
+    default void abandonNetwork(String network) {
+        close(network);
+    }
+
+    /** Drops the stored networks and addresses that nobody has asked for since the start. Does not block. */
+    default void removeLeftovers() {}
+
     /**
      * Allocates the addresses of an endpoint, or the {@linkplain HolderNames#ofVips virtual IPs} of a service. Blocks only
      * if no addresses are specified.
@@ -79,8 +87,10 @@ public interface AddressAuthority {
      */
     default void checkScope(List<String> services, Map<String, String> labels) {}
 
-    /** Returns the reason why the endpoint's allocation has been revoked, or empty if it is valid. Does not block. */
-    Optional<String> refusal(String network, String endpoint);
+    /** Returns the reason why the managers have revoked an allocation, or empty if it is valid. Does not block. */
+    default Optional<String> refusal(String network, String endpoint) {
+        return Optional.empty();
+    }
 
     /**
      * Claims the addresses of statically configured endpoints, so that they are not allocated to other endpoints or
@@ -128,19 +138,9 @@ public interface AddressAuthority {
         return List.of();
     }
 
-    /** Returns whether a live node allocates the addresses of an open network. Does not block. */
-    default boolean hasLiveOwner(String network) {
-        return true;
-    }
-
     /** Returns the static and self-assigned addresses of this node, by the name of their holder. Does not block. */
     default Map<String, List<IpAddress>> claims(String network) {
         return Map.of();
-    }
-
-    /** Returns why an open network has no owner and cannot get one, so that attaches fail. Does not block. */
-    default Optional<String> missingOwner(String network) {
-        return Optional.empty();
     }
 
     /** Returns why an open network cannot merge with an older one of the same name. Does not block. */
@@ -171,6 +171,11 @@ public interface AddressAuthority {
 
     /** Implements {@link io.dunlin.node.OverlayNode#collectedAllocations}. */
     default long collected() {
+        return 0;
+    }
+
+    /** Implements {@link io.dunlin.node.OverlayNode#addressTakeovers}. */
+    default long takeovers() {
         return 0;
     }
 

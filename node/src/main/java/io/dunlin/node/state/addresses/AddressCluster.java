@@ -1,103 +1,50 @@
 package io.dunlin.node.state.addresses;
 
-import io.dunlin.gossip.Row;
-import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.state.records.NetworkRecord;
+import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.function.Consumer;
+import java.util.Map;
+import java.util.Set;
 
-/** Gives the address allocation protocol access to cluster membership, gossip tables and messaging. */
+/** What address allocation needs of gossip. The default methods describe a node without gossip. */
 public interface AddressCluster {
-    /** The cluster view of a standalone node, which contains no other nodes. */
-    AddressCluster STANDALONE = new AddressCluster() {
-        @Override
-        public Collection<Row> networks() {
-            return List.of();
-        }
+    AddressCluster STANDALONE = new AddressCluster() {};
 
-        @Override
-        public SortedSet<Row> endpoints(Vni vni) {
-            return Collections.emptySortedSet();
-        }
+    /** Receives the changes of other nodes' rows, beginning with the existing rows. It must not block. */
+    interface Watcher {
+        void hostsChanged();
 
-        @Override
-        public SortedSet<Row> services(Vni vni) {
-            return Collections.emptySortedSet();
-        }
+        void networkChanged(String network);
 
-        @Override
-        public boolean isAlive(String node) {
-            return false;
-        }
+        void announced(Vni vni, String node, String holder, List<IpAddress> addresses);
 
-        @Override
-        public int others() {
-            return 0;
-        }
+        /** Reports a row that its node has withdrawn, or that has gone with that node's failure, departure or restart. */
+        void vanished(Vni vni, String node, String holder, boolean isWithdrawn);
+    }
 
-        @Override
-        public void send(String node, Bytes message) {}
+    /** Starts to report changes. Only a host gets those of endpoints and services. */
+    default void watch(Watcher watcher, boolean isHost) {}
 
-        @Override
-        public void announce(String network, NetworkRecord record) {}
+    /** Returns the run of each other live host, by name. */
+    default Map<String, Long> hosts() {
+        return Map.of();
+    }
 
-        @Override
-        public void withdraw(String network) {}
-
-        @Override
-        public Collection<Row> rows(String table, String key) {
-            return List.of();
-        }
-
-        @Override
-        public void put(String table, String key, Bytes value) {}
-
-        @Override
-        public void remove(String table, String key) {}
-    };
-
-    /**
-     * Returns the gossip table rows that hold the live nodes' {@link NetworkRecord}s. The same collection instance is
-     * returned until a row changes.
-     */
-    Collection<Row> networks();
-
-    /** Runs a listener whenever {@link #networks} or a {@link SuccessionRecord} changes. The listener must not block. */
-    default void watchNetworks(Runnable listener) {}
-
-    /** Returns the gossip table rows in which the live nodes announce their endpoints in a network. */
-    SortedSet<Row> endpoints(Vni vni);
-
-    /** Returns the gossip table rows in which the live nodes announce their services in a network. */
-    SortedSet<Row> services(Vni vni);
-
-    /** Reports each row of an endpoint, a service or a {@link RetainedRecord} that disappears. The listener must not block. */
-    default void watchRemovals(Consumer<RowChange.Removed> listener) {}
-
-    /** Returns the live nodes' rows with a key, starting with that of the longest-running node. */
-    Collection<Row> rows(String table, String key);
-
-    /** Publishes a row of this node. */
-    void put(String table, String key, Bytes value);
-
-    void remove(String table, String key);
+    /** Returns the definitions that other live nodes announce for a network, each with those nodes. */
+    default Map<NetworkRecord, Set<String>> definitions(String network) {
+        return Map.of();
+    }
 
     /** Returns whether a node is a member that has not been declared dead. */
-    boolean isAlive(String node);
-
-    /** Returns whether the failure detector suspects a node. */
-    default boolean isSuspected(String node) {
+    default boolean isAlive(String node) {
         return false;
     }
 
-    /** Returns whether a node has recently left the cluster gracefully. */
-    default boolean hasLeft(String node) {
-        return false;
+    /** Returns the number of other live members. */
+    default int others() {
+        return 0;
     }
 
     /** Returns whether the first attempt to contact the seeds is still in progress. */
@@ -105,19 +52,33 @@ public interface AddressCluster {
         return false;
     }
 
-    /** Returns the number of other live members. */
-    int others();
-
     /** Returns whether the rows of another live member have arrived. They follow its membership, and can be late. */
     default boolean hasRowsOfOthers() {
-        return others() > 0;
+        return false;
     }
 
-    /** Sends a message to a node over a gossip stream connection. The message may be lost or duplicated. */
-    void send(String node, Bytes message);
+    /** Returns whether the rows of all live members have arrived. */
+    default boolean hasRowsOfAll() {
+        return true;
+    }
 
-    /** Announces a network that this node is attached to. */
-    void announce(String network, NetworkRecord record);
+    /** Returns the seeds at which there is no live member. */
+    default List<String> silentSeeds() {
+        return List.of();
+    }
 
-    void withdraw(String network);
+    /** Returns whether this node has no seeds, or is the first of them. */
+    default boolean isFirstSeed() {
+        return true;
+    }
+
+    /** Sends a message, which may be lost, delayed or duplicated. */
+    default void send(String node, Bytes message) {}
+
+    /** Announces that this node is a host, and which run of it. */
+    default void announceHost(long run) {}
+
+    default void announce(String network, NetworkRecord record) {}
+
+    default void withdraw(String network) {}
 }

@@ -1,164 +1,116 @@
 package io.dunlin.node.state.addresses;
 
-import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.lb.internal.LegalName;
-import io.dunlin.node.state.records.RecordReader;
-import io.dunlin.node.state.records.RecordWriter;
-import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.node.state.records.NetworkRecord;
+import io.dunlin.node.state.records.Precedence;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A message of the address allocation protocol, sent as a gossip user message:
- * <pre>
- * magic "da" (2) │ version (1) │ kind (1) │ sender, receiver, network, endpoint: length (1), name each │ attempt (7) │ content
- * </pre>
+ * A question or an answer between two nodes. {@link AddressMessageFormat} has its bytes.
  *
- * @param from the sender's name, which is not authenticated. Any cluster member could forge it, but would gain nothing,
- *     because a member can announce any address anyway
- * @param to the recipient
- * @param attempt the requester's attach attempt that the message refers to
+ * @param run the sender's run, or 0 if it is not a host
+ * @param serial orders the messages of a run
+ * @param founding when the sender's cluster was founded, or 0 if it has not joined one
+ * @param digest the digest of the sender's list of hosts, or 0 to ask for the recipient's list
+ * @param hosts that list, which an answer has if the question's digest differs
+ * @param round identifies the question, or is 0 if nothing waits for the answer
  */
-record AddressMessage(String from, String to, Attempt attempt, Content content) {
-    private static final int MAGIC = 0x6461;
-    private static final int VERSION = 1;
-    private static final int ATTEMPT_BYTES = 7;
-    static final int MAX_ADDRESSES = 2;
-    private static final int MAX_STRING_BYTES = 1 + 255;
+record AddressMessage(
+        String from,
+        String to,
+        long run,
+        long serial,
+        long founding,
+        long digest,
+        List<Host> hosts,
+        long round,
+        boolean isAnswer,
+        Body body) {
+    /** Tells whether one message of a node is later than another. */
+    record Position(long run, long serial) {
+        boolean isAfter(Position other) {
+            return run != other.run ? run > other.run : serial > other.serial;
+        }
+    }
 
-    /** The maximum encoded length: the fixed fields, four names and a reason. */
-    private static final int MAX_LENGTH = 4 + 5 * MAX_STRING_BYTES + ATTEMPT_BYTES;
+    Position position() {
+        return new Position(run, serial);
+    }
+
+    /** An entry of a list of hosts. The silence is in nanoseconds. */
+    record Host(String name, long run, boolean isRetired, long silence) {}
+
+    sealed interface Body {}
+
+    /** Says whether the sender would let the cluster be founded. */
+    record Hello(boolean isReady) implements Body {}
+
+    /** A question has the proposal for a network, if any. An answer has that name's definitions, and those that clash. */
+    record Names(String network, List<Definition> definitions) implements Body {}
+
+    record Definition(String name, NetworkRecord record, Status status) {}
+
+    /** The states of a definition, in the order in which a node that opens the network prefers them. */
+    enum Status {
+        OPEN,
+        /** A restarted host has the network, but has yet to open it again. */
+        STORED,
+        PROPOSED,
+        /** Only nodes that have failed or stopped have the network. */
+        ABSENT
+    }
 
     /**
-     * Identifies one attempt by a node to attach an endpoint. This ensures that a delayed message from an earlier
-     * attempt never affects a later one.
+     * What the sender has and knows of a subnet.
      *
-     * @param number a sequence number that increases with each attempt by the node
+     * @param state null if it has no share
+     * @param gift what a question asks for, and what an answer gives
+     * @param isFirst whether a question comes from a host without stored addresses, which wants to know its former ones
      */
-    record Attempt(String network, String endpoint, long number) {
-        /**
-         * The attempt number used for an allocation that was learned from a gossip announcement rather than requested.
-         */
-        static final long SEEN = 0;
+    record Addresses(SubnetId subnet, @Nullable State state, AddressSet gift, boolean isFirst, Remembered remembered)
+            implements Body {}
 
-        /**
-         * The maximum attempt number. A node derives its initial attempt number from its clock, and that number is
-         * always below this maximum.
-         */
-        static final long LAST = (1L << 8 * ATTEMPT_BYTES) - 1;
-    }
-
-    sealed interface Content {
-        /**
-         * Asks the network's owner node to allocate addresses.
-         *
-         * @param wanted the specific addresses to claim, or an empty list for automatic allocation
-         */
-        record Request(List<IpAddress> wanted) implements Content {}
-
-        /** Asks the network's owner node to release an endpoint's addresses. */
-        record Release() implements Content {}
-
-        /**
-         * Confirms an address allocation. The allocating node also sends this message unsolicited, to check that the
-         * addresses are still in use; a node that does not use them responds with {@link Release}.
-         */
-        record Granted(List<IpAddress> addresses) implements Content {}
-
-        /** Refuses a claim, or reports that no address is free. */
-        record Refused(String reason) implements Content {}
-
-        record Released() implements Content {}
-
-        /** Like {@link Release}, for an attempt whose addresses were never used. */
-        record Abandon() implements Content {}
-
-        /**
-         * Refuses a request because the owner cannot allocate in the network's subnet at all. A node that announces no
-         * {@link SuccessionRecord} is sent {@link Refused} instead.
-         */
-        record Unusable(String reason) implements Content {}
-
-        /**
-         * Reports that the allocating node has already seen a higher attempt number, which happens if the requester's
-         * clock was set back.
-         */
-        record Stale(long newest) implements Content {}
-    }
-
-    Bytes encode() {
-        var out = new RecordWriter()
-                .number(MAGIC, 2)
-                .number(VERSION, 1)
-                .number(kind(), 1)
-                .string(from)
-                .string(to)
-                .string(attempt.network())
-                .string(attempt.endpoint())
-                .number(attempt.number(), ATTEMPT_BYTES);
-        switch (content) {
-            case Content.Request(var wanted) -> out.addresses(wanted);
-            case Content.Granted(var addresses) -> out.addresses(addresses);
-            case Content.Refused(var reason) -> out.string(reason);
-            case Content.Stale(long newest) -> out.number(newest, ATTEMPT_BYTES);
-            case Content.Unusable(var reason) -> out.string(reason);
-            case Content.Release _, Content.Released _, Content.Abandon _ -> {}
-        }
-        return out.bytes();
-    }
-
-    /** Returns the message type code used on the wire. Existing codes must not change; new ones are appended. */
-    private int kind() {
-        return switch (content) {
-            case Content.Request _ -> 1;
-            case Content.Release _ -> 2;
-            case Content.Granted _ -> 3;
-            case Content.Refused _ -> 4;
-            case Content.Released _ -> 5;
-            case Content.Stale _ -> 6;
-            case Content.Abandon _ -> 7;
-            case Content.Unusable _ -> 8;
-        };
-    }
+    record SubnetId(Vni vni, Cidr range) {}
 
     /**
-     * Returns whether the message starts with this protocol's magic number and is within the maximum length. The length
-     * is checked before queuing to bound memory use, because the queue can hold thousands of messages.
+     * A host's part of a subnet.
+     *
+     * @param used includes the addresses in quarantine that lie outside the share
+     * @param claim the addresses that its current round would gain
+     * @param binding the virtual IP that its current round proposes
+     * @param declared in an answer, its virtual IP for the service of the question's binding
      */
-    static boolean matches(Bytes message) {
-        return message.length() <= MAX_LENGTH && new RecordReader(message).number(2) == MAGIC;
+    record State(
+            AddressSet share,
+            AddressSet free,
+            AddressSet used,
+            AddressSet claim,
+            long stamp,
+            @Nullable Binding binding,
+            @Nullable Binding declared) {
+        /** Returns the addresses that no other host may claim. */
+        AddressSet held() {
+            return share.plus(used)
+                    .plus(claim)
+                    .plus(binding == null ? AddressSet.EMPTY : AddressSet.of(binding.number));
+        }
     }
 
-    /** Decodes a message, or returns empty if the bytes are malformed. */
-    static Optional<AddressMessage> decode(Bytes message) {
-        var in = new RecordReader(message);
-        if (in.number(2) != MAGIC || in.number(1) != VERSION) {
-            return Optional.empty();
-        }
-        int kind = (int) in.number(1);
-        String from = in.string();
-        String to = in.string();
-        var attempt = new Attempt(in.string(), in.string(), in.number(ATTEMPT_BYTES));
-        Content content = switch (kind) {
-            case 1 -> new Content.Request(in.addresses(0, MAX_ADDRESSES));
-            case 2 -> new Content.Release();
-            case 3 -> new Content.Granted(in.addresses(1, MAX_ADDRESSES));
-            case 4 -> new Content.Refused(in.string());
-            case 5 -> new Content.Released();
-            case 6 -> new Content.Stale(in.number(ATTEMPT_BYTES));
-            case 7 -> new Content.Abandon();
-            case 8 -> new Content.Unusable(in.string());
-            default -> {
-                in.markMalformed();
-                yield new Content.Release();
-            }
-        };
-        boolean hasValidNames = LegalName.isLegal(from)
-                && LegalName.isLegal(to)
-                && LegalName.isLegal(attempt.network())
-                && HolderNames.isHolder(attempt.endpoint());
-        return in.isMalformed() || !in.isAtEnd() || !hasValidNames
-                ? Optional.empty()
-                : Optional.of(new AddressMessage(from, to, attempt, content));
+    record Binding(String holder, long number, Precedence precedence) {}
+
+    /**
+     * The addresses that have vanished from gossip.
+     *
+     * @param blocked those in quarantine
+     * @param absent those of each host that has been missing for less than an hour
+     * @param stale those of hosts that have been missing for longer
+     * @param former the recipient's own, by holder
+     */
+    record Remembered(
+            AddressSet blocked, Map<String, AddressSet> absent, AddressSet stale, Map<String, AddressSet> former) {
+        static final Remembered NOTHING = new Remembered(AddressSet.EMPTY, Map.of(), AddressSet.EMPTY, Map.of());
     }
 }

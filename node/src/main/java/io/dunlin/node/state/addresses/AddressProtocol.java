@@ -1,316 +1,377 @@
 package io.dunlin.node.state.addresses;
 
-import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.ipam.IpamConfig;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
-import io.dunlin.node.background.ErrorLog;
-import io.dunlin.node.state.addresses.AddressMessage.Attempt;
-import io.dunlin.node.state.addresses.AddressMessage.Content;
+import io.dunlin.node.RefusedException;
+import io.dunlin.node.RefusedException.Reason;
+import io.dunlin.node.state.addresses.AddressMessage.Addresses;
+import io.dunlin.node.state.addresses.AddressMessage.Hello;
+import io.dunlin.node.state.addresses.AddressMessage.Host;
+import io.dunlin.node.state.addresses.AddressMessage.Names;
+import io.dunlin.node.state.addresses.Roster.Peer;
+import io.dunlin.node.state.addresses.Share.Holding;
 import io.dunlin.node.state.records.NetworkRecord;
+import io.dunlin.node.state.records.Precedence;
 import io.dunlin.vxlan.wire.IpAddress;
-import java.io.IOException;
-import java.time.Duration;
+import io.dunlin.vxlan.wire.Vni;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
- * The decentralized IPAM protocol, which nodes use to agree on networks and addresses in a cluster without managers.
- * Each network has an owner node, which allocates its addresses. Responses, announcements and results are deferred
- * until the allocations that they depend on have been persisted. While the disk is full, allocations already in the
- * state file are still confirmed, but no new ones are made. Confined to one thread, which may block on disk I/O.
+ * One node's part in allocation without managers (docs/internals/addresses.md). It is a pure state machine: time, randomness,
+ * gossip and the disk are given to it. A <em>host</em> is a node that is not self-assigning, and does this:
+ *
+ * <ol>
+ *   <li>It learns the other hosts, including missing ones ({@link Roster}), and joins their cluster ({@link Founding}).
+ *   <li>To open a network, it agrees with them on a definition ({@link Opening}).
+ *   <li>It gathers a share of each subnet, and allocates from it ({@link Allocator}).
+ *   <li>It remembers the addresses that vanish from gossip ({@link Sightings}).
+ *   <li>It retires if it stops without addresses to keep.
+ * </ol>
+ *
+ * <p>A JVM only opens networks, and stores the addresses that it has chosen. Confined to one thread, except where noted.
  */
-final class AddressProtocol {
-    /**
-     * The maximum number of deferred actions (responses, announcements and callbacks) that wait for the state file to
-     * be written. Beyond this limit, incoming messages are dropped as if they had been lost in transit.
-     */
-    static final int MAX_DEFERRED_ACTIONS = 65_536;
+final class AddressProtocol implements AddressCluster.Watcher {
+    private final Context context;
+    private final Founding founding;
+    private final Sightings sightings;
+    private final Subnets subnets;
+    private final Networks networks;
+    private final RunningClock.Alarm discovery;
 
-    /** The minimum interval between the writes of changes that no response waits for, such as stored claims. */
-    private static final Duration DEFERRED_WRITE_INTERVAL = Duration.ofSeconds(1);
+    /** The addresses that devices still have, by network and endpoint. */
+    private final Map<List<String>, List<IpAddress>> onDevices = new HashMap<>();
 
-    private final String self;
-    private final AddressLedger ledger;
-    private final LedgerStore store;
-    private final AddressCluster cluster;
-    private final LongSupplier nanoClock;
-    private final ErrorLog errors;
-    private final NetworkDefinitions definitions;
-    private final AddressAllocator allocator;
-    private final AddressRequests requests;
-    private final Succession succession;
-    private final RetainedAddresses retained;
-    private final Outbox outbox = new Outbox();
-    private long savedAt;
-    private boolean isDirty;
-
-    /**
-     * A cached copy of the allocations in the state file. It is used only while the file is out of date because of
-     * write failures, and is null otherwise.
-     */
-    private @Nullable StoredAllocations stored;
-
-    /**
-     * The networks whose definitions conflicted at the last tick, with the reason for each. May be read by any thread.
-     */
-    private volatile Map<String, String> conflicts = Map.of();
-
-    /** Whether the view of the cluster was complete at the last tick. Read by any thread. */
+    private long knownFounding;
+    private long steppedEpoch;
+    private long rowsArrivedAt = AddressTimes.NEVER;
+    private boolean hasRemovedLeftovers;
+    private boolean isStopped;
     private volatile boolean knowsCluster;
 
-    AddressProtocol(
+    /** Whether a call has had to wait because this host has not joined a cluster. */
+    private volatile boolean isHeldUp;
+
+    /** The settings of a node. */
+    record Setup(
             String self,
-            AddressLedger ledger,
-            LedgerStore store,
-            AddressCluster cluster,
+            boolean isHost,
+            boolean hasSeeds,
             AddressTimes times,
-            LongSupplier nanoClock,
-            long firstAttempt,
-            boolean isSelfAssigning,
-            ErrorLog errors) {
-        this.self = self;
-        this.ledger = ledger;
-        this.store = store;
-        this.cluster = cluster;
-        this.nanoClock = nanoClock;
-        this.errors = errors;
-        this.definitions = new NetworkDefinitions(self, ledger, cluster, times, outbox);
-        this.retained = new RetainedAddresses(self, cluster, times, ledger.quarantineNanos());
-        this.succession = new Succession(self, isSelfAssigning, ledger, definitions, cluster, times, outbox);
-        this.allocator =
-                new AddressAllocator(self, ledger, definitions, cluster, succession, retained, times, this::post);
-        this.requests =
-                new AddressRequests(self, ledger, definitions, cluster, succession, times, this::post, firstAttempt);
-        this.savedAt = times.startedAt();
+            IpamConfig pools,
+            Supplier<SubnetOrder> order) {}
+
+    AddressProtocol(
+            Setup setup,
+            AddressCluster cluster,
+            RunningClock clock,
+            RandomGenerator random,
+            StoredState store,
+            StoredState.Content stored) {
+        var roster = new Roster(setup.self(), setup.times(), clock, store, setup.isHost() ? stored.hosts() : List.of());
+        long run = setup.isHost() ? Math.max(clock.wallMillis(), stored.run() + 1) : 0;
+        knownFounding = setup.isHost() ? stored.founding() : 0;
+        var messenger =
+                new Messenger(setup.self(), cluster, roster, store, run, knownFounding, random.nextLong(1L << 40));
+        context = new Context(
+                setup.self(), cluster, setup.times(), clock, random, store, roster, messenger, new AtomicLong());
+        founding = new Founding(context, this::onFounding);
+        sightings = new Sightings(context, stored.absent());
+        subnets = new Subnets(context, setup.pools(), sightings, founding::isAlone);
+        networks = new Networks(
+                context, new SubnetSearch(context, setup.pools(), setup.order()), subnets, this::knowsCluster, stored);
+        discovery = clock.new Alarm(() -> discover(setup.hasSeeds()));
     }
 
     void start() {
-        definitions.start();
+        knowsCluster = context.times().settle() == 0;
+        discovery.setIn(0);
+        hostsChanged();
     }
 
-    void open(NetworkSpec requested, NetworkOptions options, Consumer<NetworkDefinitions.Outcome> done) {
-        definitions.open(requested, options, done, now());
-        succession.tick(requests, now());
+    Networks networks() {
+        return networks;
     }
 
-    void close(String network) {
-        requests.releaseAll(network, now());
-        definitions.close(network, now());
+    Context context() {
+        return context;
     }
 
-    /**
-     * Requests addresses for an endpoint, and passes the result to {@code done}.
-     *
-     * @param isQuiet see {@link AddressRequests#attach}
-     */
-    void attach(
-            String network,
-            String endpoint,
-            List<IpAddress> wanted,
-            boolean isQuiet,
-            Consumer<AddressRequests.Outcome> done) {
-        requests.attach(network, endpoint, wanted, isQuiet, outcome -> deliver(outcome, done), now());
-    }
-
-    /**
-     * Delivers the result of an allocation request. A successful result is deferred until the state file has been
-     * written. A failure is delivered immediately, because it may have been caused by a disk error.
-     */
-    private void deliver(AddressRequests.Outcome outcome, Consumer<AddressRequests.Outcome> done) {
-        if (outcome instanceof AddressRequests.Outcome.Allocated) {
-            outbox.add(() -> done.accept(outcome));
-        } else {
-            done.accept(outcome);
-        }
-    }
-
-    void detach(String network, String endpoint) {
-        requests.detach(network, endpoint, now());
-    }
-
-    void prefer(String network, String endpoint, List<IpAddress> addresses) {
-        ledger.local().putClaim(network, endpoint, addresses);
-    }
-
-    void abandon(String network, String endpoint) {
-        requests.abandon(network, endpoint, now());
-    }
-
-    /** Notes that a row of an endpoint, a service or a retained address has disappeared. */
-    void onRemoved(RowChange.Removed removed) {
-        if (definitions.isInOwnedNetwork(removed.row().key())) {
-            retained.onRemoved(removed, now());
-        }
-    }
-
-    /** Implements {@link AddressAuthority#missingOwner}. Thread-safe. */
-    Optional<String> missingOwner(String network) {
-        return succession
-                .obstacle(network)
-                .flatMap(obstacle -> definitions
-                        .find(network)
-                        .map(record -> "no new endpoint can get an address, because its owner " + record.owner()
-                                + " is absent: " + obstacle));
-    }
-
-    /** Implements {@link AddressAuthority#refusal}. Thread-safe. */
-    Optional<String> refusal(String network, String endpoint) {
-        return requests.refusal(network, endpoint);
-    }
-
-    int reclaim(String node) {
-        succession.forget(node);
-        retained.forget(node);
-        return allocator.reclaim(node);
-    }
-
-    NetworkDefinitions definitions() {
-        return definitions;
-    }
-
-    AddressLedger ledger() {
-        return ledger;
-    }
-
-    /**
-     * Handles a gossip user message. Messages that belong to other protocols or are addressed to other nodes are
-     * ignored.
-     */
-    void onMessage(Bytes message) {
-        if (outbox.size() < MAX_DEFERRED_ACTIONS) {
-            AddressMessage.decode(message)
-                    .filter(each -> each.to().equals(self))
-                    .ifPresent(each -> handle(each.from(), each.attempt(), each.content()));
-        }
-    }
-
-    private void handle(String from, Attempt attempt, Content content) {
-        succession.onRunning(now());
-        switch (content) {
-            case Content.Request(var wanted) -> allocator.onRequest(from, attempt, wanted, now());
-            case Content.Release() -> allocator.onRelease(from, attempt);
-            case Content.Abandon() -> allocator.onAbandon(from, attempt);
-            case Content.Granted _, Content.Refused _, Content.Unusable _, Content.Released _, Content.Stale _ ->
-                requests.onResponse(from, attempt, content, now());
-        }
-    }
-
-    private void post(String to, Attempt attempt, Content content) {
-        outbox.addMessage(
-                file -> isCovered(file, to, attempt, content),
-                to.equals(self)
-                        ? () -> handle(self, attempt, content)
-                        : () -> cluster.send(to, new AddressMessage(self, to, attempt, content).encode()));
-    }
-
-    /**
-     * Returns whether a message is consistent with the given state file, and would therefore remain valid if this node
-     * restarted from that file.
-     */
-    private static boolean isCovered(StoredAllocations file, String to, Attempt attempt, Content content) {
-        return switch (content) {
-            case Content.Request _, Content.Release _, Content.Abandon _, Content.Stale _ -> true;
-            case Content.Granted(var addresses) ->
-                file.has(attempt.network(), new Holder(to, attempt.endpoint()), addresses);
-            case Content.Refused _, Content.Unusable _, Content.Released _ -> false;
-        };
-    }
-
-    void tick() {
-        succession.onRunning(now());
-        definitions.tick(now());
-        succession.tick(requests, now());
-        for (String network : succession.collecting()) {
-            NetworkRecord own = ledger.own(network);
-            if (own != null) {
-                allocator.inherit(network, own, now());
-            }
-        }
-        retained.tick(now());
-        allocator.tick(now());
-        requests.tick(now());
-        if (now() - savedAt >= DEFERRED_WRITE_INTERVAL.toNanos()) {
-            saveDeferredChanges();
-        }
-        conflicts = Map.copyOf(definitions.conflicts());
-        knowsCluster = definitions.knowsCluster(now());
-    }
-
-    /** Makes the next {@link #flush} also write the changes that no response waits for. */
-    void saveDeferredChanges() {
-        isDirty |= ledger.hasDeferredChanges();
-    }
-
-    /** Returns whether {@link #tick} has nothing to do but audits, unless the announced networks change. */
-    boolean isIdle() {
-        return knowsCluster
-                && !isDirty
-                && outbox.size() == 0
-                && !definitions.hasPending()
-                && !requests.hasPending()
-                && !succession.hasPending()
-                && !ledger.hasDeferredChanges();
-    }
-
-    /** Returns whether the node's view of the cluster is presumed complete. Thread-safe. */
+    /** Implements {@link AddressAuthority#knowsCluster}. Thread-safe. */
     boolean knowsCluster() {
         return knowsCluster;
     }
 
-    /**
-     * Returns the networks that have conflicting definitions, each mapped to the reason for the conflict. These
-     * networks cannot accept new endpoints. Thread-safe.
-     */
-    Map<String, String> conflicts() {
-        return conflicts;
+    private void discover(boolean hasSeeds) {
+        long now = context.now();
+        AddressTimes times = context.times();
+        rowsArrivedAt = context.cluster().hasRowsOfOthers() ? Math.min(rowsArrivedAt, now) : rowsArrivedAt;
+        knowsCluster |= now - rowsArrivedAt >= times.settle() || now >= (hasSeeds ? times.patience() : times.settle());
+        if (!knowsCluster) {
+            discovery.setIn(times.settle() / 10);
+        }
     }
 
-    /**
-     * Persists any changes, and then runs the actions that were deferred until the write completed. Must be called
-     * after each operation or batch of operations.
-     */
-    void flush() {
-        boolean hasRun = true;
-        while (hasRun) {
-            try {
-                persist();
-                hasRun = outbox.runAll();
-            } catch (IOException e) {
-                errors.record("cannot save the allocated addresses", e); // the write is retried on the next tick
-                hasRun = outbox.runCovered(stored(), e);
+    /** Returns why calls wait, if this host has yet to join a cluster. Thread-safe. */
+    Optional<String> obstacle() {
+        return isHeldUp && knowsCluster ? context.describeSeeds() : Optional.empty();
+    }
+
+    private void onFounding() {
+        boolean isVoid = knownFounding != 0;
+        knownFounding = context.messenger().founding();
+        isHeldUp = false;
+        context.roster().distrustAll();
+        subnets.all().forEach(each -> each.onFounding(isVoid));
+        networks.step();
+    }
+
+    /** Does the housekeeping. Call this once in every {@link AddressTimes#TICK}. */
+    void tick() {
+        long now = context.now();
+        context.roster().expire(context.cluster()::isAlive);
+        remind();
+        sightings.expire();
+        subnets.expire();
+        networks.expire();
+        if (!hasRemovedLeftovers && now >= AddressTimes.KEEP_STORED) {
+            removeLeftovers();
+        }
+        stepAll(); // This also resumes whatever a failure has interrupted.
+        context.store().trySync();
+    }
+
+    /** Asks the hosts that gossip shows, but that have not answered, or that believe in a run which is listed as over. */
+    private void remind() {
+        for (Peer peer : context.roster().peers()) {
+            if (peer.needsReminder()) {
+                context.messenger().remind(peer, founding.hello());
             }
         }
     }
 
-    private StoredAllocations stored() {
-        if (stored == null) {
-            try {
-                stored = StoredAllocations.read(store);
-            } catch (IOException e) {
-                errors.record("cannot read the address pool state file", e);
-                return StoredAllocations.NONE;
+    private void stepAll() {
+        steppedEpoch = context.roster().epoch();
+        founding.step();
+        networks.step();
+        subnets.step();
+    }
+
+    // Gossip.
+
+    void onMessage(Bytes bytes) {
+        AddressMessage message = AddressMessageFormat.decode(bytes).orElse(null);
+        context.now();
+        if (isStopped
+                || message == null
+                || !message.to().equals(context.self())
+                || !context.messenger().accept(message)) {
+            return;
+        }
+        if (context.messenger().isHost() && message.run() != 0) {
+            founding.onMessage(message);
+        }
+        if (message.isAnswer() || context.messenger().isHost()) {
+            switch (message.body()) {
+                case Hello _ when message.isAnswer() -> onRetirements(message.hosts());
+                case Hello _ -> context.messenger().answer(message, founding.hello());
+                case Names names -> networks.onMessage(message, names);
+                case Addresses addresses -> subnets.onMessage(message, addresses);
             }
         }
+        if (steppedEpoch != context.roster().epoch()) {
+            stepAll();
+        }
+    }
+
+    private void onRetirements(List<Host> hosts) {
+        hosts.stream().map(Host::name).filter(context.roster()::hasRetired).forEach(sightings::reclaim);
+    }
+
+    @Override
+    public void hostsChanged() {
+        context.now();
+        context.roster().onRows(context.cluster().hosts());
+        sightings.expire();
+        stepAll();
+    }
+
+    @Override
+    public void networkChanged(String network) {
+        networks.onRowsChanged(network);
+    }
+
+    @Override
+    public void announced(Vni vni, String node, String holder, List<IpAddress> addresses) {
+        sightings.onAnnounced(vni, node, HolderNames.normalize(holder), AddressSet.of(addresses));
+    }
+
+    @Override
+    public void vanished(Vni vni, String node, String holder, boolean isWithdrawn) {
+        sightings.onVanished(vni, node, HolderNames.normalize(holder), isWithdrawn);
+    }
+
+    // Calls.
+
+    CompletableFuture<NetworkRecord> open(NetworkSpec spec, NetworkOptions options) {
+        return noteWait(networks.open(spec, options));
+    }
+
+    private <T> CompletableFuture<T> noteWait(CompletableFuture<T> result) {
+        isHeldUp |= !result.isDone() && context.messenger().isHost() && knownFounding == 0;
+        return result;
+    }
+
+    private List<Allocator> allocators(String network) {
+        Networks.Network open = networks.find(network);
+        return open == null ? List.of() : open.allocators();
+    }
+
+    /** A holder's address in each subnet, and their rank. */
+    record Allocation(List<IpAddress> addresses, Precedence precedence) {}
+
+    /** Allocates an address in each subnet. If that fails, the caller must {@link #release} the holder. */
+    CompletableFuture<Allocation> attach(String network, String holder) {
+        List<Allocator> allocators = allocators(network);
+        if (allocators.isEmpty()) {
+            return CompletableFuture.failedFuture(
+                    new RefusedException(Reason.CLOSED, "network \"" + network + "\" is closed"));
+        }
+        List<IpAddress> onDevice = Objects.requireNonNullElse(onDevices.remove(List.of(network, holder)), List.of());
+        var result = new CompletableFuture<Allocation>();
+        List<CompletableFuture<Holding>> parts = allocators.stream()
+                .map(each -> each.requests()
+                        .add(
+                                holder,
+                                AddressSet.within(each.id().range(), onDevice).first()))
+                .toList();
+        parts.forEach(part -> {
+            var _ = part.whenComplete((_, failure) -> {
+                if (failure != null) {
+                    result.completeExceptionally(failure);
+                } else if (parts.stream().allMatch(each -> each.isDone() && !each.isCompletedExceptionally())) {
+                    result.complete(allocation(
+                            allocators,
+                            parts.stream().map(CompletableFuture::join).toList()));
+                }
+            });
+        });
+        allocators.forEach(Allocator::step);
+        return noteWait(result);
+    }
+
+    private static Allocation allocation(List<Allocator> allocators, List<Holding> holdings) {
+        List<IpAddress> addresses = IntStream.range(0, holdings.size())
+                .mapToObj(i -> AddressSet.address(
+                        allocators.get(i).id().range(),
+                        holdings.get(i).numbers().first()))
+                .toList();
+        return new Allocation(
+                addresses,
+                holdings.stream()
+                        .map(each -> Objects.requireNonNull(each.precedence()))
+                        .min(Precedence.BEST_FIRST)
+                        .orElseThrow());
+    }
+
+    /** Notes static addresses, or those that a JVM has chosen. Only the latter are stored. */
+    void claim(String network, String holder, List<IpAddress> addresses) {
+        for (Allocator allocator : allocators(network)) {
+            AddressSet numbers = AddressSet.within(allocator.id().range(), addresses);
+            if (context.messenger().isHost()) {
+                allocator.claim(holder, new Holding(numbers, null));
+            } else {
+                allocator.share().hold(holder, new Holding(numbers, numbers.size() == 1 ? new Precedence(0, 0) : null));
+                allocator.share().inQuarantine();
+            }
+        }
+    }
+
+    /** Returns the stored addresses of a JVM's holders. */
+    Map<String, List<IpAddress>> stored(String network) {
+        var stored = new HashMap<String, List<IpAddress>>();
+        for (Allocator allocator : allocators(network)) {
+            allocator
+                    .share()
+                    .holdings()
+                    .forEach((holder, holding) -> stored.computeIfAbsent(holder, _ -> new ArrayList<>())
+                            .add(AddressSet.address(
+                                    allocator.id().range(), holding.numbers().first())));
+        }
+        stored.values()
+                .removeIf(addresses -> addresses.size() < allocators(network).size());
         return stored;
     }
 
-    private void persist() throws IOException {
-        isDirty |= ledger.getAndClearChanged();
-        if (isDirty) {
-            store.write(ledger.toBytes());
-            ledger.markSaved();
-            savedAt = now();
-            isDirty = false;
-            stored = null;
+    void prefer(String network, String endpoint, List<IpAddress> addresses) {
+        onDevices.put(List.of(network, endpoint), addresses);
+    }
+
+    void expect(String network, String holder) {
+        allocators(network).forEach(each -> each.share().expect(holder));
+    }
+
+    /**
+     * Releases a holder's addresses, and cancels its wait.
+     *
+     * @param wasUsed false after a failed attach, whose new addresses are free at once, and whose stored ones stay
+     */
+    void release(String network, String holder, boolean wasUsed) {
+        onDevices.remove(List.of(network, holder));
+        for (Allocator allocator : allocators(network)) {
+            allocator.requests().cancel(holder);
+            if (wasUsed) {
+                allocator.share().release(holder, true);
+            } else {
+                allocator.share().abandon(holder);
+            }
         }
     }
 
-    private long now() {
-        return nanoClock.getAsLong();
+    void removeLeftovers() {
+        hasRemovedLeftovers = true;
+        networks.removeLeftovers();
+    }
+
+    /** Retires another host, and returns how many of its endpoints' addresses this one has forgotten. */
+    int reclaim(String node) {
+        context.now();
+        if (context.roster().peer(node) != null) {
+            context.messenger().announceRetirement(node);
+        }
+        int endpoints = sightings.reclaim(node);
+        networks.expire();
+        context.store().trySync();
+        stepAll();
+        return endpoints;
+    }
+
+    /**
+     * Saves the state. A host retires unless it must keep addresses, and has to join again at its next start.
+     *
+     * @param keepsDevices whether persistent devices outlive the node
+     */
+    void stop(boolean keepsDevices) {
+        boolean hasStoredAddresses = context.store().isDurable()
+                && subnets.all().stream().anyMatch(each -> each.share().hasAllocatedEndpoints());
+        if (context.messenger().isHost() && context.times().settle() != 0 && !keepsDevices && !hasStoredAddresses) {
+            context.now();
+            subnets.all().forEach(each -> each.share().retire());
+            context.messenger().retire();
+        }
+        context.store().trySync();
+        subnets.all().forEach(Allocator::close);
+        isStopped = true;
     }
 }

@@ -2,68 +2,69 @@ package io.dunlin.node.state.addresses;
 
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.node.PoolsConfig;
-import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timing parameters of address allocation, in nanoseconds.
+ * The waits of address allocation, in nanoseconds. Most are multiples of {@link PoolsConfig#patience}, and their names or
+ * comments give the default.
  *
- * @param startedAt the time at which the node started
- * @param isStandalone whether the node runs without gossip
- * @param hasSeeds whether gossip seed members are configured
- * @param settleNanos the gossip convergence time, in which an announcement reaches all members. If no conflict is
- *     reported within this time, none is assumed to exist
- * @param timeoutNanos the timeout of an allocation request
- * @param reclaimNanos the time after which the allocations of a failed node are released
+ * @param patience how long a host may ignore a question before it is missing
+ * @param settle the time in which a row reaches all members, or 0 without gossip
  */
-record AddressTimes(
-        long startedAt,
-        boolean isStandalone,
-        boolean hasSeeds,
-        long settleNanos,
-        long timeoutNanos,
-        long reclaimNanos) {
-    static final long NEVER = Long.MIN_VALUE;
+record AddressTimes(long patience, long settle, long quarantine, long reclaimAfter) {
+    static final long NEVER = Long.MAX_VALUE;
 
-    /**
-     * The number of gossip rounds to allow for convergence. With a fan-out of 3, each round quadruples the number of
-     * informed members, so five rounds reach a thousand members.
-     */
-    private static final int ROUNDS = 5;
+    /** A round ends after this time, long before the other hosts forget its proposal. */
+    static final long ROUND_LIMIT = TimeUnit.SECONDS.toNanos(30);
 
-    private static final Duration SLOW_DISK = Duration.ofSeconds(10);
+    /** How long a host remembers another's proposal. */
+    static final long MEMORY = TimeUnit.MINUTES.toNanos(1);
 
-    /** How long the failure detector may need to declare a suspected owner dead, and gossip to spread the votes. */
-    private static final Duration DETECTION = Duration.ofMinutes(1);
+    /** How long a restarted node keeps the stored networks and addresses that nobody has asked for. */
+    static final long KEEP_STORED = TimeUnit.HOURS.toNanos(1);
 
-    /** Returns how long a failed owner may take to return before an attach makes another node take over. */
-    long graceNanos() {
-        return 2 * timeoutNanos;
-    }
+    /** The interval of the housekeeping. */
+    static final long TICK = TimeUnit.SECONDS.toNanos(5);
 
-    /** Returns the longest time for which a change of owner extends the timeout of a request. */
-    long successionNanos() {
-        return DETECTION.toNanos() + 2 * graceNanos();
-    }
+    /** With a fan-out of 3, each round of gossip quadruples the informed members, so five reach a thousand. */
+    private static final int GOSSIP_ROUNDS = 5;
 
-    /**
-     * Returns an upper bound on the duration of any operation but a change of owner. The bound includes the time to discover the
-     * cluster and to resolve two network conflicts, plus one request timeout.
-     */
-    Duration maxOperationTime() {
-        return Duration.ofNanos(2 * timeoutNanos + 10 * settleNanos).plus(SLOW_DISK);
-    }
+    private static final long MIN_TIMEOUT = TimeUnit.SECONDS.toNanos(10);
 
-    static AddressTimes of(PoolsConfig pools, @Nullable GossipConfig gossip, long startedAt) {
-        Duration settle = gossip == null
-                ? Duration.ZERO
-                : gossip.profile().gossipInterval().multipliedBy(ROUNDS);
+    static AddressTimes of(PoolsConfig pools, @Nullable GossipConfig gossip) {
         return new AddressTimes(
-                startedAt,
-                gossip == null,
-                gossip != null && !gossip.seeds().isEmpty(),
-                settle.toNanos(),
                 pools.patience().toNanos(),
+                gossip == null
+                        ? 0
+                        : GOSSIP_ROUNDS * gossip.profile().gossipInterval().toNanos(),
+                pools.ranges().quarantine().toNanos(),
                 pools.reclaimAfter().toNanos());
+    }
+
+    /** Returns how long a new host listens before it founds a cluster, so that an existing one can find it: three seconds. */
+    long listen() {
+        return Math.min(3 * settle, patience);
+    }
+
+    long tenSeconds() {
+        return 2 * patience;
+    }
+
+    long minute() {
+        return 12 * patience;
+    }
+
+    long tenMinutes() {
+        return 120 * patience;
+    }
+
+    long hour() {
+        return 720 * patience;
+    }
+
+    /** Returns how long a call waits at most. It covers a takeover after a minute's silence. */
+    long timeout() {
+        return Math.max(MIN_TIMEOUT, minute() + tenSeconds());
     }
 }

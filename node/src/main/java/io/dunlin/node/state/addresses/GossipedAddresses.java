@@ -1,28 +1,26 @@
 package io.dunlin.node.state.addresses;
 
-import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.text.GoDuration;
+import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipam.IpamConfig;
-import io.dunlin.ipam.IpamState;
-import io.dunlin.ipam.MalformedStateException;
-import io.dunlin.ipam.Subnet;
-import io.dunlin.ipam.Usage;
-import io.dunlin.ipam.UsageListener;
 import io.dunlin.node.AllocationTimeoutException;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.PoolsStatus;
+import io.dunlin.node.Problem;
 import io.dunlin.node.RefusedException;
 import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.background.Agent;
-import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.FileWarning;
-import io.dunlin.node.state.addresses.AddressMessage.Attempt;
-import io.dunlin.node.state.records.NetworkRecord;
+import io.dunlin.node.runtime.NodeEnvironment;
+import io.dunlin.node.state.addresses.AddressProtocol.Allocation;
+import io.dunlin.node.state.records.Precedence;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,140 +29,152 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs an {@link AddressProtocol} on a dedicated thread, which may block on disk I/O, and gives callers a blocking
- * interface to it.
- */
+/** Runs an {@link AddressProtocol} on a dedicated thread, which may block on the disk, and gives callers a blocking interface to it. */
 public final class GossipedAddresses implements AddressAuthority {
-    private static final PrintableLog LOG = PrintableLog.of(GossipedAddresses.class);
-    private static final Duration TICK = Duration.ofMillis(250);
-
     /** How long shutdown waits for a pending write of the state file. */
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
-    /**
-     * The number of bits by which the wall clock time (in milliseconds) is shifted left to form the initial attempt
-     * number for address requests. This allows for a million attempts per second.
-     */
-    private static final int MILLIS_SHIFT = 10;
+    /** How much longer than the protocol's own timeout a caller waits. Only a disk that hangs takes that long. */
+    private static final Duration SLOW_DISK = Duration.ofSeconds(30);
 
     private final String self;
     private final boolean isSelfAssigning;
     private final AddressCluster cluster;
-    private final AddressProtocol protocol;
-    /** How long a caller waits for the result of an operation. This timeout expires only if the disk is failing. */
-    private final Duration timeout;
-
-    /** Like {@link #timeout}, for an attach, which may also wait for a new owner. */
-    private final Duration attachTimeout;
-
-    private final @Nullable StateFileLock fileLock;
-
     private final Agent<Bytes> agent;
-    private final AtomicBoolean haveNetworksChanged = new AtomicBoolean();
+    private final AddressProtocol protocol;
+    private final Duration timeout;
+    private final @Nullable StateFileLock fileLock;
     private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
-    private final Map<String, NetworkOptions> openOptions = new ConcurrentHashMap<>();
 
-    /** The names of the networks that are open or being opened. */
-    private final Set<String> claimed = ConcurrentHashMap.newKeySet();
+    /** The networks that are open or being opened. */
+    private final Map<String, Open> networks = new ConcurrentHashMap<>();
 
-    /** The static and self-assigned addresses, by network and holder. */
-    private final Map<String, Map<String, List<IpAddress>>> claims = new ConcurrentHashMap<>();
+    /** What callers read of a network without waiting for the protocol's thread. */
+    private static final class Open {
+        /** The static and self-assigned addresses, and the rank of the allocated ones, by holder. */
+        final Map<String, List<IpAddress>> claims = new ConcurrentHashMap<>();
 
-    private GossipedAddresses(
-            String self,
-            boolean isSelfAssigning,
-            AddressCluster cluster,
-            AddressProtocol protocol,
-            AddressTimes times,
-            @Nullable StateFileLock fileLock,
-            ErrorLog errors) {
-        this.self = self;
-        this.isSelfAssigning = isSelfAssigning;
-        this.cluster = cluster;
-        this.protocol = protocol;
-        this.timeout = times.maxOperationTime();
-        this.attachTimeout = timeout.plusNanos(times.successionNanos());
-        this.fileLock = fileLock;
-        this.agent = new Agent<>(
-                "addresses",
-                errors.supervisor().timer("dunlin-address-allocator-" + self),
-                protocol::onMessage,
-                protocol::flush,
-                errors);
+        final Map<String, Precedence> ranks = new ConcurrentHashMap<>();
+        volatile NetworkOptions options = NetworkOptions.DEFAULT;
     }
 
     /**
-     * Starts the protocol with the stored allocations.
+     * Starts the protocol with the stored state.
      *
-     * @throws IllegalArgumentException if the pool configuration is invalid
      * @throws IOException if the state file is unusable, or another node uses it
      */
     public static GossipedAddresses start(
-            NodeConfig config,
-            boolean isSelfAssigning,
-            IpAddress dataPath,
-            AddressCluster cluster,
-            LongSupplier nanoClock,
-            LongSupplier wallClock,
-            ErrorLog errors)
+            NodeEnvironment env, boolean isSelfAssigning, AddressCluster cluster, Supplier<SubnetOrder> order)
             throws IOException {
-        var file = config.pools().stateFile();
-        LedgerStore store = file == null ? LedgerStore.NONE : new LedgerFile(file);
-        if (file != null) {
-            FileWarning.warnIfForeignOwner(config.name(), "address pool state file", file, "changed it");
+        Path file = env.config().pools().stateFile();
+        if (file == null) {
+            var store = new StoredState(null, env.errors());
+            return new GossipedAddresses(
+                    env, isSelfAssigning, cluster, order, store, store.load(env.name(), Optional.empty()), null);
         }
-        StateFileLock fileLock = file == null ? null : StateFileLock.acquire(config.name(), file);
-        AddressLedger ledger = null;
+        FileWarning.warnIfForeignOwner(env.name(), "address pool state file", file, "changed it");
+        StateFileLock fileLock = StateFileLock.acquire(env.name(), file);
         try {
-            ledger = ledger(config.name(), ranges(config.pools(), dataPath), store, wallClock, nanoClock);
+            var disk = new StateFile(file);
+            var store = new StoredState(disk, env.errors());
+            return new GossipedAddresses(
+                    env, isSelfAssigning, cluster, order, store, load(env.name(), store, disk.read()), fileLock);
         } catch (IOException e) {
-            throw new IOException("address pool state file " + file + ": " + e.getMessage(), e);
-        } finally {
-            if (ledger == null && fileLock != null) {
+            if (fileLock != null) {
                 fileLock.close();
             }
+            throw new IOException("address pool state file " + file + ": " + e.getMessage(), e);
         }
-        // An owner is useful only if it knows more than gossip does.
-        if (isSelfAssigning
-                && file == null
-                && config.pools().ranges().exclusions().isEmpty()) {
-            ledger.createOwnerlessNetworks();
+    }
+
+    private static StoredState.Content load(String self, StoredState store, Optional<byte[]> file) throws IOException {
+        try {
+            return store.load(self, file);
+        } catch (IOException e) {
+            throw new IOException(
+                    e.getMessage() + ". If it is corrupt, remove it: the node will recover the allocated addresses"
+                            + " from the cluster, but its own endpoints may get new addresses",
+                    e);
         }
-        var times = AddressTimes.of(config.pools(), config.gossip(), nanoClock.getAsLong());
-        var protocol = new AddressProtocol(
-                config.name(),
-                ledger,
-                store,
+    }
+
+    private GossipedAddresses(
+            NodeEnvironment env,
+            boolean isSelfAssigning,
+            AddressCluster cluster,
+            Supplier<SubnetOrder> order,
+            StoredState store,
+            StoredState.Content stored,
+            @Nullable StateFileLock fileLock) {
+        PoolsConfig pools = env.config().pools();
+        GossipConfig gossip = env.config().gossip();
+        var times = AddressTimes.of(pools, gossip);
+        IpamConfig ranges = pools.ranges()
+                .exclude(IpamAddresses.subnet(
+                        new Cidr(env.dataPath(), env.dataPath().bits())));
+        this.self = env.name();
+        this.isSelfAssigning = isSelfAssigning;
+        this.cluster = cluster;
+        this.timeout = SLOW_DISK.plusNanos(times.timeout());
+        this.fileLock = fileLock;
+        this.agent = new Agent<>(
+                "addresses",
+                env.supervisor().timer("dunlin-address-allocator-" + self),
+                this::handle,
+                () -> {},
+                env.errors());
+        this.protocol = new AddressProtocol(
+                new AddressProtocol.Setup(
+                        self,
+                        !isSelfAssigning,
+                        gossip != null && !gossip.seeds().isEmpty(),
+                        times,
+                        ranges,
+                        order),
                 cluster,
-                times,
-                nanoClock,
-                Math.clamp(wallClock.getAsLong() << MILLIS_SHIFT, Attempt.SEEN, Attempt.LAST / 2),
-                isSelfAssigning,
-                errors);
-        var started = new GossipedAddresses(config.name(), isSelfAssigning, cluster, protocol, times, fileLock, errors);
-        started.agent.execute(protocol::start);
-        started.agent.repeat(started::tickInterval, started::tick);
-        cluster.watchNetworks(started::onNetworksChanged);
-        cluster.watchRemovals(removed -> {
-            if (protocol.definitions().isInOwnedNetwork(removed.row().key())) {
-                started.agent.execute(() -> protocol.onRemoved(removed));
-            }
-        });
-        return started;
+                new RunningClock(env.nanoClock(), env.wallClock(), agent::schedule),
+                new SplittableRandom(env.entropy().nextLong()),
+                store,
+                stored);
+        agent.execute(protocol::start);
+        agent.repeat(Duration.ofNanos(AddressTimes.TICK), protocol::tick);
+        cluster.watch(new QueuedWatcher(), !isSelfAssigning);
+    }
+
+    /** Passes the changes of rows to the protocol's thread. */
+    private final class QueuedWatcher implements AddressCluster.Watcher {
+        @Override
+        public void hostsChanged() {
+            agent.execute(protocol::hostsChanged);
+        }
+
+        @Override
+        public void networkChanged(String network) {
+            agent.execute(() -> protocol.networkChanged(network));
+        }
+
+        @Override
+        public void announced(Vni vni, String node, String holder, List<IpAddress> addresses) {
+            agent.execute(() -> protocol.announced(vni, node, holder, addresses));
+        }
+
+        @Override
+        public void vanished(Vni vni, String node, String holder, boolean isWithdrawn) {
+            agent.execute(() -> protocol.vanished(vni, node, holder, isWithdrawn));
+        }
     }
 
     /**
@@ -178,106 +188,58 @@ public final class GossipedAddresses implements AddressAuthority {
         }
     }
 
-    private void onNetworksChanged() {
-        if (!haveNetworksChanged.getAndSet(true)) {
-            agent.execute(() -> {}); // The agent reads the tick interval again after every task.
-        }
-    }
-
-    private Duration tickInterval() {
-        return protocol.isIdle() && !haveNetworksChanged.get() ? AddressAllocator.AUDIT_INTERVAL : TICK;
-    }
-
-    private void tick() {
-        haveNetworksChanged.set(false);
-        protocol.tick();
-    }
-
-    /** Returns the configured address pools, excluding the node's own underlay address. */
-    private static IpamConfig ranges(PoolsConfig pools, IpAddress dataPath) {
-        return pools.ranges().exclude(Subnet.parse(new Cidr(dataPath, dataPath.bits()).toString()));
-    }
-
-    /** Loads the persisted allocations, and applies them to the currently configured address pools. */
-    static AddressLedger ledger(
-            String self, IpamConfig ranges, LedgerStore store, LongSupplier wallClock, LongSupplier nanoClock)
-            throws IOException {
-        UsageListener listener = (percent, usage) ->
-                LOG.warn("node {}: {} % of {} are allocated or in quarantine: {}", self, percent, usage.pool(), usage);
-        Optional<byte[]> stored = store.read();
-        if (stored.isEmpty()) {
-            IpamState pools = IpamState.of(ranges, listener).orElseThrow();
-            return new AddressLedger(self, pools, wallClock, nanoClock);
-        }
-        LedgerFormat.Content content;
-        IpamState before;
-        try {
-            content = LedgerFormat.decode(stored.get());
-            before = IpamState.read(content.pools().array(), listener);
-        } catch (IOException | MalformedStateException e) {
-            throw new IOException(
-                    e.getMessage()
-                            + ". If it is corrupt, remove it: the node will recover the allocated addresses"
-                            + " from the cluster, but its own endpoints may get new addresses",
-                    e);
-        }
-        boolean isSame = before.config().equals(ranges);
-        IpamState pools = isSame ? before : IpamState.of(ranges, listener).orElseThrow();
-        var ledger = new AddressLedger(self, pools, wallClock, nanoClock);
-        ledger.restore(content, isSame);
-        return ledger;
-    }
-
     /** Handles a gossip user message. Messages that belong to other protocols are ignored. Thread-safe. */
     public void onMessage(Bytes message) {
-        if (AddressMessage.matches(message)) {
+        if (AddressMessageFormat.matches(message)) {
             agent.submit(message);
         }
     }
 
-    /**
-     * Runs an asynchronous operation on the protocol thread, and blocks until the operation passes its result to the
-     * callback.
-     */
-    private <T> T call(String what, Consumer<Consumer<T>> operation) {
-        return await(what, submit(operation));
+    private void handle(Bytes message) {
+        protocol.onMessage(message);
     }
 
-    private <T> CompletableFuture<T> submit(Consumer<Consumer<T>> operation) {
-        var result = new CompletableFuture<T>();
+    private <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> operation) {
+        var started = new CompletableFuture<Void>();
+        CompletableFuture<T> result = started.thenCompose(_ -> operation.get());
         pending.add(result);
-        agent.execute(() -> {
-            try {
-                operation.accept(result::complete);
-            } catch (RuntimeException e) {
-                result.completeExceptionally(e);
-            }
-        });
+        agent.execute(() -> started.complete(null));
         if (agent.isStopped()) {
             result.completeExceptionally(closed());
         }
         return result;
     }
 
-    private <T> T await(String what, CompletableFuture<T> result) {
+    private <T> T call(String what, Supplier<T> operation) {
+        return awaitUnchecked(what, submit(() -> CompletableFuture.completedFuture(operation.get())));
+    }
+
+    private <T> T awaitUnchecked(String what, CompletableFuture<T> result) {
         try {
-            return await(what, result, timeout);
-        } catch (TimeoutException e) {
-            throw new RefusedException(Reason.UNAVAILABLE, describeTimeout(what, timeout), e);
+            return await(what, result);
+        } catch (AllocationTimeoutException e) {
+            throw new RefusedException(Reason.UNAVAILABLE, String.valueOf(e.getMessage()), e);
         }
     }
 
-    private String describeTimeout(String what, Duration limit) {
-        return "node \"" + self + "\" did not finish the request for " + what + " within " + limit
-                + ": it cannot write its state file (see \"failures\" in its stats)";
-    }
-
-    @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
-    private <T> T await(String what, CompletableFuture<T> result, Duration limit) throws TimeoutException {
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
+    private <T> T await(String what, CompletableFuture<T> result) throws AllocationTimeoutException {
         try {
-            return result.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof AllocationTimeoutException expired) {
+                throw expired;
+            }
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
             throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
+        } catch (TimeoutException _) {
+            throw new AllocationTimeoutException("node \"" + self + "\" did not finish the request for " + what
+                    + " within " + GoDuration.format(timeout));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RefusedException(Reason.INTERRUPTED, "interrupted while waiting for " + what, e);
@@ -296,172 +258,155 @@ public final class GossipedAddresses implements AddressAuthority {
     }
 
     @Override
-    @SuppressWarnings("CollectionUndefinedEquality") // futures are deliberately compared by identity
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
     public List<NetworkSpec> open(List<NetworkSpec> requested, Map<String, NetworkOptions> options) {
-        claim(requested);
-        Function<NetworkSpec, NetworkOptions> optionsOf =
-                spec -> options.getOrDefault(spec.name(), NetworkOptions.DEFAULT);
-        List<CompletableFuture<NetworkDefinitions.Outcome>> results = requested.stream()
-                .map(each -> this.<NetworkDefinitions.Outcome>submit(
-                        done -> protocol.open(each, optionsOf.apply(each), done)))
-                .toList();
-        var opened = new ArrayList<NetworkSpec>();
+        reserve(requested);
+        var results = new ArrayList<CompletableFuture<NetworkSpec>>();
         try {
-            for (int i = 0; i < requested.size(); i++) {
-                NetworkSpec each = requested.get(i);
-                switch (await("network \"" + each.name() + "\"", results.get(i))) {
-                    case NetworkDefinitions.Outcome.Opened(var record) -> {
-                        opened.add(record.complete(each));
-                        openOptions.put(each.name(), record.complete(optionsOf.apply(each)));
-                    }
-                    case NetworkDefinitions.Outcome.Refused(var code, var reason) -> {
-                        String message = "network \"" + each.name() + "\" " + reason;
-                        throw code == null ? new IllegalStateException(message) : new RefusedException(code, message);
-                    }
-                }
+            for (NetworkSpec spec : requested) {
+                NetworkOptions wanted = options.getOrDefault(spec.name(), NetworkOptions.DEFAULT);
+                Open open = stateOf(spec.name());
+                results.add(submit(() -> protocol.open(spec, wanted).thenApply(record -> {
+                    open.options = record.complete(wanted);
+                    open.claims.putAll(isSelfAssigning ? protocol.stored(spec.name()) : Map.of());
+                    return record.complete(spec);
+                })));
             }
-            return opened;
-        } catch (RuntimeException e) {
+            return IntStream.range(0, results.size())
+                    .mapToObj(
+                            i -> awaitUnchecked("network \"" + requested.get(i).name() + "\"", results.get(i)))
+                    .toList();
+        } catch (RuntimeException | Error e) {
             pending.removeAll(results);
-            requested.forEach(each -> close(each.name())); // cancel the requests that are still pending
+            requested.forEach(each -> close(each.name(), true));
             throw e;
         }
     }
 
-    /** Claims all of the networks or none, so that an open that fails closes only its own. */
-    private void claim(List<NetworkSpec> requested) {
+    /** Reserves the names of all of the networks or of none, so that an open that fails closes only its own. */
+    private void reserve(List<NetworkSpec> requested) {
         for (int i = 0; i < requested.size(); i++) {
             String name = requested.get(i).name();
-            if (!claimed.add(name)) {
-                requested.subList(0, i).forEach(each -> claimed.remove(each.name()));
+            if (networks.putIfAbsent(name, new Open()) != null) {
+                requested.subList(0, i).forEach(each -> networks.remove(each.name()));
                 throw new RefusedException(Reason.NAME_IN_USE, "network \"" + name + "\" is already being opened");
             }
         }
     }
 
+    private Open stateOf(String network) {
+        return Objects.requireNonNullElseGet(networks.get(network), Open::new);
+    }
+
     @Override
     public NetworkOptions options(String network) {
-        return openOptions.getOrDefault(network, NetworkOptions.DEFAULT);
+        return stateOf(network).options;
     }
 
     @Override
     public void close(String network) {
-        openOptions.remove(network);
-        claims.remove(network);
-        agent.execute(() -> protocol.close(network));
-        claimed.remove(network); // The next open is queued behind the close.
+        close(network, false);
+    }
+
+    @Override
+    public void abandonNetwork(String network) {
+        close(network, true);
+    }
+
+    private void close(String network, boolean hasFailed) {
+        agent.execute(() -> protocol.networks().close(network, hasFailed));
+        networks.remove(network); // The next open is queued behind the close.
     }
 
     @Override
     public List<IpAddress> attach(String network, String endpoint, List<IpAddress> wanted) throws IOException {
-        String conflict = protocol.conflicts().get(network);
+        String conflict = protocol.networks().verdict(network).sharedVni();
         if (conflict != null) {
             throw new RefusedException(
                     Reason.ADDRESS_IN_USE, "network \"" + network + "\" cannot accept new endpoints: " + conflict);
         }
         if (!wanted.isEmpty()) {
-            claimAddresses(network, Map.of(endpoint, wanted), false);
+            claimStatic(network, Map.of(endpoint, wanted));
             return wanted;
         }
-        String what = "an address for " + HolderNames.describe(endpoint);
-        AddressRequests.Outcome outcome;
         try {
-            outcome =
-                    await(what, submit(done -> protocol.attach(network, endpoint, wanted, false, done)), attachTimeout);
-        } catch (TimeoutException _) {
+            Allocation allocation = await(
+                    "an address for " + HolderNames.describe(endpoint),
+                    submit(() -> protocol.attach(network, HolderNames.normalize(endpoint))));
+            stateOf(network).ranks.put(endpoint, allocation.precedence());
+            return allocation.addresses();
+        } catch (IOException | RuntimeException e) {
             abandon(network, endpoint);
-            throw new AllocationTimeoutException(describeTimeout(what, attachTimeout));
-        } catch (RuntimeException e) {
-            abandon(network, endpoint); // cancel the pending request
             throw e;
         }
-        return switch (outcome) {
-            case AddressRequests.Outcome.Allocated(var addresses) -> addresses;
-            case AddressRequests.Outcome.Refused(var code, var reason) ->
-                throw new RefusedException(code, HolderNames.describe(endpoint) + ": " + reason);
-            case AddressRequests.Outcome.TimedOut(var reason) ->
-                throw new AllocationTimeoutException(HolderNames.describe(endpoint) + " has no address: " + reason);
-        };
     }
 
     @Override
-    public Optional<String> refusal(String network, String endpoint) {
-        return protocol.refusal(network, endpoint);
+    public Optional<Precedence> precedence(String network, String holder) {
+        return Optional.ofNullable(stateOf(network).ranks.get(holder));
     }
 
     @Override
-    public void claimStatic(String network, Map<String, List<IpAddress>> endpoints) {
-        claimAddresses(network, endpoints, true);
+    public void claimStatic(String network, Map<String, List<IpAddress>> holders) {
+        stateOf(network).claims.putAll(holders);
+        stateOf(network).ranks.keySet().removeAll(holders.keySet());
+        agent.execute(() ->
+                holders.forEach((name, addresses) -> protocol.claim(network, HolderNames.normalize(name), addresses)));
+    }
+
+    @Override
+    public void expect(String network, String endpoint) {
+        agent.execute(() -> protocol.expect(network, endpoint));
     }
 
     @Override
     public void prefer(String network, String endpoint, List<IpAddress> addresses) {
-        if (isSelfAssigning(network) && !hasLiveOwner(network)) {
+        if (isSelfAssigning) {
             claimStatic(network, Map.of(endpoint, addresses));
         } else {
             agent.execute(() -> protocol.prefer(network, endpoint, addresses));
         }
     }
 
-    private void claimAddresses(String network, Map<String, List<IpAddress>> holders, boolean isQuiet) {
-        claims.computeIfAbsent(network, _ -> new ConcurrentHashMap<>()).putAll(holders);
-        if (!isOwnerless(network)) {
-            agent.execute(() ->
-                    holders.forEach((name, addresses) -> protocol.attach(network, name, addresses, isQuiet, _ -> {})));
-        }
-    }
-
     @Override
     public Map<String, List<IpAddress>> claims(String network) {
-        return Collections.unmodifiableMap(claims.getOrDefault(network, Map.of()));
-    }
-
-    private boolean isOwnerless(String network) {
-        return protocol.definitions()
-                .find(network)
-                .filter(NetworkRecord::isOwnerless)
-                .isPresent();
+        return Collections.unmodifiableMap(stateOf(network).claims);
     }
 
     @Override
     public boolean isSelfAssigning(String network) {
-        return isSelfAssigning || isOwnerless(network);
-    }
-
-    @Override
-    public boolean hasLiveOwner(String network) {
-        return protocol.definitions()
-                .find(network)
-                .filter(record ->
-                        !record.isOwnerless() && (record.owner().equals(self) || cluster.isAlive(record.owner())))
-                .isPresent();
+        return isSelfAssigning;
     }
 
     @Override
     public Optional<String> supersession(String network) {
-        return protocol.definitions().supersession(network);
+        return Optional.ofNullable(protocol.networks().verdict(network).supersession());
     }
 
     @Override
     public List<String> plaintextMembers(String network) {
-        return protocol.definitions().plaintextMembers(network);
+        return protocol.networks().verdict(network).plaintextMembers();
     }
 
     @Override
     public void detach(String network, String endpoint) {
-        Optional.ofNullable(claims.get(network)).ifPresent(holders -> holders.remove(endpoint));
-        agent.execute(() -> protocol.detach(network, endpoint));
+        release(network, endpoint, true);
     }
 
     @Override
     public void abandon(String network, String endpoint) {
-        Optional.ofNullable(claims.get(network)).ifPresent(holders -> holders.remove(endpoint));
-        agent.execute(() -> protocol.abandon(network, endpoint));
+        release(network, endpoint, false);
+    }
+
+    private void release(String network, String holder, boolean wasUsed) {
+        stateOf(network).claims.remove(holder);
+        stateOf(network).ranks.remove(holder);
+        agent.execute(() -> protocol.release(network, HolderNames.normalize(holder), wasUsed));
     }
 
     @Override
-    public Optional<String> missingOwner(String network) {
-        return protocol.missingOwner(network);
+    public void removeLeftovers() {
+        agent.execute(protocol::removeLeftovers);
     }
 
     @Override
@@ -470,24 +415,34 @@ public final class GossipedAddresses implements AddressAuthority {
             throw new IllegalStateException(
                     "node \"" + node + "\" is still alive: only the addresses of a departed node can be reclaimed");
         }
-        return this.<Integer>call("node \"" + node + "\"", done -> done.accept(protocol.reclaim(node)));
+        return call("node \"" + node + "\"", () -> protocol.reclaim(node));
+    }
+
+    @Override
+    public boolean hasRetired(String node) {
+        return protocol.context().roster().hasRetired(node);
+    }
+
+    @Override
+    public long takeovers() {
+        return protocol.context().takeovers().get();
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return protocol.obstacle().map(detail -> new Problem(Problem.WAITING, "this node", detail)).stream()
+                .toList();
     }
 
     @Override
     public PoolsStatus status() {
-        return call("the address pool status", done -> {
-            protocol.tick(); // Include the networks that were announced since the last tick.
-            done.accept(statusOf(protocol.ledger()));
-        });
+        return call("the address pool status", protocol.networks()::status);
     }
 
     @Override
     public Optional<Instant> createdAt(String network) {
-        return call(
-                "network \"" + network + "\"",
-                done -> done.accept(
-                        Optional.ofNullable(protocol.ledger().networks().get(network))
-                                .map(record -> Instant.ofEpochMilli(record.createdAtMillis()))));
+        return Optional.ofNullable(protocol.networks().find(network))
+                .map(open -> Instant.ofEpochMilli(open.record().createdAtMillis()));
     }
 
     @Override
@@ -495,31 +450,13 @@ public final class GossipedAddresses implements AddressAuthority {
         return protocol.knowsCluster();
     }
 
-    private static PoolsStatus statusOf(AddressLedger ledger) {
-        var networks = new ArrayList<PoolsStatus.Network>();
-        ledger.networks().forEach((name, record) -> {
-            var usage = new ArrayList<Usage>();
-            if (ledger.own(name) != null) {
-                record.subnets().forEach(subnet -> ledger.usage(subnet).ifPresent(usage::add));
-            }
-            networks.add(new PoolsStatus.Network(
-                    name,
-                    record.vni().value(),
-                    record.subnets().stream().map(Cidr::toString).toList(),
-                    record.isEncrypted(),
-                    record.isInternal(),
-                    record.owner(),
-                    usage));
-        });
-        return new PoolsStatus(ledger.usage(), networks);
-    }
-
     /**
-     * Stops the protocol thread. The node's addresses stay allocated until the allocating nodes reclaim them. The
-     * caller must not hold the node's lock, because the protocol thread may be waiting for that lock.
+     * Saves the state, and stops the protocol's thread. The caller must not hold the node's lock.
+     *
+     * @param keepsDevices whether persistent devices outlive the node, which then does not retire
      */
-    public void stop() {
-        agent.execute(protocol::saveDeferredChanges);
+    public void stop(boolean keepsDevices) {
+        agent.execute(() -> protocol.stop(keepsDevices));
         agent.finish(SHUTDOWN_TIMEOUT);
         if (fileLock != null) {
             fileLock.close();

@@ -1,6 +1,7 @@
 package io.dunlin.node.state.addresses;
 
 import io.dunlin.lb.internal.LegalName;
+import java.util.Locale;
 
 /**
  * Builds the names that identify address allocations. An endpoint's allocation uses the endpoint name. A service's
@@ -13,7 +14,15 @@ public final class HolderNames {
      */
     private static final String VIP = "vip:";
 
+    /** Stands for holders whose names are not known. */
+    static final String UNNAMED = "unnamed.0";
+
     private HolderNames() {}
+
+    /** Returns the form in which holders are compared. The names of services ignore case. */
+    static String normalize(String holder) {
+        return isVips(holder) ? holder.toLowerCase(Locale.ROOT) : holder;
+    }
 
     public static String ofVips(String service) {
         return VIP + service;

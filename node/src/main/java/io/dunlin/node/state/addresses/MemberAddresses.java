@@ -1,100 +1,134 @@
 package io.dunlin.node.state.addresses;
 
-import io.dunlin.gossip.Member;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.Table;
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.node.state.records.NodeRecord;
+import io.dunlin.node.state.records.RecordReader;
+import io.dunlin.node.state.records.RecordWriter;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
+import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
-import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** An {@link AddressCluster} backed by the gossip tables of a {@link ClusterMember}. */
 public final class MemberAddresses implements AddressCluster {
+    /** The table of the hosts. A row's key is the host's name, and its value begins with the run (6 bytes). */
+    private static final String HOSTS = "allocator";
+
+    private static final int RUN_BYTES = 6;
+
+    /** A longer message might not fit in a packet, and takes a connection of its own. */
+    private static final int MAX_DATAGRAM = 1000;
+
     private final ClusterMember member;
+    private final String self;
     private final Table networks;
-    private final Table endpoints;
-    private final Table services;
     private final Table nodes;
 
     public MemberAddresses(ClusterMember member) {
         this.member = member;
+        this.self = member.config().name();
         this.networks = member.table(NetworkRecord.TABLE);
-        this.endpoints = member.table(EndpointRecord.TABLE);
-        this.services = member.table(ServiceRecord.TABLE);
         this.nodes = member.table(NodeRecord.TABLE);
     }
 
     @Override
-    public Collection<Row> networks() {
-        return networks.rows();
-    }
-
-    @Override
-    public void watchNetworks(Runnable listener) {
-        networks.watch(_ -> listener.run());
-        member.table(SuccessionRecord.TABLE).watch(_ -> listener.run());
-    }
-
-    @Override
-    public void watchRemovals(Consumer<RowChange.Removed> listener) {
-        for (Table table : List.of(endpoints, services, member.table(RetainedRecord.TABLE))) {
-            table.watch(change -> {
-                if (change instanceof RowChange.Removed removed) {
-                    listener.accept(removed);
-                }
-            });
+    public void watch(Watcher watcher, boolean isHost) {
+        watch(HOSTS, _ -> watcher.hostsChanged());
+        watch(NetworkRecord.TABLE, change -> watcher.networkChanged(change.row().key()));
+        if (isHost) {
+            member.pursueSeeds();
+            watch(EndpointRecord.TABLE, change -> report(change, MemberAddresses::ofEndpoint, watcher));
+            watch(ServiceRecord.TABLE, change -> report(change, MemberAddresses::ofService, watcher));
         }
     }
 
-    @Override
-    public Collection<Row> rows(String table, String key) {
-        return member.table(table).rows(key);
+    private void watch(String table, Consumer<RowChange> listener) {
+        member.table(table).watch(change -> {
+            if (isOfPeer(change.row())
+                    && LegalName.isLegal(RowKey.name(change.row().key()))) {
+                listener.accept(change);
+            }
+        });
+    }
+
+    private boolean isOfPeer(Row row) {
+        return !row.owner().equals(self) && LegalName.isLegal(row.owner());
+    }
+
+    private record Held(Vni vni, String holder, List<IpAddress> addresses) {}
+
+    private static Optional<Held> ofEndpoint(Row row) {
+        return EndpointRecord.decode(row.value())
+                .filter(record -> RowKey.isOf(record.vni(), row.key()))
+                .map(record -> new Held(
+                        record.vni(),
+                        record.reservation().isEmpty() ? RowKey.name(row.key()) : record.reservation(),
+                        record.addresses()));
+    }
+
+    private static Optional<Held> ofService(Row row) {
+        return ServiceRecord.decode(row.value())
+                .filter(record -> record.key().equals(row.key()))
+                .map(record ->
+                        new Held(record.vni(), HolderNames.ofVips(record.spec().name()), record.vips()));
+    }
+
+    private void report(RowChange change, Function<Row, Optional<Held>> decoder, Watcher watcher) {
+        Row row = change.row();
+        Optional<Held> held = decoder.apply(row);
+        if (change instanceof RowChange.Removed removed) {
+            boolean isWithdrawn = removed.cause() == RowChange.Cause.REMOVED
+                    && nodes.rows(row.owner()).stream().anyMatch(node -> node.generation() == row.generation());
+            held.ifPresent(each -> watcher.vanished(each.vni(), row.owner(), each.holder(), isWithdrawn));
+            return;
+        }
+        if (change instanceof RowChange.Updated updated) {
+            decoder.apply(updated.before())
+                    .filter(before -> !held.equals(Optional.of(before)))
+                    .ifPresent(before -> watcher.vanished(before.vni(), row.owner(), before.holder(), true));
+        }
+        held.ifPresent(each -> watcher.announced(each.vni(), row.owner(), each.holder(), each.addresses()));
     }
 
     @Override
-    public void put(String table, String key, Bytes value) {
-        member.put(member.table(table), key, value);
+    public Map<String, Long> hosts() {
+        var runs = new HashMap<String, Long>();
+        for (Row row : member.table(HOSTS).rows()) {
+            long run = new RecordReader(row.value()).number(RUN_BYTES);
+            if (isOfPeer(row) && row.key().equals(row.owner()) && run != 0) {
+                runs.put(row.owner(), run);
+            }
+        }
+        return runs;
     }
 
     @Override
-    public void remove(String table, String key) {
-        member.remove(member.table(table), key);
-    }
-
-    @Override
-    public boolean isSuspected(String node) {
-        return member.member(node)
-                .filter(each -> each.state() == Member.State.SUSPECT)
-                .isPresent();
-    }
-
-    @Override
-    public boolean hasLeft(String node) {
-        return member.hasLeft(node);
-    }
-
-    @Override
-    public boolean isJoining() {
-        return member.isJoining();
-    }
-
-    @Override
-    public SortedSet<Row> endpoints(Vni vni) {
-        return RowKey.ofNetwork(endpoints.rows(), vni);
-    }
-
-    @Override
-    public SortedSet<Row> services(Vni vni) {
-        return RowKey.ofNetwork(services.rows(), vni);
+    public Map<NetworkRecord, Set<String>> definitions(String network) {
+        var definitions = new HashMap<NetworkRecord, Set<String>>();
+        networks.rows(network).stream()
+                .filter(this::isOfPeer)
+                .collect(Collectors.groupingBy(Row::value, Collectors.mapping(Row::owner, Collectors.toSet())))
+                .forEach((value, owners) -> NetworkRecord.decode(value)
+                        .ifPresent(record -> definitions
+                                .computeIfAbsent(record, _ -> new HashSet<>())
+                                .addAll(owners)));
+        return definitions;
     }
 
     @Override
@@ -108,14 +142,45 @@ public final class MemberAddresses implements AddressCluster {
     }
 
     @Override
+    public boolean isJoining() {
+        return member.isJoining();
+    }
+
+    @Override
     public boolean hasRowsOfOthers() {
-        String self = member.config().name();
-        return nodes.rows().stream().anyMatch(row -> !row.owner().equals(self));
+        return nodes.rows().stream().anyMatch(this::isOfPeer);
+    }
+
+    @Override
+    public boolean hasRowsOfAll() {
+        return member.livePeers().stream().allMatch(name -> isAlive(name) || member.isMemberlistAgent(name));
+    }
+
+    @Override
+    public List<String> silentSeeds() {
+        return member.silentSeeds();
+    }
+
+    @Override
+    public boolean isFirstSeed() {
+        return member.isFirstSeed();
     }
 
     @Override
     public void send(String node, Bytes message) {
-        member.sendReliably(node, message);
+        if (message.length() <= MAX_DATAGRAM) {
+            member.send(node, message);
+        } else {
+            member.sendReliably(node, message);
+        }
+    }
+
+    @Override
+    public void announceHost(long run) {
+        member.put(
+                member.table(HOSTS),
+                self,
+                new RecordWriter().number(run, RUN_BYTES).bytes());
     }
 
     @Override

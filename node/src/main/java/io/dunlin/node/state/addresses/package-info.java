@@ -1,6 +1,6 @@
 /**
- * Decentralized address allocation (IPAM) for clusters without managers: the allocation ledger, its state file, and the
- * protocol that nodes use to request addresses from each other.
+ * Address allocation (IPAM) in clusters without managers. Each host allocates from its own share of a subnet, and gains
+ * addresses by a gift or by asking every host. {@link io.dunlin.node.state.addresses.AddressProtocol} lists the steps.
  */
 @NullMarked
 package io.dunlin.node.state.addresses;

@@ -370,6 +370,11 @@ public final class ClusterMember implements AutoCloseable {
         return gossip.member(name);
     }
 
+    /** Returns whether a member has shown no run, as an agent of memberlist, which has no rows either. */
+    public boolean isMemberlistAgent(String name) {
+        return gossip.runId(name).isEmpty();
+    }
+
     /** Returns whether a member has left the cluster or is no longer in the member list. */
     public boolean hasDeparted(String name) {
         return gossip.member(name)

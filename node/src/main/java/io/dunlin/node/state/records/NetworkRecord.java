@@ -13,18 +13,15 @@ import java.util.Optional;
 
 /**
  * The definition of a network: a row of the gossip table {@value #TABLE}, keyed by the network's name. Every attached
- * node announces it, so that it survives the absence of its owner.
+ * node announces it, so that it survives its creator.
  * <pre>
- * version (1) │ flags (1): 1 encrypted, 2 internal, 4 multicast, 8 ownerless │ VNI (3) │ since (6) │ owner: length (1), name │ subnets: count (1), each: 4 or 6 (1), address, prefix (1)
+ * version (1) │ flags (1): 1 encrypted, 2 internal, 4 multicast, 8 always │ VNI (3) │ since (6) │ creator: length (1), name │ subnets: count (1), each: 4 or 6 (1), address, prefix (1)
  * </pre>
  *
  * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest.
  *
  * @param subnets one or two subnets
- * @param owner the node that allocates the network's addresses
- * @param createdAtMillis the creation time by the creator's clock, less a millisecond for each change of owner. Of two
- *     networks with the same name or VNI, the older one wins
- * @param isOwnerless whether all nodes choose their own addresses.
+ * @param createdAtMillis the creation time by the creator's clock. Of two networks with the same name or VNI, the older one wins
  */
 public record NetworkRecord(
         Vni vni,
@@ -32,44 +29,34 @@ public record NetworkRecord(
         boolean isEncrypted,
         boolean isInternal,
         boolean hasMulticast,
-        String owner,
-        long createdAtMillis,
-        boolean isOwnerless) {
+        String creator,
+        long createdAtMillis) {
     public static final String TABLE = "network";
 
     /**
      * Orders network definitions from oldest to newest. The order is the same on every node. Of two copies
      * of one definition, the one that has a flag comes first.
      */
-    static final Comparator<NetworkRecord> OLDEST_FIRST = Comparator.comparingLong(NetworkRecord::createdAtMillis)
-            .thenComparing(NetworkRecord::owner)
+    public static final Comparator<NetworkRecord> OLDEST_FIRST = Comparator.comparingLong(
+                    NetworkRecord::createdAtMillis)
+            .thenComparing(NetworkRecord::creator)
             .thenComparing(record -> !record.hasMulticast())
-            .thenComparing(record -> !record.isOwnerless())
             .thenComparing(record -> !record.isEncrypted());
 
     private static final int VERSION = 1;
     private static final int ENCRYPTED = 1;
     private static final int INTERNAL = 2;
     private static final int MULTICAST = 4;
+
+    /** Tells a node of 0.7.0 not to ask the creator for addresses. */
     private static final int OWNERLESS = 8;
+
     private static final int VNI_BYTES = 3;
     private static final int TIME_BYTES = 6;
     private static final int MAX_SUBNETS = 2;
 
     public NetworkRecord {
         subnets = List.copyOf(subnets);
-    }
-
-    /** Creates the record of a network whose owner allocates its addresses. */
-    public NetworkRecord(
-            Vni vni,
-            List<Cidr> subnets,
-            boolean isEncrypted,
-            boolean isInternal,
-            boolean hasMulticast,
-            String owner,
-            long createdAtMillis) {
-        this(vni, subnets, isEncrypted, isInternal, hasMulticast, owner, createdAtMillis, false);
     }
 
     public boolean isOlderThan(NetworkRecord other) {
@@ -79,13 +66,12 @@ public record NetworkRecord(
     /** Returns a copy that is a millisecond older than another definition. */
     public NetworkRecord datedBefore(NetworkRecord other) {
         return new NetworkRecord(
-                vni, subnets, isEncrypted, isInternal, hasMulticast, owner, other.createdAtMillis - 1, isOwnerless);
+                vni, subnets, isEncrypted, isInternal, hasMulticast, creator, other.createdAtMillis - 1);
     }
 
-    /** Returns the definition with which a node takes over the network. It is older, so every version adopts it. */
-    public NetworkRecord takenOverBy(String successor) {
-        return new NetworkRecord(
-                vni, subnets, isEncrypted, isInternal, hasMulticast, successor, createdAtMillis - 1, isOwnerless);
+    /** Returns whether the two definitions differ at most in their creator and age. */
+    public boolean isEquivalentTo(NetworkRecord other) {
+        return isCompatibleWith(other) && isInternal == other.isInternal && hasMulticast == other.hasMulticast;
     }
 
     /** Returns whether the two definitions are interoperable: they have the same VNI, subnets and encryption. */
@@ -101,12 +87,12 @@ public record NetworkRecord(
     /** Returns the encrypted form of a plaintext definition. It is older, so that nodes of every version yield to it. */
     public NetworkRecord encrypted() {
         long before = Math.max(0, createdAtMillis - 1);
-        return new NetworkRecord(vni, subnets, true, isInternal, hasMulticast, owner, before, isOwnerless);
+        return new NetworkRecord(vni, subnets, true, isInternal, hasMulticast, creator, before);
     }
 
     /** Returns the plaintext form of an encrypted definition, to which no node yields. */
     public NetworkRecord plaintext() {
-        return new NetworkRecord(vni, subnets, false, isInternal, hasMulticast, owner, createdAtMillis, isOwnerless);
+        return new NetworkRecord(vni, subnets, false, isInternal, hasMulticast, creator, createdAtMillis);
     }
 
     public boolean overlaps(NetworkRecord other) {
@@ -133,7 +119,7 @@ public record NetworkRecord(
     /** Returns a human-readable description. */
     public String describe() {
         return "VNI " + vni + ", " + subnets + (isEncrypted ? ", encrypted" : "") + (isInternal ? ", internal" : "")
-                + (hasMulticast ? ", multicast" : "") + (isOwnerless ? ", created by " : ", owner ") + owner;
+                + (hasMulticast ? ", multicast" : "") + ", created by " + creator;
     }
 
     public Bytes encode() {
@@ -143,11 +129,11 @@ public record NetworkRecord(
                         (isEncrypted ? ENCRYPTED : 0)
                                 | (isInternal ? INTERNAL : 0)
                                 | (hasMulticast ? MULTICAST : 0)
-                                | (isOwnerless ? OWNERLESS : 0),
+                                | OWNERLESS,
                         1)
                 .number(vni.value(), VNI_BYTES)
                 .number(createdAtMillis, TIME_BYTES)
-                .string(owner)
+                .string(creator)
                 .subnets(subnets)
                 .bytes();
     }
@@ -159,10 +145,10 @@ public record NetworkRecord(
         long flags = in.number(1);
         int vni = (int) in.number(VNI_BYTES);
         long since = in.number(TIME_BYTES);
-        String owner = in.string();
+        String creator = in.string();
         List<Cidr> subnets = in.subnets(MAX_SUBNETS);
         boolean hasValidLength = version > VERSION || (version == VERSION && in.isAtEnd());
-        if (in.isMalformed() || vni == 0 || !hasValidLength || !LegalName.isLegal(owner) || !isValid(vni, subnets)) {
+        if (in.isMalformed() || vni == 0 || !hasValidLength || !LegalName.isLegal(creator) || !isValid(vni, subnets)) {
             return Optional.empty();
         }
         return Optional.of(new NetworkRecord(
@@ -171,9 +157,8 @@ public record NetworkRecord(
                 (flags & ENCRYPTED) != 0,
                 (flags & INTERNAL) != 0,
                 (flags & MULTICAST) != 0,
-                owner,
-                since,
-                (flags & OWNERLESS) != 0));
+                creator,
+                since));
     }
 
     /** Returns whether the VNI and subnets form a valid network specification. */

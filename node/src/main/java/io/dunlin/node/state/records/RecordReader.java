@@ -34,6 +34,24 @@ public final class RecordReader {
         return value;
     }
 
+    /** Reads a number of up to 56 bits, which has seven in each byte, beginning with the lowest. */
+    public long varint() {
+        long value = 0;
+        for (int shift = 0; shift < 56; shift += 7) {
+            long next = number(1);
+            value |= (next & 0x7f) << shift;
+            if (next < 0x80) {
+                return value;
+            }
+        }
+        markMalformed();
+        return 0;
+    }
+
+    public boolean flag() {
+        return number(1) != 0;
+    }
+
     /** Reads a fixed number of bytes. */
     public Bytes raw(int length) {
         if (bytes.length - offset < length) {
@@ -64,7 +82,7 @@ public final class RecordReader {
     }
 
     /** Reads a one-byte count, followed by 1 to {@code max} subnets. */
-    List<Cidr> subnets(int max) {
+    public List<Cidr> subnets(int max) {
         int count = (int) number(1);
         if (count < 1 || count > max) {
             markMalformed();

@@ -22,6 +22,20 @@ public final class RecordWriter {
         return this;
     }
 
+    /** Writes a number that is not negative, seven bits to a byte, beginning with the lowest. */
+    public RecordWriter varint(long value) {
+        long rest = value;
+        for (; rest >>> 7 != 0; rest >>>= 7) {
+            out.write((int) rest | 0x80);
+        }
+        out.write((int) rest);
+        return this;
+    }
+
+    public RecordWriter flag(boolean value) {
+        return number(value ? 1 : 0, 1);
+    }
+
     public RecordWriter raw(Bytes bytes) {
         out.writeBytes(bytes.array());
         return this;
@@ -40,7 +54,7 @@ public final class RecordWriter {
     }
 
     /** Writes a one-byte count and then the subnets. */
-    RecordWriter subnets(List<Cidr> subnets) {
+    public RecordWriter subnets(List<Cidr> subnets) {
         number(subnets.size(), 1);
         for (Cidr subnet : subnets) {
             address(subnet.base()).number(subnet.prefix(), 1);

@@ -429,7 +429,8 @@ final class ManagedAddresses implements AddressAuthority {
                 network.isEncrypted(),
                 network.isInternal(),
                 "managers",
-                usage);
+                usage,
+                List.of());
     }
 
     @Override

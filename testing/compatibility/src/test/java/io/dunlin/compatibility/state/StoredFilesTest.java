@@ -3,8 +3,6 @@ package io.dunlin.compatibility.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.compatibility.Release;
-import io.dunlin.ipam.IpamConfig;
-import io.dunlin.ipam.Subnet;
 import io.dunlin.ipsec.rotation.internal.KeyId;
 import io.dunlin.ipsec.rotation.internal.KeyRing;
 import io.dunlin.ipsec.rotation.internal.KeyRingFile;
@@ -33,8 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
 class StoredFilesTest {
-    private static final String TIME = "stopped at ";
-
     @TempDir
     Path directory;
 
@@ -47,7 +43,6 @@ class StoredFilesTest {
     void canBeReadCompletely(Release release) throws IOException, GeneralSecurityException {
         Path expected = release.folder().resolve("state.txt");
         List<String> lines = Files.readAllLines(expected);
-        long time = Instant.parse(lines.getFirst().substring(TIME.length())).toEpochMilli();
         List<String> found = new ArrayList<>(List.of(lines.getFirst()));
         found.add("gossip.key");
         KeyFileReader.read(copy(release, "gossip.key")).keys().forEach(key -> found.add("  " + key.fingerprint()));
@@ -56,23 +51,26 @@ class StoredFilesTest {
             found.add(node + ".ring");
             addKeys(copy(release, node + ".ring"), found);
             found.add(node + ".pools");
-            new StoredAddresses(copy(release, node + ".pools"), node, ranges(host), time)
-                    .lines()
-                    .forEach(line -> found.add("  " + line));
+            var pools = new StoredAddresses(copy(release, node + ".pools"), node);
+            List<String> migrated = pools.lines();
+            assertThat(pools.lines()).as("the rewritten file").isEqualTo(migrated);
+            for (String line : migrated) {
+                // The archived text lists host2's addresses only under host1, which had allocated them.
+                if (!line.contains(" of host2 has ") || !found.contains("  " + line)) {
+                    found.add("  " + line);
+                }
+            }
         }
         if (lines.size() == 1) { // add-release wrote only the time; afterwards the checksum protects the file
             Files.write(expected, found);
             return;
         }
-        assertThat(found).as("files of %s", release).isEqualTo(lines);
-    }
-
-    /** Returns the pools that both nodes used. A node's own underlay address is excluded from them. */
-    private static IpamConfig ranges(int host) {
-        return IpamConfig.of()
-                .pool("10.20.0.0/16", 26)
-                .pool("10.30.0.0/16", 26)
-                .exclude(Subnet.parse("127.0.77." + host + "/32"));
+        // Counts and the numbers of requests are no longer stored.
+        List<String> stored = lines.stream()
+                .filter(line -> !line.contains(": size "))
+                .map(line -> line.replaceFirst(" by attempt .*", ""))
+                .toList();
+        assertThat(found).as("files of %s", release).isEqualTo(stored);
     }
 
     /**

@@ -8,7 +8,6 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipam.IpamConfig;
-import io.dunlin.ipam.Subnet;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
@@ -65,9 +64,9 @@ class StoredPlaintextNetworksTest {
 
     /** Returns the networks without their dates, and the allocations. */
     private static List<String> describe(Path file) throws IOException {
-        return new StoredAddresses(file, "host1", RANGES.exclude(Subnet.parse(ADDRESS + "/32")), 0)
+        return new StoredAddresses(file, "host1")
                 .lines().stream()
-                        .filter(line -> line.startsWith("network ") || line.contains(" by attempt "))
+                        .filter(line -> line.startsWith("network ") || line.contains(" has "))
                         .map(line -> line.replaceFirst(", since .*", ""))
                         .toList();
     }

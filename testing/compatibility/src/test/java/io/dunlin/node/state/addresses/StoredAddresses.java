@@ -1,8 +1,6 @@
 package io.dunlin.node.state.addresses;
 
-import io.dunlin.ipam.IpamConfig;
-import io.dunlin.ipam.Usage;
-import io.dunlin.node.state.addresses.AddressLedger.AllocationResult;
+import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -11,62 +9,49 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 
 /**
- * Describes the contents of a node's pools file as text. The file is opened in the same way as the node opens it.
+ * Describes the contents of a node's pools file as text. Like a node, it rewrites a file of an older version.
  *
  * @param file the pools file, with mode 600
  * @param node the name of the node that wrote the file
- * @param ranges the pools that the file was written with
- * @param timeMillis the simulated current time, which determines the addresses in quarantine
  */
-public record StoredAddresses(Path file, String node, IpamConfig ranges, long timeMillis) {
-    private static final Holder STRANGER = new Holder("stranger", "stranger");
-
-    private AddressLedger open() throws IOException {
-        return GossipedAddresses.ledger(node, ranges, new LedgerFile(file), () -> timeMillis, () -> 0);
-    }
-
+public record StoredAddresses(Path file, String node) {
     public List<String> lines() throws IOException {
+        var disk = new StateFile(file);
+        var store = new StoredState(disk, new ErrorLog(node));
+        StoredState.Content content = store.load(node, disk.read());
+        store.sync();
         var lines = new ArrayList<String>();
-        AddressLedger ledger = open();
-        ledger.usage().forEach(usage -> lines.add(text(usage)));
-        for (var network : ledger.networks().entrySet()) {
-            String name = network.getKey();
-            NetworkRecord record = network.getValue();
+        content.networks().forEach((name, record) -> {
             lines.add("network " + name + ": VNI " + record.vni().value() + ", subnets " + record.subnets()
-                    + ", encrypted "
-                    + record.isEncrypted() + ", internal " + record.isInternal() + ", owner " + record.owner()
-                    + ", since "
-                    + Instant.ofEpochMilli(record.createdAtMillis()));
-            ledger.allocations(name)
-                    .forEach((holder, holding) -> lines.add("  " + holder.name() + " of " + holder.node() + " has "
-                            + holding.addresses() + " by attempt " + holding.attempt()));
-            for (Cidr subnet : record.subnets()) {
-                ledger.usage(subnet).ifPresent(usage -> lines.add("  " + text(usage)));
-                for (IpAddress address : addresses(subnet)) {
-                    // Each probe opens a new ledger, because a successful allocation changes it.
-                    if (open().request(name, STRANGER, 1, List.of(address)) instanceof AllocationResult.Quarantined) {
-                        lines.add("  " + address + " is in quarantine");
-                    }
-                }
-            }
-        }
+                    + ", encrypted " + record.isEncrypted() + ", internal " + record.isInternal() + ", owner "
+                    + record.creator() + ", since " + Instant.ofEpochMilli(record.createdAtMillis()));
+            record.subnets().forEach(subnet -> describe(content, name, record, subnet, lines));
+        });
         return lines;
     }
 
-    private static String text(Usage usage) {
-        return usage.pool() + ": size " + usage.size() + ", granted " + usage.granted() + ", in quarantine "
-                + usage.inQuarantine();
+    private void describe(
+            StoredState.Content content, String name, NetworkRecord record, Cidr subnet, List<String> lines) {
+        StoredState.StoredShare share = content.share(name, subnet);
+        var holders = new TreeMap<String, String>();
+        share.holdings.forEach((holder, holding) -> holders.put(
+                node + " " + holder, holder + " of " + node + " has " + addresses(subnet, holding.numbers())));
+        content.absent().stream()
+                .filter(each -> each.vni().equals(record.vni()))
+                .forEach(each -> holders.put(
+                        each.node() + " " + each.holder(),
+                        each.holder() + " of " + each.node() + " has " + addresses(subnet, each.addresses())));
+        holders.values().forEach(line -> lines.add("  " + line));
+        addresses(subnet, AddressSet.union(List.copyOf(share.released.values())))
+                .forEach(address -> lines.add("  " + address + " is in quarantine"));
     }
 
-    private static List<IpAddress> addresses(Cidr subnet) {
-        var addresses = new ArrayList<IpAddress>();
-        for (long low = subnet.base().low() + 1;
-                subnet.contains(new IpAddress(subnet.base().high(), low));
-                low++) {
-            addresses.add(new IpAddress(subnet.base().high(), low));
-        }
-        return addresses;
+    private static List<IpAddress> addresses(Cidr subnet, AddressSet numbers) {
+        return numbers.numbers()
+                .mapToObj(number -> AddressSet.address(subnet, number))
+                .toList();
     }
 }

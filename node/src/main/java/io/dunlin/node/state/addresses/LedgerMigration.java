@@ -1,0 +1,166 @@
+package io.dunlin.node.state.addresses;
+
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.ipam.Address;
+import io.dunlin.ipam.Command.ClaimAddress;
+import io.dunlin.ipam.IpamState;
+import io.dunlin.ipam.MalformedStateException;
+import io.dunlin.ipam.Refusal;
+import io.dunlin.ipam.Requester;
+import io.dunlin.ipam.Result.Refused;
+import io.dunlin.ipam.Subnet;
+import io.dunlin.ipam.Usage;
+import io.dunlin.ipam.UsageListener;
+import io.dunlin.node.state.addresses.AddressMessage.Host;
+import io.dunlin.node.state.addresses.Share.Holding;
+import io.dunlin.node.state.records.NetworkRecord;
+import io.dunlin.node.state.records.Precedence;
+import io.dunlin.node.state.records.RecordReader;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.IpAddress;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Reads the versions 1 and 2 of the state file, from the time when each network had an owner. The networks are kept. The node's
+ * own addresses become held, and those of other nodes remembered. Every node that the file names is listed as a host, the
+ * node counts as joined, and its shares start empty. A string has a length of one byte.
+ * <pre>
+ * "DUNLINAL" │ version (1)
+ * networks: count (4), each: name, length (2), {@link NetworkRecord}
+ * networks with allocations: count (4), each: name, count (4), each: node, holder, attempt (8), addresses: count (1), each 16
+ * pools: length (4), {@link IpamState#toBytes}
+ * since version 2: networks with own addresses: count (4), each: name, count (4), each: holder, addresses
+ *                  networks with hosts: count (4), each: name, count (4), each: node
+ * CRC-32C of all preceding bytes (4)
+ * </pre>
+ */
+final class LedgerMigration {
+    /** The founding of every migrated cluster, and the stamp of its addresses. */
+    private static final Precedence MIGRATED = new Precedence(1, 1);
+
+    /** How many addresses of a subnet are tested for a quarantine. */
+    private static final int MAX_PROBES = 1 << 16;
+
+    private final String self;
+    private final RecordReader in;
+    private final StoredState out;
+    private final Map<String, NetworkRecord> networks = new TreeMap<>();
+
+    private LedgerMigration(String self, RecordReader in, StoredState out) {
+        this.self = self;
+        this.in = in;
+        this.out = out;
+    }
+
+    /** Throws {@link IllegalArgumentException} or {@link NoSuchElementException} for an invalid field. */
+    static void migrate(String self, byte[] file, StoredState out) throws IOException {
+        int end = file.length - Integer.BYTES;
+        if (end <= Journal.MAGIC.length || ByteBuffer.wrap(file).getInt(end) != Journal.checksum(file, 0, end)) {
+            throw new IOException("truncated or corrupt: checksum mismatch");
+        }
+        var in = new RecordReader(Bytes.wrap(Arrays.copyOfRange(file, Journal.MAGIC.length, end)));
+        new LedgerMigration(self, in, out).read();
+        if (in.isMalformed() || !in.isAtEnd()) {
+            throw new IOException("malformed despite a valid checksum");
+        }
+    }
+
+    private void read() throws IOException {
+        long version = in.number(1);
+        repeat(() -> networks.put(
+                name(), NetworkRecord.decode(in.raw((int) in.number(2))).orElseThrow()));
+        networks.forEach(out::putNetwork);
+        networks.values().forEach(record -> list(record.creator()));
+        out.putSelf(0, networks.isEmpty() ? 0 : MIGRATED.founding());
+        forEachInNetwork(network -> {
+            String node = name();
+            String holder = StoredState.holder(in.string());
+            in.raw(Long.BYTES);
+            put(network, node, holder);
+        });
+        try {
+            keepQuarantines(IpamState.read(
+                    in.raw((int) Math.min(in.number(Integer.BYTES), Journal.MAX_LENGTH))
+                            .array(),
+                    UsageListener.NONE));
+        } catch (MalformedStateException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        if (version == 2) {
+            forEachInNetwork(network -> put(network, self, StoredState.holder(in.string())));
+            forEachInNetwork(_ -> list(name()));
+        }
+    }
+
+    private void repeat(Runnable element) {
+        for (long left = in.number(Integer.BYTES); left > 0 && !in.isMalformed(); left--) {
+            element.run();
+        }
+    }
+
+    private void forEachInNetwork(Consumer<String> element) {
+        repeat(() -> {
+            String network = name();
+            repeat(() -> element.accept(network));
+        });
+    }
+
+    private String name() {
+        return StoredState.name(in.string());
+    }
+
+    private void list(String node) {
+        if (!node.equals(self)) {
+            out.putHost(new Host(node, 0, false, 0));
+        }
+    }
+
+    private void put(String network, String node, String holder) {
+        NetworkRecord record = Optional.ofNullable(networks.get(network)).orElseThrow();
+        var addresses = new ArrayList<IpAddress>();
+        for (long left = in.number(1); left > 0; left--) {
+            addresses.add(new IpAddress(in.number(4) << 32 | in.number(4), in.number(4) << 32 | in.number(4)));
+        }
+        list(node);
+        if (!node.equals(self)) {
+            out.putAbsent(new StoredState.Absent(record.vni(), node, holder, AddressSet.of(addresses)));
+            return;
+        }
+        for (Cidr subnet : record.subnets()) {
+            out.shareFile(network, subnet)
+                    .putHolding(holder, new Holding(AddressSet.within(subnet, addresses), MIGRATED));
+        }
+    }
+
+    /** The pools do not list their quarantines, so each address is tried. */
+    private void keepQuarantines(IpamState pools) {
+        long now = pools.latestMillis();
+        networks.forEach((network, record) -> {
+            for (Cidr range : record.subnets()) {
+                Subnet subnet = IpamAddresses.subnet(range);
+                long count = pools.usage(subnet, now).map(Usage::inQuarantine).orElse(0L);
+                List<AddressSet> released = AddressSet.allocatable(range)
+                        .numbers()
+                        .limit(MAX_PROBES)
+                        .filter(number -> pools.apply(new ClaimAddress(
+                                        new Requester(" " + number),
+                                        subnet,
+                                        IpamAddresses.address(AddressSet.address(range, number)),
+                                        now))
+                                instanceof Refused<Address>(Refusal.InQuarantine _))
+                        .limit(count)
+                        .mapToObj(AddressSet::of)
+                        .toList();
+                out.shareFile(network, range).putReleased(HolderNames.UNNAMED, AddressSet.union(released));
+            }
+        });
+    }
+}

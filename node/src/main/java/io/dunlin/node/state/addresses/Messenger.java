@@ -1,0 +1,140 @@
+package io.dunlin.node.state.addresses;
+
+import io.dunlin.node.state.addresses.AddressMessage.Body;
+import io.dunlin.node.state.addresses.AddressMessage.Hello;
+import io.dunlin.node.state.addresses.AddressMessage.Host;
+import java.util.List;
+
+/**
+ * Sends a node's questions and answers, and applies what every message says about its sender's run, founding and list of
+ * hosts. Not thread-safe.
+ */
+final class Messenger {
+    private final String self;
+    private final AddressCluster cluster;
+    private final Roster roster;
+    private final StoredState store;
+    private long run;
+    private long founding;
+    private long serial;
+
+    /** Whether another host has sent its whole list. A digest would hide the hosts that have been silent for long. */
+    private boolean hasList;
+
+    /**
+     * Starts a run.
+     *
+     * @param run a number above that of the node's earlier runs, or 0 if it is not a host
+     * @param firstSerial a random number, so that no answer to an earlier run matches a round of this one
+     */
+    Messenger(
+            String self,
+            AddressCluster cluster,
+            Roster roster,
+            StoredState store,
+            long run,
+            long founding,
+            long firstSerial) {
+        this.self = self;
+        this.cluster = cluster;
+        this.roster = roster;
+        this.store = store;
+        this.founding = founding;
+        this.serial = firstSerial;
+        if (run != 0) {
+            startRun(run);
+        }
+    }
+
+    private void startRun(long number) {
+        run = number;
+        store.putSelf(run, founding);
+        cluster.announceHost(run);
+    }
+
+    boolean isHost() {
+        return run != 0;
+    }
+
+    /** Returns when the cluster was founded, or 0 if this host has not joined one. */
+    long founding() {
+        return founding;
+    }
+
+    void setFounding(long time) {
+        founding = time;
+        store.putSelf(run, founding);
+        store.trySync();
+    }
+
+    long newRound() {
+        return ++serial;
+    }
+
+    /** Applies a message's header. Returns false if the rest must be ignored, because the sender's run is outdated. */
+    boolean accept(AddressMessage message) {
+        if (message.run() != 0 && !roster.onMessage(message.from(), message.run())) {
+            if (!message.isAnswer()) {
+                sendList(message.from());
+            }
+            return false;
+        }
+        for (Host host : message.hosts()) {
+            roster.merge(host);
+            if (isHost() && host.name().equals(self) && (host.run() > run || (host.run() == run && host.isRetired()))) {
+                startRun(host.run() + 1); // This host has been reclaimed, or its clock has been set back.
+                roster.distrustAll();
+            }
+        }
+        hasList |= message.round() != 0 && !message.hosts().isEmpty();
+        return true;
+    }
+
+    void ask(Roster.Peer peer, long round, Body body) {
+        peer.onAsked();
+        send(peer.name, round, false, List.of(), body);
+    }
+
+    void answer(AddressMessage question, Body body) {
+        boolean isListDifferent = question.run() != 0 && question.digest() != roster.digest(run);
+        send(question.from(), question.round(), true, isListDifferent ? roster.list() : List.of(), body);
+    }
+
+    void sendList(String node) {
+        send(node, 0, true, roster.list(), new Hello(false));
+    }
+
+    /** Asks a host that has not answered, or tells one that its run is listed as over. */
+    void remind(Roster.Peer peer, Hello hello) {
+        if (peer.isOutdated()) {
+            sendList(peer.name);
+        } else {
+            ask(peer, 0, hello);
+        }
+    }
+
+    /** Erases this host's membership, and then tells the others, who may claim its shares from then on. */
+    void retire() {
+        store.retire(run);
+        if (store.trySync()) {
+            announceRetirement(self);
+        }
+    }
+
+    /** Tells all hosts that one has retired, which may be this one. */
+    void announceRetirement(String name) {
+        Roster.Peer known = roster.peer(name);
+        var entry = new Host(name, known == null ? run : known.run, true, 0);
+        roster.merge(entry);
+        roster.peers().stream()
+                .filter(Roster.Peer::isWorthAsking)
+                .forEach(peer -> send(peer.name, 0, true, List.of(entry), new Hello(false)));
+    }
+
+    private void send(String to, long round, boolean isAnswer, List<Host> hosts, Body body) {
+        store.syncHosts(); // A host that this one has answered must still be listed after a crash.
+        long digest = hasList && founding != 0 ? roster.digest(run) : 0;
+        var message = new AddressMessage(self, to, run, ++serial, founding, digest, hosts, round, isAnswer, body);
+        cluster.send(to, AddressMessageFormat.encode(message));
+    }
+}

@@ -1,0 +1,205 @@
+package io.dunlin.node.state.addresses;
+
+import io.dunlin.node.state.records.Precedence;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One host's part of a subnet: the addresses that it owns, who holds which, and the quarantine of released ones. A holder's
+ * address may lie outside the owned ones, as a static address or a virtual IP does. Not thread-safe.
+ */
+final class Share {
+    private final Context context;
+    private final StoredState.ShareFile file;
+    private final Map<String, Holding> holdings = new HashMap<>();
+    private final Tally used = new Tally();
+
+    /** The holders from before the restart that have not come back yet. */
+    private final Set<String> leftovers = new HashSet<>();
+
+    /** The holders that still have their addresses from before the restart, and those of them that are expected back. */
+    private final Set<String> restored = new HashSet<>();
+
+    private final Set<String> expected = new HashSet<>();
+
+    /** The holders that have taken their addresses back out of quarantine. */
+    private final Set<String> returned = new HashSet<>();
+
+    /** The addresses in quarantine, by their last holder, in the order of their release. */
+    private final SequencedMap<String, Released> released = new LinkedHashMap<>();
+
+    private final Tally cooling = new Tally();
+    private AddressSet owned;
+    private long stamp;
+
+    /** A holder's addresses in the subnet. Only an allocated one has a precedence, and is stored. */
+    record Holding(AddressSet numbers, @Nullable Precedence precedence) {}
+
+    private record Released(AddressSet numbers, long until) {}
+
+    Share(Context context, StoredState.ShareFile file, StoredState.StoredShare stored) {
+        this.context = context;
+        this.file = file;
+        this.owned = stored.owned;
+        this.stamp = stored.stamp;
+        stored.released.forEach(this::quarantine);
+        stored.holdings.forEach(this::hold);
+        leftovers.addAll(holdings.keySet());
+        restored.addAll(leftovers);
+    }
+
+    AddressSet owned() {
+        return owned;
+    }
+
+    long stamp() {
+        return stamp;
+    }
+
+    AddressSet used() {
+        return used.all();
+    }
+
+    AddressSet inQuarantine() {
+        while (!released.isEmpty() && released.firstEntry().getValue().until() <= context.now()) {
+            endQuarantine(released.firstEntry().getKey());
+        }
+        return cooling.all();
+    }
+
+    Map<String, Holding> holdings() {
+        return Collections.unmodifiableMap(holdings);
+    }
+
+    @Nullable
+    Holding holding(String holder) {
+        return holdings.get(holder);
+    }
+
+    /** Returns the address in quarantine that only this holder may have back, or {@link AddressSet#NONE}. */
+    long releasedBy(String holder) {
+        Released last = released.get(holder);
+        return last == null ? AddressSet.NONE : last.numbers().minus(used()).first();
+    }
+
+    /** Returns whether a restart must keep the address of an endpoint. */
+    boolean hasAllocatedEndpoints() {
+        return holdings.entrySet().stream()
+                .anyMatch(each -> each.getValue().precedence() != null && !HolderNames.isVips(each.getKey()));
+    }
+
+    /** Adds addresses, and sets the stamp above this host's clock and the stamps that it has seen. */
+    void gain(AddressSet addresses, long seenStamp) {
+        stamp = Math.max(context.clock().wallMillis(), Math.max(stamp, seenStamp) + 1);
+        setOwned(owned.plus(addresses));
+    }
+
+    void lose(AddressSet addresses) {
+        setOwned(owned.minus(addresses));
+    }
+
+    /** Removes addresses for another host. Returns false, and keeps them, if that cannot be stored. */
+    boolean give(AddressSet addresses) {
+        AddressSet before = owned;
+        lose(addresses);
+        if (!context.store().trySync()) {
+            setOwned(before);
+            return false;
+        }
+        return true;
+    }
+
+    private void setOwned(AddressSet addresses) {
+        if (!addresses.equals(owned)) {
+            owned = addresses;
+            file.putOwned(owned, stamp);
+        }
+    }
+
+    /** Replaces a holder's addresses. Virtual IPs leave the share, because any host that declares the service keeps them in use. */
+    void hold(String holder, Holding holding) {
+        Holding before = holdings.get(holder);
+        if (before != null && before.numbers().equals(holding.numbers())) {
+            keep(holder); // The allocation stays stored.
+            return;
+        }
+        release(holder, true);
+        if (released.containsKey(holder) && released.get(holder).numbers().equals(holding.numbers())) {
+            endQuarantine(holder);
+            returned.add(holder);
+        }
+        holdings.put(holder, holding);
+        used.add(holding.numbers());
+        file.putHolding(holder, holding);
+        if (HolderNames.isVips(holder)) {
+            lose(holding.numbers());
+        }
+    }
+
+    void release(String holder, boolean needsQuarantine) {
+        Holding holding = holdings.remove(holder);
+        List.of(leftovers, restored, expected, returned).forEach(holders -> holders.remove(holder));
+        if (holding != null) {
+            used.remove(holding.numbers());
+            file.putHolding(holder, null);
+            if (needsQuarantine) {
+                quarantine(holder, holding.numbers());
+            }
+        }
+    }
+
+    private void quarantine(String holder, AddressSet numbers) {
+        Released earlier = released.remove(holder);
+        AddressSet before = earlier == null ? AddressSet.EMPTY : earlier.numbers();
+        released.put(
+                holder,
+                new Released(
+                        before.plus(numbers), context.now() + context.times().quarantine()));
+        cooling.add(numbers.minus(before));
+        file.putReleased(holder, before.plus(numbers));
+    }
+
+    private void endQuarantine(String holder) {
+        cooling.remove(Objects.requireNonNull(released.remove(holder)).numbers());
+        file.putReleased(holder, AddressSet.EMPTY);
+    }
+
+    /** Notes that the holder of a stored address has come back. */
+    void keep(String holder) {
+        leftovers.remove(holder);
+    }
+
+    /** Keeps a stored address for a holder that will be attached later. */
+    void expect(String holder) {
+        if (leftovers.remove(holder)) {
+            expected.add(holder);
+        }
+    }
+
+    /** Undoes a failed attach. A new address is free at once, and a stored one stays the holder's. */
+    void abandon(String holder) {
+        if (!restored.contains(holder)) {
+            release(holder, returned.contains(holder));
+        } else if (!expected.contains(holder)) {
+            leftovers.add(holder);
+        }
+    }
+
+    /** Gives up everything. Services may still have their virtual IPs back after a restart, unless others have claimed them. */
+    void retire() {
+        List.copyOf(holdings.keySet()).forEach(holder -> release(holder, true));
+        lose(owned);
+    }
+
+    void releaseLeftovers() {
+        List.copyOf(leftovers).forEach(holder -> release(holder, true));
+    }
+}

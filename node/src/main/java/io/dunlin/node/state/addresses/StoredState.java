@@ -1,0 +1,275 @@
+package io.dunlin.node.state.addresses;
+
+import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.lb.internal.LegalName;
+import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.state.addresses.AddressMessage.Host;
+import io.dunlin.node.state.addresses.Share.Holding;
+import io.dunlin.node.state.records.NetworkRecord;
+import io.dunlin.node.state.records.Precedence;
+import io.dunlin.node.state.records.RecordReader;
+import io.dunlin.node.state.records.RecordWriter;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.Vni;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node keeps in its state file, as the entries of a {@link Journal}. Numbers are varints. Not thread-safe.
+ * <pre>
+ * key                                 value
+ * self                                run │ founding
+ * host NAME                           run │ is retired
+ * network NAME                        {@link NetworkRecord}
+ * share NETWORK SUBNET owned          {@link AddressSet} │ stamp
+ * share NETWORK SUBNET held HOLDER    {@link AddressSet} │ founding │ stamp
+ * share NETWORK SUBNET released HOLDER  {@link AddressSet}, whose quarantine begins anew at each start
+ * absent VNI NODE HOLDER              {@link AddressSet}
+ * </pre>
+ */
+final class StoredState {
+    private static final String SUBJECT = "cannot save the allocated addresses";
+
+    private final Journal journal;
+    private final ErrorLog errors;
+    private boolean hasUnsavedHost;
+    private boolean isFailing;
+
+    /** The contents at the start. */
+    record Content(
+            long run,
+            long founding,
+            List<Host> hosts,
+            Map<String, NetworkRecord> networks,
+            Map<String, StoredShare> shares,
+            List<Absent> absent) {
+        StoredShare share(String network, Cidr subnet) {
+            return shares.getOrDefault(network + " " + subnet, new StoredShare());
+        }
+    }
+
+    static final class StoredShare {
+        final Map<String, Holding> holdings = new TreeMap<>();
+        final Map<String, AddressSet> released = new TreeMap<>();
+        AddressSet owned = AddressSet.EMPTY;
+        long stamp;
+    }
+
+    record Absent(Vni vni, String node, String holder, AddressSet addresses) {}
+
+    StoredState(Journal.@Nullable Disk disk, ErrorLog errors) {
+        this.journal = new Journal(disk);
+        this.errors = errors;
+    }
+
+    /** Reads a file of any version. An old one is rewritten by the next {@link #sync}. */
+    Content load(String self, Optional<byte[]> file) throws IOException {
+        try {
+            if (file.isPresent()) {
+                byte[] bytes = file.get();
+                int length = Journal.MAGIC.length;
+                if (bytes.length <= length || !Arrays.equals(bytes, 0, length, Journal.MAGIC, 0, length)) {
+                    throw new IOException("not an address allocation file: wrong magic number");
+                }
+                switch (bytes[length]) {
+                    case 1, 2 -> LedgerMigration.migrate(self, bytes, this);
+                    case Journal.VERSION -> journal.load(bytes);
+                    default ->
+                        throw new IOException(
+                                "unsupported version " + (bytes[length] & 0xff) + ": expected 1 to " + Journal.VERSION);
+                }
+            }
+            return decode();
+        } catch (IllegalArgumentException | IndexOutOfBoundsException | NoSuchElementException e) {
+            throw new IOException("malformed despite a valid checksum: " + e, e);
+        }
+    }
+
+    private Content decode() {
+        var self = new RecordReader(journal.entries().getOrDefault("self", Bytes.EMPTY));
+        var content = new Content(
+                self.varint(), self.varint(), new ArrayList<>(), new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
+        journal.entries().forEach((key, value) -> {
+            List<String> words = List.of(key.split(" ", -1));
+            var in = new RecordReader(value);
+            switch (words.getFirst()) {
+                case "self" -> {}
+                case "host" -> content.hosts().add(new Host(name(words.get(1)), in.varint(), in.flag(), 0));
+                case "network" ->
+                    content.networks()
+                            .put(name(words.get(1)), NetworkRecord.decode(value).orElseThrow());
+                case "share" ->
+                    decode(
+                            words,
+                            in,
+                            content.shares()
+                                    .computeIfAbsent(words.get(1) + " " + words.get(2), _ -> new StoredShare()));
+                case "absent" ->
+                    content.absent()
+                            .add(new Absent(
+                                    new Vni(Integer.parseInt(words.get(1))),
+                                    name(words.get(2)),
+                                    holder(words.get(3)),
+                                    few(in)));
+                default -> in.markMalformed();
+            }
+            if (in.isMalformed()) {
+                throw new IllegalArgumentException("invalid entry");
+            }
+        });
+        return content;
+    }
+
+    private static void decode(List<String> key, RecordReader in, StoredShare share) {
+        switch (key.get(3)) {
+            case "owned" -> {
+                share.owned = AddressSet.read(in);
+                share.stamp = in.varint();
+            }
+            case "held" ->
+                share.holdings.put(holder(key.get(4)), new Holding(few(in), new Precedence(in.varint(), in.varint())));
+            case "released" -> share.released.put(holder(key.get(4)), few(in));
+            default -> in.markMalformed();
+        }
+    }
+
+    /** Reads addresses that are counted one by one. */
+    private static AddressSet few(RecordReader in) {
+        AddressSet addresses = AddressSet.read(in);
+        if (addresses.isEmpty() || addresses.size() > 1 << 20) {
+            in.markMalformed();
+        }
+        return addresses;
+    }
+
+    static String name(String name) {
+        LegalName.check("stored", name);
+        return name;
+    }
+
+    static String holder(String holder) {
+        return HolderNames.isHolder(holder) ? HolderNames.normalize(holder) : name(holder);
+    }
+
+    void putSelf(long run, long founding) {
+        journal.put("self", new RecordWriter().varint(run).varint(founding).bytes());
+    }
+
+    void putHost(Host host) {
+        journal.put(
+                "host " + host.name(),
+                new RecordWriter().varint(host.run()).flag(host.isRetired()).bytes());
+        hasUnsavedHost = true;
+    }
+
+    void removeHost(String name) {
+        journal.put("host " + name, Bytes.EMPTY);
+    }
+
+    /** Erases what a host knows of its cluster, and keeps its networks. */
+    void retire(long run) {
+        putSelf(run, 0);
+        journal.removeAll("host ");
+        journal.removeAll("absent ");
+    }
+
+    void putNetwork(String name, NetworkRecord record) {
+        journal.put("network " + name, record.encode());
+    }
+
+    void removeNetwork(String name) {
+        journal.put("network " + name, Bytes.EMPTY);
+        journal.removeAll("share " + name + " ");
+    }
+
+    void putAbsent(Absent absent) {
+        journal.put(
+                "absent " + absent.vni().value() + " " + absent.node() + " " + absent.holder(),
+                encode(absent.addresses()));
+    }
+
+    private static Bytes encode(AddressSet addresses, long... numbers) {
+        var out = new RecordWriter();
+        addresses.write(out);
+        Arrays.stream(numbers).forEach(out::varint);
+        return addresses.isEmpty() ? Bytes.EMPTY : out.bytes();
+    }
+
+    ShareFile shareFile(String network, Cidr subnet) {
+        return new ShareFile("share " + network + " " + subnet + " ");
+    }
+
+    /** The entries of one share. */
+    final class ShareFile {
+        private final String prefix;
+
+        private ShareFile(String prefix) {
+            this.prefix = prefix;
+        }
+
+        void putOwned(AddressSet owned, long stamp) {
+            journal.put(prefix + "owned", encode(owned, stamp));
+        }
+
+        void putHolding(String holder, @Nullable Holding holding) {
+            Precedence rank = holding == null ? null : holding.precedence();
+            journal.put(
+                    prefix + "held " + holder,
+                    holding == null || rank == null
+                            ? Bytes.EMPTY
+                            : encode(holding.numbers(), rank.founding(), rank.stamp()));
+        }
+
+        void putReleased(String holder, AddressSet addresses) {
+            journal.put(prefix + "released " + holder, encode(addresses));
+        }
+    }
+
+    boolean isDurable() {
+        return journal.isDurable();
+    }
+
+    /** Returns whether the last write has failed. */
+    boolean isFailing() {
+        return isFailing;
+    }
+
+    /** Writes all changes. A failure is also recorded, for the node's health. */
+    void sync() throws IOException {
+        hasUnsavedHost = false;
+        if (journal.hasUnsaved()) {
+            try {
+                journal.sync();
+                isFailing = false;
+                errors.recordSuccess(SUBJECT);
+            } catch (IOException e) {
+                isFailing = true;
+                errors.record(SUBJECT, e);
+                throw e;
+            }
+        }
+    }
+
+    /** Like {@link #sync}, for changes that the next tick may write instead. Returns whether they are written. */
+    boolean trySync() {
+        try {
+            sync();
+            return true;
+        } catch (IOException _) {
+            return false; // It has been recorded.
+        }
+    }
+
+    void syncHosts() {
+        if (hasUnsavedHost) {
+            trySync();
+        }
+    }
+}

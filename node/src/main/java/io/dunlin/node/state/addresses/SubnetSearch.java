@@ -1,0 +1,176 @@
+package io.dunlin.node.state.addresses;
+
+import io.dunlin.ipam.AddressPool;
+import io.dunlin.ipam.Family;
+import io.dunlin.ipam.IpamConfig;
+import io.dunlin.ipam.NumberSpace;
+import io.dunlin.ipam.Subnet;
+import io.dunlin.ipam.Usage;
+import io.dunlin.node.state.addresses.AddressMessage.Definition;
+import io.dunlin.node.state.addresses.AddressMessage.Status;
+import io.dunlin.node.state.records.NetworkRecord;
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.vxlan.wire.Vni;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/**
+ * Chooses the VNI and the subnets of a new network. The VNI is derived from the name, so that nodes which cannot see each
+ * other choose the same for one network, and rarely for two. The subnet is the lowest free one. Not thread-safe.
+ */
+final class SubnetSearch {
+    private static final int VNIS = NumberSpace.VNI.last() - NumberSpace.VNI.first() + 1;
+
+    /** The number of subnets among which a name chooses while a partition is possible. */
+    private static final int SPREAD = 256;
+
+    private final Context context;
+    private final IpamConfig config;
+    private final Supplier<SubnetOrder> order;
+    private final FillWarning fill;
+
+    SubnetSearch(Context context, IpamConfig config, Supplier<SubnetOrder> order) {
+        this.context = context;
+        this.config = config;
+        this.order = order;
+        this.fill = new FillWarning(context.self());
+    }
+
+    /** Returns a free VNI. The first choice must be the same on every node and in every release. */
+    static Vni vni(String network, List<Definition> others) {
+        for (long offset = hash(network); ; offset++) {
+            var vni = new Vni(NumberSpace.VNI.first() + (int) (offset % VNIS));
+            if (others.stream().noneMatch(each -> each.record().vni().equals(vni))) {
+                return vni;
+            }
+        }
+    }
+
+    private static long hash(String network) {
+        var sum = new CRC32C();
+        sum.update(network.getBytes(StandardCharsets.UTF_8));
+        return sum.getValue();
+    }
+
+    /**
+     * Returns a free subnet for each family that has pools, or an empty list if one has none. Those of missing hosts come last,
+     * and before them those that this host uses itself. Each defeat doubles the number of subnets among which chance decides.
+     */
+    List<Cidr> subnets(String network, List<Definition> others, int defeats) {
+        SubnetOrder preferred = order.get();
+        List<Subnet> live = subnetsOf(others.stream().filter(each -> each.status() != Status.ABSENT));
+        List<Subnet> absent = subnetsOf(others.stream().filter(each -> each.status() == Status.ABSENT));
+        List<Subnet> avoided =
+                preferred.avoided().stream().map(IpamAddresses::subnet).toList();
+        var chosen = new ArrayList<Cidr>();
+        for (Family family : config.pools().stream()
+                .map(pool -> pool.range().family())
+                .distinct()
+                .sorted()
+                .toList()) {
+            List<AddressPool> pools = preferred.pools().stream()
+                    .filter(pool -> pool.range().family() == family)
+                    .toList();
+            Optional<Subnet> found = choose(network, pools, List.of(live, absent, avoided), defeats)
+                    .or(() -> choose(network, pools, List.of(live, avoided), defeats))
+                    .or(() -> choose(network, pools, List.of(live), defeats));
+            if (found.isEmpty()) {
+                return List.of();
+            }
+            chosen.add(IpamAddresses.cidr(found.get()));
+        }
+        return chosen;
+    }
+
+    private static List<Subnet> subnetsOf(Stream<Definition> definitions) {
+        return definitions
+                .flatMap(each -> each.record().subnets().stream())
+                .map(IpamAddresses::subnet)
+                .toList();
+    }
+
+    private Optional<Subnet> choose(String network, List<AddressPool> pools, List<List<Subnet>> taken, int defeats) {
+        for (AddressPool pool : pools) {
+            AddressSet free = usable(pool);
+            for (List<Subnet> each : taken) {
+                free = free.minus(indexes(pool, each));
+            }
+            if (!free.isEmpty()) {
+                if (pool.equals(config.pools().getLast())) {
+                    fill.check(usage(pool, taken.getFirst()));
+                }
+                return Optional.of(pool.subnet(index(network, free, defeats)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private long index(String network, AddressSet free, int defeats) {
+        if (defeats > 0) {
+            long among = Math.min(free.size(), 1L << Math.min(defeats, 9));
+            return free.lowest(1 + context.random().nextLong(among)).highest(1).first();
+        }
+        // Both sides of a partition then choose alike for one name, whatever else they have created.
+        boolean maybeSplit = context.roster().missing().stream()
+                .anyMatch(peer -> peer.silence() < context.times().hour());
+        long derived = maybeSplit ? free.ceiling(hash(network) % SPREAD) : AddressSet.NONE;
+        return derived == AddressSet.NONE ? free.first() : derived;
+    }
+
+    private AddressSet usable(AddressPool pool) {
+        return AddressSet.range(0, pool.size()).minus(indexes(pool, config.exclusions()));
+    }
+
+    /** Returns the indexes of the pool's subnets that overlap any of the ranges. */
+    private static AddressSet indexes(AddressPool pool, List<Subnet> ranges) {
+        return AddressSet.union(ranges.stream()
+                .filter(pool.range()::overlaps)
+                .map(range -> range.contains(pool.range())
+                        ? AddressSet.range(0, pool.size())
+                        : AddressSet.range(pool.numberOf(range.base()), pool.numberOf(range.last()) + 1))
+                .toList());
+    }
+
+    /** Returns the usage of each pool, and then that of the VNIs. */
+    List<Usage> usage(Collection<NetworkRecord> networks) {
+        List<Subnet> taken = networks.stream()
+                .flatMap(each -> each.subnets().stream())
+                .map(IpamAddresses::subnet)
+                .toList();
+        var all = new ArrayList<>(
+                config.pools().stream().map(pool -> usage(pool, taken)).toList());
+        AddressSet vnis = AddressSet.union(
+                networks.stream().map(each -> AddressSet.of(each.vni().value())).toList());
+        all.add(usage(
+                NumberSpace.VNI.toString(),
+                AddressSet.range(NumberSpace.VNI.first(), NumberSpace.VNI.last() + 1L),
+                vnis));
+        return all;
+    }
+
+    private Usage usage(AddressPool pool, List<Subnet> taken) {
+        return usage(pool.toString(), usable(pool), indexes(pool, taken));
+    }
+
+    private static Usage usage(String name, AddressSet all, AddressSet taken) {
+        return new Usage(
+                name,
+                all.size(),
+                all.intersect(taken).size(),
+                0,
+                all.minus(taken).longestRun());
+    }
+
+    String describeShortage() {
+        return "no subnet is free in "
+                + config.pools().stream().map(AddressPool::toString).collect(Collectors.joining(", "))
+                + ": the pools are exhausted until a network is closed on all its nodes";
+    }
+}

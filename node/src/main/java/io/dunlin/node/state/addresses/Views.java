@@ -1,0 +1,85 @@
+package io.dunlin.node.state.addresses;
+
+import io.dunlin.node.state.addresses.AddressMessage.Addresses;
+import io.dunlin.node.state.addresses.AddressMessage.Position;
+import io.dunlin.node.state.addresses.AddressMessage.Remembered;
+import io.dunlin.node.state.addresses.AddressMessage.State;
+import io.dunlin.node.state.addresses.Roster.Peer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest state that each other host has shown of one subnet. A host keeps them also for a subnet that it has not opened,
+ * because it must not ask for what another is about to claim. Not thread-safe.
+ */
+final class Views {
+    private final Context context;
+    private final Map<String, View> byHost = new TreeMap<>();
+
+    private record View(
+            Position position, long at, @Nullable State state, Remembered remembered) {}
+
+    Views(Context context) {
+        this.context = context;
+    }
+
+    /** Records a message, and returns false if a later one has overtaken it. */
+    boolean update(AddressMessage message, Addresses body) {
+        View before = byHost.get(message.from());
+        if (before != null && before.position().isAfter(message.position())) {
+            return false;
+        }
+        Remembered remembered = message.isAnswer() ? body.remembered() : Remembered.NOTHING;
+        byHost.put(message.from(), new View(message.position(), context.now(), body.state(), remembered));
+        return true;
+    }
+
+    boolean hasShare(Peer peer) {
+        View view = byHost.get(peer.name);
+        return view != null && view.state() != null;
+    }
+
+    /** Returns the states of the live hosts, by name. */
+    Map<String, State> states() {
+        var states = new TreeMap<String, State>();
+        byHost.forEach((host, view) -> {
+            if (view.state() != null && context.roster().isLive(host)) {
+                states.put(host, view.state());
+            }
+        });
+        return states;
+    }
+
+    /** Returns what hosts have remembered lately. */
+    List<Remembered> remembered() {
+        return recent().map(View::remembered).toList();
+    }
+
+    /** Returns the addresses that any host, even a missing one, may still be claiming. */
+    AddressSet claimed() {
+        return AddressSet.union(recent().map(View::state)
+                .filter(Objects::nonNull)
+                .map(State::claim)
+                .toList());
+    }
+
+    private Stream<View> recent() {
+        long now = context.now();
+        return byHost.values().stream().filter(view -> now - view.at() < AddressTimes.MEMORY);
+    }
+
+    /** Forgets the old views that no decision needs, and returns whether none is left. */
+    boolean expire(boolean hasShare) {
+        long now = context.now();
+        byHost.entrySet()
+                .removeIf(each -> now - each.getValue().at() >= AddressTimes.MEMORY
+                        && !(hasShare
+                                && each.getValue().state() != null
+                                && context.roster().isLive(each.getKey())));
+        return byHost.isEmpty();
+    }
+}
