@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.ipam.IpamConfig;
+import io.dunlin.ipam.Subnet;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
 import java.util.List;
@@ -51,6 +52,37 @@ class HiddenHostsNamespaceTest {
 
     private static void awaitProblem(OverlayNode node, String text) {
         await(() -> problems(node).toString(), () -> problems(node).stream().anyMatch(detail -> detail.contains(text)));
+    }
+
+    private static String newSubnet(OverlayNode node, String network) {
+        return node.network(NetworkSpec.named(network))
+                .spec()
+                .subnets()
+                .getFirst()
+                .toString();
+    }
+
+    @Test
+    void onlyAHostThatUsesTheDefaultPoolStartsElsewhereInIt() throws IOException {
+        OverlayNode cloud = node("h1", "10.0.5.1", PoolsConfig.DEFAULT);
+        OverlayNode office = node("h2", "192.168.39.2", PoolsConfig.DEFAULT);
+        route("h2", "add", "10.0.0.0/8");
+
+        assertThat(List.of(newSubnet(cloud, "a"), newSubnet(cloud, "b"), newSubnet(office, "a")))
+                .containsExactly("10.119.0.0/24", "10.119.1.0/24", "10.0.0.0/24");
+        assertThat(problems(cloud)).isEmpty();
+        assertThat(problems(office)).isEmpty();
+    }
+
+    @Test
+    void aChosenPoolSkipsWhatTheHostUsesAndExclusionsStillApply() throws IOException {
+        IpamConfig chosen = IpamConfig.of().pool("10.20.0.0/16", 24);
+        IpamConfig excluding = IpamConfig.defaults().exclude(Subnet.parse("10.119.0.0/16"));
+
+        assertThat(newSubnet(node("h1", "10.20.0.1", PoolsConfig.DEFAULT.ranges(chosen)), "a"))
+                .isEqualTo("10.20.1.0/24");
+        assertThat(newSubnet(node("h2", "10.0.5.2", PoolsConfig.DEFAULT.ranges(excluding)), "a"))
+                .isEqualTo("10.59.0.0/24");
     }
 
     @Test
