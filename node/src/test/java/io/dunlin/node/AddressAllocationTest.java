@@ -251,6 +251,7 @@ class AddressAllocationTest {
             assertRefused(() -> b.network(BACKEND, existing), RefusedException.Reason.NOT_FOUND);
             OverlayNetwork created = a.network(BACKEND);
             OverlayNetwork joined = b.network(BACKEND, existing);
+            assertThat(joined.options()).isEqualTo(NetworkOptions.DEFAULT);
             created.close();
             attach(joined, "last");
             joined.close();

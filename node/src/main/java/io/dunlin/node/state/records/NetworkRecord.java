@@ -111,9 +111,9 @@ public record NetworkRecord(
                 : new NetworkSpec(requested.name(), vni, subnets, isEncrypted, isInternalNetwork, requested.mtu());
     }
 
-    /** Returns the requested options together with those of this record. */
+    /** Returns the requested options together with those of this record, except those that apply only to the request. */
     public NetworkOptions complete(NetworkOptions requested) {
-        return hasMulticast ? requested.multicast() : requested;
+        return hasMulticast || requested.hasMulticast() ? NetworkOptions.DEFAULT.multicast() : NetworkOptions.DEFAULT;
     }
 
     /** Returns a human-readable description. */
