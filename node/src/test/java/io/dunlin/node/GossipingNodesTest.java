@@ -135,7 +135,7 @@ class GossipingNodesTest {
     void staticRemotesTakePrecedenceOverGossip() throws Exception {
         try (var a = start("a", "127.0.8.1");
                 var b = start("b", "127.0.8.2");
-                var c = start("c", "127.0.8.3")) {
+                var c = loopback.start(loopback.config("c", "127.0.8.3"))) {
             var onA = a.network(BACKEND);
             var e1 = attach(onA, "e1", "10.0.0.2");
             var onB = attach(b.network(BACKEND), "web", "10.0.0.3");

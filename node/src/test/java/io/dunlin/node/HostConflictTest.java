@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,7 +58,13 @@ class HostConflictTest {
                     (_, method, args) -> {
                         try {
                             return switch (method.getName()) {
-                                case "attach" -> args[2].equals(List.of()) ? allocate((String) args[1]) : args[2];
+                                case "attach" -> {
+                                    if (args[2].equals(List.of())) {
+                                        yield allocate((String) args[1]);
+                                    }
+                                    allocated.remove((String) args[1]);
+                                    yield args[2];
+                                }
                                 case "detach" -> allocated.remove((String) args[1]);
                                 case "precedence" ->
                                     Optional.ofNullable(allocated.get((String) args[1]))
@@ -192,6 +199,21 @@ class HostConflictTest {
     }
 
     @Test
+    void aReservedAddressKeepsItsRankAndIsReleasedWithTheEndpointThatHasLostIt() throws Exception {
+        Host first = new Host().next("10.7.0.2", 1, 1).next("10.7.0.3", 1, 3);
+        first.network.reserveAddresses("slot", List.of());
+        Endpoint container = first.network.attach(
+                EndpointSpec.named("container").address("10.7.0.2").inMemory(),
+                EndpointOptions.DEFAULT.reservation("slot"));
+
+        new Host().next("10.7.0.2", 1, 2).attach("winner");
+        await(() -> container.lastingRefusal().isPresent());
+        container.close();
+
+        assertThat(first.network.reserveAddresses("slot", List.of())).doesNotContain(CONTESTED);
+    }
+
+    @Test
     void aVirtualIpCutsOffAnEndpointWithAWorseRank() throws Exception {
         Endpoint endpoint = new Host().next("10.7.0.2", 1, 1).attach("box");
         new Host().next("10.7.0.2", 1, 2).network.service(ServiceSpec.named("web"));
@@ -238,6 +260,60 @@ class HostConflictTest {
         assertThat(holder.refusal()).isEmpty();
         first.next("10.7.0.6", 1, 2);
         await(() -> own.vips().equals(List.of(IpAddress.parse("10.7.0.6"))));
+    }
+
+    /** This test alone uses the real allocator. */
+    @Test
+    @Tag("slow")
+    void afterATakeoverInAPartitionExactlyOneEndpointIsRefusedAndAllNodesRouteToTheOther() throws Exception {
+        var networks = new ArrayList<OverlayNetwork>();
+        for (int i = 0; i < 3; i++) {
+            networks.add(cluster.start(false, NodeOptions.DEFAULT).network(NETWORK));
+        }
+        var clients = new ArrayList<Endpoint>();
+        for (OverlayNetwork network : networks) {
+            clients.add(attachWhenAllocated(network, "client" + clients.size()));
+        }
+        networks.forEach(network -> clients.forEach(client -> awaitRoute(network, client)));
+
+        cluster.cutOff.add(cluster.nodes.getFirst().dataPath().toInetAddress());
+        await(() -> networks.get(1).peers().all().stream().anyMatch(PeerEndpoint::isHeld));
+        Endpoint early = attachWhenAllocated(networks.getFirst(), "early");
+        Endpoint late = attachWhenAllocated(networks.get(1), "late0");
+        for (int i = 1; !late.spec().addresses().equals(early.spec().addresses()); i++) {
+            late = attachWhenAllocated(networks.get(1), "late" + i);
+        }
+        List<Endpoint> rivals = List.of(early, late);
+
+        cluster.cutOff.clear();
+        await(() -> rivals.stream().anyMatch(each -> each.refusal().isPresent()));
+        Endpoint winner = early.refusal().isEmpty() ? early : late;
+        Endpoint loser = early.refusal().isEmpty() ? late : early;
+        for (OverlayNetwork network : networks) {
+            awaitRoute(network, winner);
+            clients.forEach(client -> awaitRoute(network, client));
+            assertThat(addressesOf(network, loser.spec().name())).isEmpty();
+        }
+        for (Endpoint client : clients) {
+            assertReaches(client, winner);
+        }
+        assertThat(winner.refusal()).isEmpty();
+        assertThat(loser.refusal().orElseThrow()).contains(winner.spec().name());
+    }
+
+    /** The short patience that speeds up a takeover also limits each wait. The test's timeout ends the retries. */
+    private static Endpoint attachWhenAllocated(OverlayNetwork network, String name) throws IOException {
+        while (true) {
+            try {
+                return network.attach(EndpointSpec.named(name).sockets());
+            } catch (AllocationTimeoutException _) {
+                // The loop tries again.
+            } catch (RefusedException e) {
+                if (!e.isTemporary()) {
+                    throw e;
+                }
+            }
+        }
     }
 
     @Test

@@ -176,7 +176,7 @@ public final class LocalEndpoints {
                     other.name().equals(endpoint.name()) || other.spec().place().equals(endpoint.place()));
             if (options.reservation().isPresent()) {
                 String reservation = options.reservation().get();
-                List<IpAddress> reserved = reservations.reserveAddresses(reservation, endpoint.addresses());
+                List<IpAddress> reserved = reservations.take(reservation, endpoint.addresses());
                 return attachAllocated(request.withAddresses(reserved));
             }
             AddressAuthority addresses = membership.addresses();

@@ -60,6 +60,18 @@ public record Reservations(NodeLock lock, NodeMembership membership, NetworkStat
         return assignment.allocate(reservation, wanted);
     }
 
+    /**
+     * Returns the addresses for an endpoint with a reservation. Naming those that a host has allocated for the reservation, as
+     * the Docker driver does, neither makes them static nor changes their rank.
+     */
+    public List<IpAddress> take(String reservation, List<IpAddress> wanted) throws IOException {
+        boolean isAllocated =
+                membership.addresses().precedence(network.name(), reservation).isPresent();
+        return isAllocated && reserveAddresses(reservation, List.of()).equals(wanted)
+                ? wanted
+                : reserveAddresses(reservation, wanted);
+    }
+
     public void releaseAddresses(String reservation) {
         synchronized (lock) {
             if (!network.isClosed()) {

@@ -87,6 +87,19 @@ class GroupDirectoryTest {
     }
 
     @Test
+    void aPausedMemberNeitherSendsNorReceivesButKeepsItsGroups() {
+        directory.join(app, GROUP);
+        directory.setPaused(web, true);
+        directory.join(web, GROUP);
+        assertThat(receivers().members()).isEqualTo(1);
+        assertThat(directory.table().sender(web.route().device())).isNull();
+
+        directory.setPaused(web, false);
+        assertThat(receivers().members()).isEqualTo(2);
+        assertThat(directory.table().sender(web.route().device())).isEqualTo(web);
+    }
+
+    @Test
     void aReportSurvivesOneUnansweredQueryButNotTwo() {
         report(Kind.JOIN, GROUP, 0);
         assertThat(queriedAt(124)).isEmpty();

@@ -19,6 +19,7 @@ import io.dunlin.node.background.PendingRebuild;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.managers.Admission;
 import io.dunlin.node.managers.Allocations;
+import io.dunlin.node.state.addresses.HolderNames;
 import io.dunlin.node.state.peers.Claim;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.records.EndpointRecord;
@@ -55,7 +56,7 @@ class KnownServicesTest {
 
     @BeforeEach
     void open() {
-        services.opened(VNI, ZoneSpec.named("net"), new GossipedPeers.Addresses() {
+        services.opened(VNI, ZoneSpec.named("net").subnets(List.of(SUBNET)), new GossipedPeers.Addresses() {
             @Override
             public boolean admits(IpAddress address) {
                 return SUBNET.contains(address) && !address.equals(SUBNET.address(1));
@@ -311,6 +312,32 @@ class KnownServicesTest {
         services.apply(new Removed(row("b", record("api", "10.0.0.5", "b", 1)), Cause.REMOVED));
         assertThat(service("api")).isNull();
         assertThat(service("web")).isNotNull();
+    }
+
+    @Test
+    void aDerivedVipYieldsToAnEndpointThatCannotMoveExceptInASwarm() {
+        IpAddress vip = DerivedAddresses.candidates(SUBNET, "", HolderNames.ofVips("web"))
+                .findFirst()
+                .orElseThrow();
+        announces("a", record("web", vip.toString(), "a", 1));
+        services.entered(claim("b", "box", vip.toString(), null));
+        assertThat(service("web")).isNull();
+
+        services.setInSwarm();
+        assertThat(services.definitions().ownerOf(VNI, vip)).isEqualTo(NameInNetwork.of(VNI, "web"));
+    }
+
+    @Test
+    void theOlderOfTwoServicesWithoutRanksWinsEvenIfOnlyItsVipIsDerived() {
+        String vip = DerivedAddresses.candidates(SUBNET, "", HolderNames.ofVips("web"))
+                .findFirst()
+                .orElseThrow()
+                .toString();
+        announces("a", record("web", vip, "a", 1));
+        announces("b", record("api", vip, "b", 2));
+
+        assertThat(service("web")).isNotNull();
+        assertThat(service("api")).isNull();
     }
 
     @Test
