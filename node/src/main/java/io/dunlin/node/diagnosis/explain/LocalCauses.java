@@ -71,10 +71,12 @@ public record LocalCauses(NodeView node, NetworkSpec network) implements Failure
     public Optional<String> ofMissingName(String host) {
         return ServiceState.behind(node, network, host)
                 .flatMap(ServiceState::whyUnhealthy)
-                .or(() -> node.networks().stream()
-                        .filter(other -> !isDefined(network, host) && isDefined(other, host))
-                        .map(other -> host + " is in another network, " + other.name())
-                        .findFirst());
+                .or(() -> isDefined(network, host)
+                        ? Optional.empty()
+                        : node.networks().stream()
+                                .filter(other -> isDefined(other, host))
+                                .map(other -> host + " is in another network, " + other.name())
+                                .findFirst());
     }
 
     private boolean isDefined(NetworkSpec other, String host) {

@@ -96,6 +96,9 @@ public final class GossipedPeers implements RowConsumer {
         long generation;
 
         final PeerClaims endpoints = new PeerClaims();
+
+        /** The number of those endpoints in the networks that this node is attached to. */
+        int sharedEndpoints;
     }
 
     /**
@@ -316,12 +319,17 @@ public final class GossipedPeers implements RowConsumer {
 
     private void replace(Peer peer, String key, @Nullable Claim claim) {
         Claim before = peer.endpoints.replace(key, claim);
+        peer.sharedEndpoints += (isShared(claim) ? 1 : 0) - (isShared(before) ? 1 : 0);
         if (peer.vtep != null && before != null) {
             withdraw(before);
         }
         if (peer.vtep != null && claim != null) {
             enter(claim);
         }
+    }
+
+    private boolean isShared(@Nullable Claim claim) {
+        return claim != null && networks.containsKey(claim.endpoint().vni());
     }
 
     private void withdraw(Claim claim) {
@@ -367,7 +375,9 @@ public final class GossipedPeers implements RowConsumer {
      * are added by the next {@link #writeRoutes}.
      */
     public void opened(Vni vni, Addresses network) {
-        networks.put(vni, network);
+        if (networks.put(vni, network) == null) {
+            peers.values().forEach(peer -> peer.sharedEndpoints += peer.endpoints.countIn(vni));
+        }
         if (changeWatcher != null) {
             changeWatcher.networkChanged(vni);
         }
@@ -384,6 +394,9 @@ public final class GossipedPeers implements RowConsumer {
      */
     public Consumer<ForwardingTable.Edit> closed(Vni vni) {
         Addresses network = networks.remove(vni);
+        if (network != null) {
+            peers.values().forEach(peer -> peer.sharedEndpoints -= peer.endpoints.countIn(vni));
+        }
         if (changeWatcher != null) {
             changeWatcher.networkChanged(vni);
         }
@@ -498,7 +511,7 @@ public final class GossipedPeers implements RowConsumer {
         peers.forEach((name, peer) -> {
             IpAddress vtep = peer.vtep;
             if (vtep != null) {
-                known.add(new KnownNode(name, vtep, peer.hasFailed, peer.endpoints.countIn(networks.keySet())));
+                known.add(new KnownNode(name, vtep, peer.hasFailed, peer.sharedEndpoints));
             }
         });
         known.sort(Comparator.comparing(KnownNode::name));
@@ -529,7 +542,7 @@ public final class GossipedPeers implements RowConsumer {
         return count;
     }
 
-    /** Returns the cluster statistics. Takes time proportional to the number of endpoints. */
+    /** Returns the cluster statistics. */
     public ClusterStats stats(int members) {
         List<KnownNode> nodes = nodes();
         int endpoints = nodes.stream().mapToInt(KnownNode::endpoints).sum();

@@ -55,11 +55,4 @@ final class PeerClaims {
     int countIn(Vni network) {
         return counts.getOrDefault(network, 0);
     }
-
-    int countIn(Set<Vni> networks) {
-        return counts.keySet().stream()
-                .filter(networks::contains)
-                .mapToInt(this::countIn)
-                .sum();
-    }
 }
