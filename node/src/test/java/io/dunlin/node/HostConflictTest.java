@@ -262,14 +262,10 @@ class HostConflictTest {
         await(() -> own.vips().equals(List.of(IpAddress.parse("10.7.0.6"))));
     }
 
-    /** This test alone uses the real allocator. */
     @Test
     @Tag("slow")
     void afterATakeoverInAPartitionExactlyOneEndpointIsRefusedAndAllNodesRouteToTheOther() throws Exception {
-        var networks = new ArrayList<OverlayNetwork>();
-        for (int i = 0; i < 3; i++) {
-            networks.add(cluster.start(false, NodeOptions.DEFAULT).network(NETWORK));
-        }
+        List<OverlayNetwork> networks = startRealHosts();
         var clients = new ArrayList<Endpoint>();
         for (OverlayNetwork network : networks) {
             clients.add(attachWhenAllocated(network, "client" + clients.size()));
@@ -299,6 +295,37 @@ class HostConflictTest {
         }
         assertThat(winner.refusal()).isEmpty();
         assertThat(loser.refusal().orElseThrow()).contains(winner.spec().name());
+    }
+
+    @Test
+    @Tag("slow")
+    void twoHostsThatDeclareAServiceAllocateAnotherVirtualIpForIt() throws Exception {
+        List<OverlayNetwork> networks = startRealHosts();
+        for (int i = 0; i < networks.size(); i++) {
+            attachWhenAllocated(networks.get(i), "box" + i);
+        }
+        cluster.cutOff.add(cluster.nodes.getFirst().dataPath().toInetAddress());
+        OverlayService db = networks.get(1).service(ServiceSpec.named("db"));
+        OverlayService joined = networks.get(2).service(ServiceSpec.named("db"));
+        IpAddress lost = db.vips().getFirst();
+        Endpoint fixed = networks.getFirst()
+                .attach(EndpointSpec.named("fixed").address(lost.toString()).sockets());
+
+        cluster.cutOff.clear();
+        await(() -> !db.vips().contains(lost)
+                && joined.vips().equals(db.vips())
+                && networks.stream().allMatch(each -> addressesOf(each, "db").equals(db.vips())));
+
+        networks.forEach(network -> awaitRoute(network, fixed));
+    }
+
+    /** Starts three hosts whose allocations are not scripted. */
+    private List<OverlayNetwork> startRealHosts() throws IOException {
+        var networks = new ArrayList<OverlayNetwork>();
+        for (int i = 0; i < 3; i++) {
+            networks.add(cluster.start(false, NodeOptions.DEFAULT).network(NETWORK));
+        }
+        return networks;
     }
 
     /** The short patience that speeds up a takeover also limits each wait. The test's timeout ends the retries. */
