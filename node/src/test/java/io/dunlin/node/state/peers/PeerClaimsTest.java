@@ -7,7 +7,6 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class PeerClaimsTest {
@@ -15,7 +14,7 @@ class PeerClaimsTest {
     void theCountsFollowAdditionsReplacementsAndRemovals() {
         var random = new Random(1);
         var claims = new PeerClaims();
-        Set<Vni> joined = Set.of(new Vni(4096), new Vni(4097));
+        var joined = new Vni(4096);
         for (int step = 0; step < 1000; step++) {
             String key = "row" + random.nextInt(8);
             var endpoint =
@@ -26,7 +25,7 @@ class PeerClaimsTest {
             assertThat(claims.replace(key, next)).isSameAs(before);
             assertThat(claims.get(key)).isSameAs(next);
             assertThat(claims.values())
-                    .filteredOn(claim -> joined.contains(claim.endpoint().vni()))
+                    .filteredOn(claim -> joined.equals(claim.endpoint().vni()))
                     .hasSize(claims.countIn(joined));
         }
     }
