@@ -203,6 +203,16 @@ class GossipedPeersPropertyTest {
             }
         }
         assertThat(table.size()).isEqualTo(routes);
+        for (GossipedPeers.KnownNode node : peers.nodes()) {
+            assertThat(open.keySet().stream()
+                            .flatMap(vni ->
+                                    peers
+                                            .endpoints(
+                                                    new Vni(vni),
+                                                    claim -> claim.owner().equals(node.name()))
+                                            .stream()))
+                    .hasSize(node.endpoints());
+        }
     }
 
     private @Nullable Route expected(int vni, IpAddress address) {
