@@ -43,8 +43,8 @@ final class IpamCommand extends CommandGroup {
             name = "reclaim",
             description = {
                 "Release the addresses of a permanently failed node.",
-                "Applies to the networks whose addresses this node allocates. Without this command, the addresses are released after pools.reclaimAfter. The addresses of a"
-                        + " live node are never released. If the failed node owns a network, this node may then take over without a majority."
+                "Without managers, run it on any one host: all hosts then stop waiting for the node, and stop reporting it. Otherwise, a full"
+                        + " subnet takes its addresses after an hour, and it is forgotten after pools.reclaimAfter. The addresses of a live node are never released."
             },
             footer = {"  overlay-node ipam reclaim host3", "  overlay-node ipam reclaim host3 --node host1 --json"})
     static final class Reclaim extends ClientCommand {

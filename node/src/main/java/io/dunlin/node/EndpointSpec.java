@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * returns a modified copy.
  *
  * @param name the endpoint's name, unique within its network
- * @param addresses the addresses from the network's subnets, at most one per IP version. If empty, the network's owner
+ * @param addresses the addresses from the network's subnets, at most one per IP version. If empty, the node
  *     allocates one from each subnet
  * @param device the name of the interface in the workload's namespace, 1 to 15 characters
  * @param place the location of the endpoint's device

@@ -21,7 +21,7 @@ public final class NetworkPorts {
      * address that this host does not have, no socket is opened.
      *
      * @param service the service's name
-     * @throws IOException if another process has bound the port, or the network's owner cannot currently allocate an
+     * @throws IOException if another process has bound the port, or the node cannot currently allocate an
      *     address for the ingress endpoint
      * @throws IllegalStateException if the network has no free address
      */

@@ -16,7 +16,7 @@ import java.util.function.Function;
 
 /**
  * Manages the services of a network. Services that are created with {@link OverlayNetwork#service} are announced to the
- * cluster by this node. The network's owner node allocates both virtual IPs and endpoint addresses, so the two never
+ * cluster by this node. Virtual IPs and endpoint addresses come from the same subnets, and the two never
  * collide. Thread-safe.
  *
  * <p>Creating a service that already exists in the cluster makes this node announce the existing service too, with the

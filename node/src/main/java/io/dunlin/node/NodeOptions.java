@@ -80,15 +80,14 @@ public final class NodeOptions {
     }
 
     /**
-     * Makes the node independent of its networks' owners, as an {@code Overlay} is. It chooses addresses and virtual IPs
-     * itself unless a live owner allocates them, and replaces them if they lose a conflict. Without a state file, the
-     * networks that it creates have no owner. This option has no effect in a swarm.
+     * Makes the node derive addresses and virtual IPs from their names, as an {@code Overlay} does, and replace them if they
+     * lose a conflict. It holds no share of a subnet, so no other node waits for it. This option has no effect in a swarm.
      */
     public NodeOptions selfAssigning() {
         return with(NodeSettings.SELF_ASSIGNING, true);
     }
 
-    /** Returns whether the node is {@linkplain #selfAssigning independent} of its networks' owners. */
+    /** Returns whether the node {@linkplain #selfAssigning chooses} its own addresses. */
     public boolean isSelfAssigning() {
         return settings.get(NodeSettings.SELF_ASSIGNING);
     }

@@ -141,13 +141,13 @@ public final class OverlayNetwork implements AutoCloseable {
 
     /**
      * Attaches an endpoint by creating and configuring its device. Packets are forwarded to it once this method
-     * returns. If the specification has no address, waits for the network's owner to allocate one from each subnet.
+     * returns. If the specification has no address, one is allocated from each subnet, which may wait for other nodes.
      *
      * @throws IllegalArgumentException if an address is not in this network, or the node cannot create this kind of
      *     device
      * @throws RefusedException if the name or an address is in use, no address is free, the thread is interrupted, or the
      *     network is closed
-     * @throws AllocationTimeoutException if the network's owner does not respond, and no other node takes over
+     * @throws AllocationTimeoutException if the managers, the seeds or the other hosts do not respond
      * @throws IOException if a system call fails; all partial changes are undone
      */
     public Endpoint attach(EndpointSpec endpoint) throws IOException {
@@ -180,15 +180,15 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /**
-     * Reserves addresses for an endpoint whose name is not yet known. Blocks until the network's owner node has
-     * allocated them. To use the addresses, attach the endpoint with {@link EndpointOptions#reservation(String)}. The
+     * Reserves addresses for an endpoint whose name is not yet known. Blocks until they are
+     * allocated. To use the addresses, attach the endpoint with {@link EndpointOptions#reservation(String)}. The
      * reservation lasts until {@link #releaseAddresses} is called, and repeating the call with the same name returns the
      * same addresses.
      *
      * @param reservation the reservation name, which must be unique among this node's endpoints and reservations
      * @param wanted the addresses to reserve, or an empty list to allocate one from each subnet
      * @throws RefusedException if another endpoint uses an address, no address is free, or the network is closed
-     * @throws AllocationTimeoutException if the network's owner does not respond
+     * @throws AllocationTimeoutException if the managers, the seeds or the other hosts do not respond
      */
     public List<IpAddress> reserveAddresses(String reservation, List<IpAddress> wanted) throws IOException {
         return network.reservations().reserveAddresses(reservation, wanted);
@@ -223,12 +223,12 @@ public final class OverlayNetwork implements AutoCloseable {
 
     /**
      * Creates a service, or joins the cluster's existing service with the same name. If the specification has no
-     * virtual IPs, the network's owner node allocates them, which may block for a few seconds.
+     * virtual IPs, they are allocated, which may wait for other nodes.
      *
      * @throws IllegalArgumentException if a virtual IP is not valid in this network
      * @throws RefusedException if this node already announces the service, the existing service differs from the
      *     specification, a virtual IP is in use, no address is free, or the network is closed
-     * @throws AllocationTimeoutException if the network's owner does not respond; all partial changes are rolled back
+     * @throws AllocationTimeoutException if the allocation times out; all partial changes are rolled back
      */
     public OverlayService service(ServiceSpec service) throws IOException {
         return OverlayService.of(network.services().add(service));

@@ -15,23 +15,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ranges the address pools, which should be the same on all nodes. The node's own data-path address is excluded
  *     automatically. The pools may change between restarts without affecting existing allocations
- * @param stateFile the file that stores this node's allocations and its own endpoints' addresses, with mode 0600. Its
- *     directory must exist. The node locks a file beside it, whose name ends in {@code .lock}. If null,
- *     allocations are kept only in memory. After a restart the node then rebuilds them from the announcements of other
- *     nodes, and may reallocate the addresses of nodes that are unreachable at that moment
- * @param patience the timeout of an allocation request. It should allow for a restart of the node that allocates the
- *     network's addresses, which takes a few seconds. If that node has been dead for twice this time, another one takes
- *     over, and the request waits for it
- * @param reclaimAfter how long the addresses of a failed or stopped node remain allocated to it; choose more than its
- *     longest expected downtime. Regardless of this value, an exhausted subnet reclaims the addresses of the endpoint
- *     that has been absent the longest
+ * @param stateFile the file that stores this node's networks, its shares of their subnets and its endpoints' addresses, with
+ *     mode 0600. Its directory must exist. The node locks a file beside it, whose name ends in {@code .lock}. If null, they
+ *     are kept only in memory, and a restarted node asks the other hosts
+ * @param patience how long a host may ignore a question before the others go on without it. The waits before they take over
+ *     its addresses are multiples of this time, so a larger value makes duplicates in a partition rarer. Use the same value on
+ *     all hosts
+ * @param reclaimAfter how long a failed or stopped host stays listed; choose more than its longest expected downtime.
+ *     Regardless of this value, a full subnet takes its used addresses after 720 times {@code patience}, by default an hour
  */
 public record PoolsConfig(IpamConfig ranges, @Nullable Path stateFile, Duration patience, Duration reclaimAfter) {
     private static final Duration MAX_REQUEST_TIMEOUT = Duration.ofHours(1);
     private static final Duration MAX_RECLAIM_DELAY = Duration.ofDays(3650);
 
     /**
-     * The defaults: 10.0.0.0/8 divided into /24 subnets, no state file, a request timeout of 5 seconds, and reclamation
+     * The defaults: 10.0.0.0/8 divided into /24 subnets, no state file, a patience of 5 seconds, and reclamation
      * after 30 days.
      */
     public static final PoolsConfig DEFAULT =
@@ -74,7 +72,7 @@ public record PoolsConfig(IpamConfig ranges, @Nullable Path stateFile, Duration 
         return new PoolsConfig(ranges, file, patience, reclaimAfter);
     }
 
-    /** Sets the timeout of an allocation request, at most one hour. */
+    /** Sets how long a host may ignore a question, at most one hour. */
     public PoolsConfig patience(Duration time) {
         return new PoolsConfig(ranges, stateFile, time, reclaimAfter);
     }

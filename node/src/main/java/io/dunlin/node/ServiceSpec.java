@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the service's name, unique within the network, ignoring case
  * @param mode whether clients connect to a virtual IP or directly to the backends (DNS round robin)
  * @param vips the virtual IPs from the network's subnets, at most one per IP version, sorted with IPv4 first. If empty
- *     in VIP mode, the network's owner allocates one from each subnet
+ *     in VIP mode, the node allocates one from each subnet
  * @param ports up to {@value #MAX_PORTS} ports, sorted by protocol (TCP first) and number; empty means all ports
  * @param strategy the load-balancing strategy that selects the backend of a new flow
  * @param prefersLocal whether a new flow stays on the client's node if that node has a healthy backend

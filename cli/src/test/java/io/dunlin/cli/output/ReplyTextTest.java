@@ -177,11 +177,11 @@ class ReplyTextTest {
         var pools = new PoolsReply(
                 List.of(new PoolsReply.PoolUsage("VNIs 4096 to 16777215", "16773120", "0", "0", "16773120")),
                 List.of(new PoolsReply.Network(
-                        "backend", 7, List.of("10.0.0.0/24"), false, false, "n", List.of(subnet))));
+                        "backend", 7, List.of("10.0.0.0/24"), false, false, "n", List.of(subnet), List.of(126L))));
         assertThat(NetworkText.pools(pools))
                 .containsExactly(
                         "VNIs 4096 to 16777215: 0 of 16773120 granted, 0 in quarantine",
-                        "network backend: VNI 7, [10.0.0.0/24], owner n",
-                        "  10.0.0.0/24: 1 of 253 granted, 0 in quarantine");
+                        "network backend: VNI 7, [10.0.0.0/24]",
+                        "  10.0.0.0/24: 1 of 253 granted, 0 in quarantine, 126 free in this node's share");
     }
 }

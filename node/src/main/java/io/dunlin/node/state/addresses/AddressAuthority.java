@@ -118,11 +118,6 @@ public interface AddressAuthority {
         return false;
     }
 
-    /** Returns whether this node may choose its own addresses in an open network. Does not block. */
-    default boolean isSelfAssigning(String network) {
-        return false;
-    }
-
     /** Returns the rank of a holder's addresses, or empty unless this node has allocated them from its share. Does not block. */
     default Optional<Precedence> precedence(String network, String holder) {
         return Optional.empty();

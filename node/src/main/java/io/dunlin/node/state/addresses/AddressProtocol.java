@@ -104,6 +104,10 @@ final class AddressProtocol implements AddressCluster.Watcher {
         return networks;
     }
 
+    Subnets subnets() {
+        return subnets;
+    }
+
     Context context() {
         return context;
     }

@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
  * comments give the default.
  *
  * @param patience how long a host may ignore a question before it is missing
+ * @param takeoverUnit the unit of the silences before a takeover, which is {@code patience} too
  * @param settle the time in which a row reaches all members, or 0 without gossip
  */
-record AddressTimes(long patience, long settle, long quarantine, long reclaimAfter) {
+record AddressTimes(long patience, long takeoverUnit, long settle, long quarantine, long reclaimAfter) {
     static final long NEVER = Long.MAX_VALUE;
 
     /** A round ends after this time, long before the other hosts forget its proposal. */
@@ -35,6 +36,7 @@ record AddressTimes(long patience, long settle, long quarantine, long reclaimAft
     static AddressTimes of(PoolsConfig pools, @Nullable GossipConfig gossip) {
         return new AddressTimes(
                 pools.patience().toNanos(),
+                pools.patience().toNanos(),
                 gossip == null
                         ? 0
                         : GOSSIP_ROUNDS * gossip.profile().gossipInterval().toNanos(),
@@ -47,16 +49,23 @@ record AddressTimes(long patience, long settle, long quarantine, long reclaimAft
         return Math.min(3 * settle, patience);
     }
 
-    long tenSeconds() {
-        return 2 * patience;
+    /** Returns the silence before a takeover in a network in which nobody has allocated: ten seconds. */
+    long takeoverIfNew() {
+        return 2 * takeoverUnit;
+    }
+
+    /** Returns the silence before any other takeover, and before a founding without a listed host: a minute. */
+    long takeover() {
+        return 12 * takeoverUnit;
+    }
+
+    /** Returns the silence before a takeover while most addresses are in quarantine, which usually ends first: ten minutes. */
+    long takeoverIfCooling() {
+        return 120 * takeoverUnit;
     }
 
     long minute() {
         return 12 * patience;
-    }
-
-    long tenMinutes() {
-        return 120 * patience;
     }
 
     long hour() {
@@ -65,6 +74,6 @@ record AddressTimes(long patience, long settle, long quarantine, long reclaimAft
 
     /** Returns how long a call waits at most. It covers a takeover after a minute's silence. */
     long timeout() {
-        return Math.max(MIN_TIMEOUT, minute() + tenSeconds());
+        return Math.max(MIN_TIMEOUT, minute() + 2 * patience);
     }
 }

@@ -53,6 +53,10 @@ final class Allocator {
     private long viewedAt = -1;
 
     private long level;
+
+    /** When a gift was last refused. The views from before are too old to ask for another. */
+    private long refusedAt = -1;
+
     private long refreshAt = AddressTimes.NEVER;
     private boolean hasNews;
     private int defeats;
@@ -67,7 +71,7 @@ final class Allocator {
     record Settings(AddressSet excluded, Policy policy, boolean isRestored) {}
 
     /** The current round, and what it proposes. */
-    private record Proposal(
+    record Proposal(
             Round<Addresses> round,
             AddressSet claim,
             boolean isGift,
@@ -154,10 +158,13 @@ final class Allocator {
         Gift gift = gifts.get(message.from());
         boolean isRepeated = gift != null && gift.round() == message.round();
         if (isLatest && !isRepeated && !question.gift().isEmpty()) {
-            AddressSet offer = isChecked() ? question.gift().intersect(free()) : AddressSet.EMPTY;
+            // The question may rest on an old view, in which this host was richer.
+            AddressSet offer =
+                    isChecked() ? question.gift().intersect(free()).highest((free().size() + 1) / 2) : AddressSet.EMPTY;
             gift = new Gift(message.round(), !offer.isEmpty() && share.give(offer) ? offer : AddressSet.EMPTY);
             gifts.put(message.from(), gift);
             startCheck();
+            noteShrinkage();
             alarm.setIn(0);
         }
         Binding asked = theirs == null ? null : theirs.binding();
@@ -296,8 +303,14 @@ final class Allocator {
                 ? hasNews || now >= refreshAt || !requests.isEmpty()
                 : proposal.isRefresh() && !requests.isEmpty();
         Proposal next = isWanted && now >= notBefore ? plan(now) : null;
-        proposal = next == null ? proposal : next;
+        if (next != null) {
+            propose(next);
+        }
         return next != null;
+    }
+
+    void propose(Proposal next) {
+        proposal = next;
     }
 
     private void finish(Proposal done) {
@@ -308,6 +321,8 @@ final class Allocator {
                 .toList();
         if (round.hasExpired() || done.isGift()) {
             backOff();
+            refreshAt = notBefore;
+            refusedAt = context.now();
         } else if (done.binding() != null) {
             if (!requests.onUnconfirmed(done.binding(), states, free())) {
                 backOff();
@@ -339,9 +354,9 @@ final class Allocator {
         states.add(new State(share.owned(), free(), state(null).used(), AddressSet.EMPTY, 0, null, null));
         var remembered = new ArrayList<>(theirs);
         remembered.add(sightings.remembered(id.vni(), null));
-        boolean mayBeNew =
-                !settings.isRestored() && sightings.announced(id.vni()).isEmpty();
-        return new Unowned(context, subnet, states, remembered, missing, requests.demand(mayBeNew));
+        // A host that has lost its state no longer shows the addresses of its rows, but is about to claim them.
+        remembered.add(new Remembered(sightings.announced(id.vni()), Map.of(), AddressSet.EMPTY, Map.of()));
+        return new Unowned(context, subnet, states, remembered, missing, requests.demand(!settings.isRestored()));
     }
 
     private void gain(AddressSet addresses) {
@@ -373,7 +388,7 @@ final class Allocator {
         }
         Binding binding = requests.nextBinding(states.values(), claimed, () -> next(free()), precedence());
         AddressSet claim = unowned.claimable().minus(claimed);
-        Proposal gift = planGift(states, claimed);
+        Proposal gift = planGift(views.states(refusedAt), claimed);
         if (binding != null || !claim.isEmpty()) {
             return new Proposal(
                     new Round<>(context, _ -> true), binding == null ? claim : AddressSet.EMPTY, false, binding);
@@ -435,12 +450,17 @@ final class Allocator {
     }
 
     private void serve() {
-        if (requests.serve(this::free, this::next, precedence())) {
+        if (requests.serve(this::free, this::next, views, precedence())) {
             defeats = 0;
-            if (2 * free().size() < level) {
-                level = 0;
-                refreshAt = Math.min(refreshAt, context.now());
-            }
+            noteShrinkage();
+        }
+    }
+
+    /** Looks for more addresses once half of the free ones are gone. */
+    private void noteShrinkage() {
+        if (2 * free().size() < level) {
+            level = 0;
+            refreshAt = Math.min(refreshAt, context.now());
         }
     }
 

@@ -71,7 +71,7 @@ final class Founding {
         boolean areAllReady = hello().isReady() && complete.answers().stream().allMatch(Hello::isReady);
         // A listed host that is missing may have joined a cluster.
         return (isPrivileged || areAllReady)
-                && complete.absent().stream().allMatch(peer -> peer.silence() >= times.minute());
+                && complete.absent().stream().allMatch(peer -> peer.silence() >= times.takeover());
     }
 
     private void join(long founding) {

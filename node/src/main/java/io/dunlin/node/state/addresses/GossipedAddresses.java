@@ -374,11 +374,6 @@ public final class GossipedAddresses implements AddressAuthority {
     }
 
     @Override
-    public boolean isSelfAssigning(String network) {
-        return isSelfAssigning;
-    }
-
-    @Override
     public Optional<String> supersession(String network) {
         return Optional.ofNullable(protocol.networks().verdict(network).supersession());
     }

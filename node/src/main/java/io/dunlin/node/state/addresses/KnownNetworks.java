@@ -18,9 +18,9 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,7 @@ final class KnownNetworks {
     private final Context context;
     private final Map<String, Definition> own = new TreeMap<>();
     private final Map<String, Map<NetworkRecord, Set<String>>> rows = new TreeMap<>();
-    private final Map<Vni, Set<String>> byVni = new HashMap<>();
+    private final Occupancy occupancy = new Occupancy();
     private final Map<String, Map<String, Report>> reports = new TreeMap<>();
     private final SequencedMap<String, Absent> absent = new LinkedHashMap<>();
 
@@ -49,6 +49,7 @@ final class KnownNetworks {
     /** Sets this node's open, stored or proposed definition, or removes it. */
     void setOwn(String name, @Nullable NetworkRecord record, Status status) {
         own.compute(name, (_, _) -> record == null ? null : new Definition(name, record, status));
+        index(name);
     }
 
     @Nullable
@@ -63,7 +64,7 @@ final class KnownNetworks {
 
     /** Returns the names that other nodes announce with a VNI. */
     List<String> namesWith(Vni vni) {
-        return List.copyOf(byVni.getOrDefault(vni, Set.of()));
+        return occupancy.namesWith(vni).stream().filter(rows::containsKey).toList();
     }
 
     Optional<NetworkRecord> oldestRow(String name) {
@@ -77,15 +78,10 @@ final class KnownNetworks {
         reports.getOrDefault(name, new HashMap<>())
                 .keySet()
                 .removeIf(node -> isIn(before, node) != isIn(current, node));
-        before.keySet()
-                .forEach(record -> byVni.computeIfPresent(
-                        record.vni(), (_, names) -> names.remove(name) && names.isEmpty() ? null : names));
-        current.keySet()
-                .forEach(record -> byVni.computeIfAbsent(record.vni(), _ -> new TreeSet<>())
-                        .add(name));
         if (!current.isEmpty()) {
             absent.remove(name);
             rows.put(name, current);
+            index(name);
             return;
         }
         before.forEach((record, nodes) -> nodes.stream()
@@ -94,9 +90,10 @@ final class KnownNetworks {
                 .findFirst()
                 .ifPresent(node -> absent.put(name, new Absent(record, node, context.now()))));
         if (absent.size() > MAX_ABSENT) {
-            absent.pollFirstEntry();
+            index(absent.pollFirstEntry().getKey());
         }
         rows.remove(name);
+        index(name);
     }
 
     private static boolean isIn(Map<NetworkRecord, Set<String>> definitions, String node) {
@@ -111,6 +108,7 @@ final class KnownNetworks {
                         message.from(),
                         new Report(message.position(), context.now(), definitions),
                         (before, report) -> before.position().isAfter(report.position()) ? before : report));
+        byName.keySet().forEach(this::index);
     }
 
     /** Returns the definitions for an answer: this node's own of the name, and those that clash with the proposal. */
@@ -123,8 +121,9 @@ final class KnownNetworks {
             answer.add(new Definition(question.network(), vanished.record(), Status.ABSENT));
         }
         for (Definition proposal : question.definitions().stream().limit(1).toList()) {
-            own.values().stream()
-                    .filter(each -> !each.name().equals(question.network()))
+            occupancy.namesNear(proposal.record()).stream()
+                    .filter(other -> !other.equals(question.network()))
+                    .flatMap(other -> Stream.ofNullable(own.get(other)))
                     .filter(each -> each.record().vni().equals(proposal.record().vni())
                             || each.record().overlaps(proposal.record()))
                     .limit(8)
@@ -145,14 +144,35 @@ final class KnownNetworks {
         return found;
     }
 
+    private List<Definition> of(String name) {
+        List<Definition> found = ofOthers(name);
+        found.addAll(Stream.ofNullable(own.get(name)).toList());
+        return found;
+    }
+
+    private void index(String name) {
+        occupancy.set(name, of(name).stream().map(Definition::record).collect(Collectors.toSet()));
+    }
+
+    Occupancy occupancy() {
+        return occupancy;
+    }
+
+    /** Returns the definitions of other names that may have a definition's VNI, or overlap its subnets. */
+    List<Definition> near(String name, NetworkRecord record) {
+        return ofAllBut(name, occupancy.namesNear(record));
+    }
+
     /** Returns all definitions of the other names. */
     List<Definition> except(String name) {
-        var found = new ArrayList<>(own.values());
-        rows.forEach((each, definitions) -> collect(each, definitions, found::add));
-        reports.values().forEach(each -> collect(each, found::add));
-        absent.forEach((each, vanished) -> found.add(new Definition(each, vanished.record(), Status.ABSENT)));
-        found.removeIf(each -> each.name().equals(name));
-        return found;
+        return ofAllBut(name, occupancy.names());
+    }
+
+    private List<Definition> ofAllBut(String name, Set<String> names) {
+        return names.stream()
+                .filter(each -> !each.equals(name))
+                .flatMap(each -> of(each).stream())
+                .toList();
     }
 
     private static void collect(String name, Map<NetworkRecord, Set<String>> definitions, Consumer<Definition> out) {
@@ -185,12 +205,17 @@ final class KnownNetworks {
     /** Forgets old reports, and the networks of nodes that are back or are not expected back. */
     void expire() {
         long now = context.now();
-        reports.values()
-                .forEach(byNode -> byNode.values().removeIf(report -> now - report.at() >= AddressTimes.MEMORY));
+        var changed = new ArrayList<>(absent.keySet());
+        reports.forEach((name, byNode) -> {
+            if (byNode.values().removeIf(report -> now - report.at() >= AddressTimes.MEMORY)) {
+                changed.add(name);
+            }
+        });
         reports.values().removeIf(Map::isEmpty);
         absent.values().removeIf(each -> {
             Peer peer = context.roster().peer(each.node());
             return peer == null ? now - each.since() >= context.times().hour() : !peer.isMissing();
         });
+        changed.stream().filter(name -> !absent.containsKey(name)).forEach(this::index);
     }
 }

@@ -132,7 +132,7 @@ final class Messenger {
     }
 
     private void send(String to, long round, boolean isAnswer, List<Host> hosts, Body body) {
-        store.syncHosts(); // A host that this one has answered must still be listed after a crash.
+        store.onSending();
         long digest = hasList && founding != 0 ? roster.digest(run) : 0;
         var message = new AddressMessage(self, to, run, ++serial, founding, digest, hosts, round, isAnswer, body);
         cluster.send(to, AddressMessageFormat.encode(message));

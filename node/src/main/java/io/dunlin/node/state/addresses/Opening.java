@@ -37,6 +37,11 @@ final class Opening {
     private @Nullable Round<Names> round;
     private @Nullable NetworkRecord proposal;
     private boolean hasAsked;
+
+    /** The definition that other nodes announce, and since when it is known to exist. */
+    private @Nullable NetworkRecord seen;
+
+    private long seenAt;
     private int defeats;
     private long notBefore;
 
@@ -153,7 +158,9 @@ final class Opening {
         }
         if (request.spec().isComplete() && !request.options().isExistingOnly()) {
             result.complete(
-                    best == null || best.status() == Status.PROPOSED ? create(List.of(), List.of()) : best.record());
+                    best == null || best.status() == Status.PROPOSED
+                            ? create(request.spec().subnets())
+                            : best.record());
             return false;
         }
         return mayAsk(now) && start(best);
@@ -210,9 +217,13 @@ final class Opening {
             }
             return false;
         }
-        long age = Math.max(
-                now - since, TimeUnit.MILLISECONDS.toNanos(context.clock().wallMillis() - live.createdAtMillis()));
-        boolean isSettled = age >= context.times().settle()
+        if (!live.equals(seen)) {
+            // The clocks of two nodes decide only about a row that was there from the start.
+            long age = TimeUnit.MILLISECONDS.toNanos(context.clock().wallMillis() - live.createdAtMillis());
+            seenAt = now - (seen == null && !hasAsked ? Math.max(0, age) : 0);
+            seen = live;
+        }
+        boolean isSettled = now - seenAt >= context.times().settle()
                 || context.roster().peer(live.creator()) != null
                 || (context.messenger().isHost() && live.creator().equals(context.self()));
         if (request.spec().isComplete() || (isSettled && !context.messenger().isHost())) {
@@ -224,13 +235,12 @@ final class Opening {
 
     /** Proposes what another node has, or else a new definition. If nothing can be proposed yet, it only asks. */
     private boolean start(@Nullable Definition best) {
-        List<Definition> others = known.except(name);
         if (best != null && best.status() == Status.PROPOSED) {
             boolean isUsable = request.mismatch(best.record()) == null
                     && !request.options().isExistingOnly();
-            return ask(isUsable && !clashes(best.record(), others) ? best.record() : null);
+            return ask(isUsable && !clashes(best.record()) ? best.record() : null);
         }
-        if (best != null && (best.status() == Status.STORED || !clashes(best.record(), others))) {
+        if (best != null && (best.status() == Status.STORED || !clashes(best.record()))) {
             return ask(best.record());
         }
         if (request.options().isExistingOnly()) {
@@ -240,24 +250,23 @@ final class Opening {
             return !hasAsked && ask(null);
         }
         List<Cidr> subnets = request.spec().subnets().isEmpty()
-                ? search.subnets(name, others, defeats)
+                ? search.subnets(name, known, defeats)
                 : request.spec().subnets();
         if (!subnets.isEmpty()) {
-            return ask(create(subnets, others));
+            return ask(create(subnets));
         }
-        others.removeIf(each -> each.status() == Status.PROPOSED);
-        if (hasAsked && search.subnets(name, others, 0).isEmpty()) {
+        if (hasAsked && search.isExhausted(name, known)) {
             refuse(Reason.EXHAUSTED, "cannot be created, because " + search.describeShortage());
             return false;
         }
         return ask(null);
     }
 
-    private NetworkRecord create(List<Cidr> chosen, List<Definition> others) {
+    private NetworkRecord create(List<Cidr> subnets) {
         NetworkSpec spec = request.spec();
         return new NetworkRecord(
-                spec.vni() == null ? SubnetSearch.vni(name, others) : spec.vni(),
-                chosen.isEmpty() ? spec.subnets() : chosen,
+                spec.vni() == null ? SubnetSearch.vni(name, known.occupancy()) : spec.vni(),
+                subnets,
                 spec.isEncrypted(),
                 spec.isInternal(),
                 request.options().hasMulticast(),
@@ -266,6 +275,10 @@ final class Opening {
     }
 
     /** Returns whether another name has a value that the request leaves to the node. Explicit ones may be shared. */
+    private boolean clashes(NetworkRecord record) {
+        return clashes(record, known.near(name, record));
+    }
+
     private boolean clashes(NetworkRecord record, List<Definition> others) {
         return others.stream()
                 .anyMatch(each -> each.status() != Status.ABSENT
@@ -297,8 +310,8 @@ final class Opening {
                 || (best == null
                         ? request.options().isExistingOnly()
                         : !best.record().isEquivalentTo(proposed)
-                                && (best.status() != Status.ABSENT || !clashes(best.record(), known.except(name))))
-                || (!exists && clashes(proposed, known.except(name)))) {
+                                && (best.status() != Status.ABSENT || !clashes(best.record())))
+                || (!exists && clashes(proposed))) {
             propose(null);
             notBefore = now + context.backoff(++defeats);
         } else if (exists || context.messenger().isHost() || context.cluster().others() == 0) {
@@ -311,8 +324,9 @@ final class Opening {
 
     /** Waits for an older definition of another JVM, with the same name or a clashing value. */
     private boolean settle(NetworkRecord announced, long now) {
-        List<Definition> older = known.except(name);
-        older.removeIf(each -> !each.record().isOlderThan(announced));
+        List<Definition> older = known.near(name, announced).stream()
+                .filter(each -> each.record().isOlderThan(announced))
+                .toList();
         if (known.oldestRow(name).filter(row -> row.isOlderThan(announced)).isPresent() || clashes(announced, older)) {
             withdraw();
             return true;

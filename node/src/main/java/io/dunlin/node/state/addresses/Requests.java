@@ -132,7 +132,7 @@ final class Requests {
     }
 
     /** Gives free addresses to endpoints, and returns whether it has done so. */
-    boolean serve(Supplier<AddressSet> free, ToLongFunction<AddressSet> choice, Precedence precedence) {
+    boolean serve(Supplier<AddressSet> free, ToLongFunction<AddressSet> choice, Views views, Precedence precedence) {
         int before = waiting.size();
         for (Request request : all()) {
             if (!request.isService() && !request.isPrepared && !request.hasDevice) {
@@ -150,8 +150,8 @@ final class Requests {
             }
             long released = share.releasedBy(request.holder);
             long number;
-            if (share.owned().contains(released)
-                    && !isTaken(released, request.holder)
+            if (released != AddressSet.NONE
+                    && isReusable(released, request.holder, views.states().values())
                     && (!request.hasDevice || request.former == released)) {
                 number = released;
             } else if (request.former != AddressSet.NONE) {
@@ -219,11 +219,11 @@ final class Requests {
         return binding != null && binding.holder().equals(service);
     }
 
-    /** Returns whether a service may have back the virtual IP that it has released. */
-    private boolean isReusable(long number, String service, Collection<State> states) {
+    /** Returns whether a holder may have back the address that it has released, even if that lies outside the share. */
+    private boolean isReusable(long number, String holder, Collection<State> states) {
         return number != AddressSet.NONE
-                && number == share.releasedBy(service)
-                && !isTaken(number, service)
+                && number == share.releasedBy(holder)
+                && !isTaken(number, holder)
                 && states.stream()
                         .noneMatch(state -> state.share().plus(state.claim()).contains(number));
     }

@@ -43,14 +43,14 @@ final class Share {
     /** A holder's addresses in the subnet. Only an allocated one has a precedence, and is stored. */
     record Holding(AddressSet numbers, @Nullable Precedence precedence) {}
 
-    private record Released(AddressSet numbers, long until) {}
+    private record Released(AddressSet numbers, long latest, long until, boolean isRestored) {}
 
     Share(Context context, StoredState.ShareFile file, StoredState.StoredShare stored) {
         this.context = context;
         this.file = file;
         this.owned = stored.owned;
         this.stamp = stored.stamp;
-        stored.released.forEach(this::quarantine);
+        stored.released.forEach((holder, numbers) -> quarantine(holder, numbers, true));
         stored.holdings.forEach(this::hold);
         leftovers.addAll(holdings.keySet());
         restored.addAll(leftovers);
@@ -87,7 +87,15 @@ final class Share {
     /** Returns the address in quarantine that only this holder may have back, or {@link AddressSet#NONE}. */
     long releasedBy(String holder) {
         Released last = released.get(holder);
-        return last == null ? AddressSet.NONE : last.numbers().minus(used()).first();
+        if (last == null || used().contains(last.latest())) {
+            return AddressSet.NONE;
+        }
+        // A quarantine begins anew at a restart, so it may have ended before, and a missing host may have claimed the
+        // address.
+        boolean isDoubtful = last.isRestored()
+                && !owned.contains(last.latest())
+                && !context.roster().missing().isEmpty();
+        return isDoubtful ? AddressSet.NONE : last.latest();
     }
 
     /** Returns whether a restart must keep the address of an endpoint. */
@@ -127,7 +135,9 @@ final class Share {
     /** Replaces a holder's addresses. Virtual IPs leave the share, because any host that declares the service keeps them in use. */
     void hold(String holder, Holding holding) {
         Holding before = holdings.get(holder);
-        if (before != null && before.numbers().equals(holding.numbers())) {
+        if (before != null
+                && before.numbers().equals(holding.numbers())
+                && (before.precedence() != null || holding.precedence() == null)) {
             keep(holder); // The allocation stays stored.
             return;
         }
@@ -151,18 +161,25 @@ final class Share {
             used.remove(holding.numbers());
             file.putHolding(holder, null);
             if (needsQuarantine) {
-                quarantine(holder, holding.numbers());
+                quarantine(holder, holding.numbers(), false);
+            }
+            if (holding.precedence() != null
+                    && !owned.contains(holding.numbers().first())) {
+                context.store().syncBeforeSending(); // Others may claim it, so it must not come back after a crash.
             }
         }
     }
 
-    private void quarantine(String holder, AddressSet numbers) {
+    private void quarantine(String holder, AddressSet numbers, boolean isRestored) {
         Released earlier = released.remove(holder);
         AddressSet before = earlier == null ? AddressSet.EMPTY : earlier.numbers();
         released.put(
                 holder,
                 new Released(
-                        before.plus(numbers), context.now() + context.times().quarantine()));
+                        before.plus(numbers),
+                        numbers.first(),
+                        context.now() + context.times().quarantine(),
+                        isRestored));
         cooling.add(numbers.minus(before));
         file.putReleased(holder, before.plus(numbers));
     }

@@ -39,7 +39,7 @@ final class StoredState {
 
     private final Journal journal;
     private final ErrorLog errors;
-    private boolean hasUnsavedHost;
+    private boolean isUrgent;
     private boolean isFailing;
 
     /** The contents at the start. */
@@ -166,7 +166,7 @@ final class StoredState {
         journal.put(
                 "host " + host.name(),
                 new RecordWriter().varint(host.run()).flag(host.isRetired()).bytes());
-        hasUnsavedHost = true;
+        syncBeforeSending(); // A host that this one has answered must still be listed after a crash.
     }
 
     void removeHost(String name) {
@@ -243,7 +243,7 @@ final class StoredState {
 
     /** Writes all changes. A failure is also recorded, for the node's health. */
     void sync() throws IOException {
-        hasUnsavedHost = false;
+        isUrgent = false;
         if (journal.hasUnsaved()) {
             try {
                 journal.sync();
@@ -267,8 +267,13 @@ final class StoredState {
         }
     }
 
-    void syncHosts() {
-        if (hasUnsavedHost) {
+    /** Notes a change that must be stored before any message depends on it. */
+    void syncBeforeSending() {
+        isUrgent = true;
+    }
+
+    void onSending() {
+        if (isUrgent) {
             trySync();
         }
     }

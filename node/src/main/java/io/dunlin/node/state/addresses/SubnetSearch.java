@@ -16,9 +16,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -44,10 +44,10 @@ final class SubnetSearch {
     }
 
     /** Returns a free VNI. The first choice must be the same on every node and in every release. */
-    static Vni vni(String network, List<Definition> others) {
+    static Vni vni(String network, Occupancy occupancy) {
         for (long offset = hash(network); ; offset++) {
             var vni = new Vni(NumberSpace.VNI.first() + (int) (offset % VNIS));
-            if (others.stream().noneMatch(each -> each.record().vni().equals(vni))) {
+            if (occupancy.namesWith(vni).stream().allMatch(network::equals)) {
                 return vni;
             }
         }
@@ -60,27 +60,23 @@ final class SubnetSearch {
     }
 
     /**
-     * Returns a free subnet for each family that has pools, or an empty list if one has none. Those of missing hosts come last,
-     * and before them those that this host uses itself. Each defeat doubles the number of subnets among which chance decides.
+     * Returns a free subnet for each family that has pools, or an empty list if one has none. Those that this host uses itself
+     * come last, and before them those of missing hosts. Each defeat doubles the number of subnets among which chance decides.
      */
-    List<Cidr> subnets(String network, List<Definition> others, int defeats) {
+    List<Cidr> subnets(String network, KnownNetworks known, int defeats) {
         SubnetOrder preferred = order.get();
-        List<Subnet> live = subnetsOf(others.stream().filter(each -> each.status() != Status.ABSENT));
-        List<Subnet> absent = subnetsOf(others.stream().filter(each -> each.status() == Status.ABSENT));
         List<Subnet> avoided =
                 preferred.avoided().stream().map(IpamAddresses::subnet).toList();
+        Function<AddressPool, AddressSet> live =
+                pool -> Occupancy.indexes(pool, subnetsOf(known.except(network), Status.ABSENT));
         var chosen = new ArrayList<Cidr>();
-        for (Family family : config.pools().stream()
-                .map(pool -> pool.range().family())
-                .distinct()
-                .sorted()
-                .toList()) {
+        for (Family family : families()) {
             List<AddressPool> pools = preferred.pools().stream()
                     .filter(pool -> pool.range().family() == family)
                     .toList();
-            Optional<Subnet> found = choose(network, pools, List.of(live, absent, avoided), defeats)
-                    .or(() -> choose(network, pools, List.of(live, avoided), defeats))
-                    .or(() -> choose(network, pools, List.of(live), defeats));
+            Optional<Subnet> found = choose(network, pools, known.occupancy()::taken, avoided, defeats)
+                    .or(() -> choose(network, pools, live, avoided, defeats))
+                    .or(() -> choose(network, pools, live, List.of(), defeats));
             if (found.isEmpty()) {
                 return List.of();
             }
@@ -89,30 +85,51 @@ final class SubnetSearch {
         return chosen;
     }
 
-    private static List<Subnet> subnetsOf(Stream<Definition> definitions) {
-        return definitions
+    /** Returns whether the pools of a family would be full even if all proposals failed. */
+    boolean isExhausted(String network, KnownNetworks known) {
+        List<Subnet> taken = subnetsOf(known.except(network), Status.PROPOSED);
+        return families().stream()
+                .anyMatch(family -> config.pools().stream()
+                        .filter(pool -> pool.range().family() == family)
+                        .allMatch(pool -> usage(pool, taken).free() == 0));
+    }
+
+    private List<Family> families() {
+        return config.pools().stream()
+                .map(pool -> pool.range().family())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the subnets of the definitions whose status precedes the given one. */
+    private static List<Subnet> subnetsOf(List<Definition> definitions, Status limit) {
+        return definitions.stream()
+                .filter(each -> each.status().compareTo(limit) < 0)
                 .flatMap(each -> each.record().subnets().stream())
                 .map(IpamAddresses::subnet)
                 .toList();
     }
 
-    private Optional<Subnet> choose(String network, List<AddressPool> pools, List<List<Subnet>> taken, int defeats) {
+    private Optional<Subnet> choose(
+            String network,
+            List<AddressPool> pools,
+            Function<AddressPool, AddressSet> taken,
+            List<Subnet> avoided,
+            int defeats) {
         for (AddressPool pool : pools) {
-            AddressSet free = usable(pool);
-            for (List<Subnet> each : taken) {
-                free = free.minus(indexes(pool, each));
-            }
+            AddressSet free = usable(pool).minus(taken.apply(pool)).minus(Occupancy.indexes(pool, avoided));
             if (!free.isEmpty()) {
                 if (pool.equals(config.pools().getLast())) {
-                    fill.check(usage(pool, taken.getFirst()));
+                    fill.check(usage(pool.toString(), usable(pool), taken.apply(pool)));
                 }
-                return Optional.of(pool.subnet(index(network, free, defeats)));
+                return Optional.of(pool.subnet(index(network, pool, free, defeats)));
             }
         }
         return Optional.empty();
     }
 
-    private long index(String network, AddressSet free, int defeats) {
+    private long index(String network, AddressPool pool, AddressSet free, int defeats) {
         if (defeats > 0) {
             long among = Math.min(free.size(), 1L << Math.min(defeats, 9));
             return free.lowest(1 + context.random().nextLong(among)).highest(1).first();
@@ -120,22 +137,12 @@ final class SubnetSearch {
         // Both sides of a partition then choose alike for one name, whatever else they have created.
         boolean maybeSplit = context.roster().missing().stream()
                 .anyMatch(peer -> peer.silence() < context.times().hour());
-        long derived = maybeSplit ? free.ceiling(hash(network) % SPREAD) : AddressSet.NONE;
+        long derived = maybeSplit ? free.ceiling(hash(network) % Math.min(SPREAD, pool.size())) : AddressSet.NONE;
         return derived == AddressSet.NONE ? free.first() : derived;
     }
 
     private AddressSet usable(AddressPool pool) {
-        return AddressSet.range(0, pool.size()).minus(indexes(pool, config.exclusions()));
-    }
-
-    /** Returns the indexes of the pool's subnets that overlap any of the ranges. */
-    private static AddressSet indexes(AddressPool pool, List<Subnet> ranges) {
-        return AddressSet.union(ranges.stream()
-                .filter(pool.range()::overlaps)
-                .map(range -> range.contains(pool.range())
-                        ? AddressSet.range(0, pool.size())
-                        : AddressSet.range(pool.numberOf(range.base()), pool.numberOf(range.last()) + 1))
-                .toList());
+        return AddressSet.range(0, pool.size()).minus(Occupancy.indexes(pool, config.exclusions()));
     }
 
     /** Returns the usage of each pool, and then that of the VNIs. */
@@ -156,7 +163,7 @@ final class SubnetSearch {
     }
 
     private Usage usage(AddressPool pool, List<Subnet> taken) {
-        return usage(pool.toString(), usable(pool), indexes(pool, taken));
+        return usage(pool.toString(), usable(pool), Occupancy.indexes(pool, taken));
     }
 
     private static Usage usage(String name, AddressSet all, AddressSet taken) {

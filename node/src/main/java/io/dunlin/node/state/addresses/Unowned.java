@@ -58,11 +58,11 @@ final class Unowned {
         long used = union(states, State::used).size();
         AddressTimes times = context.times();
         if (formers.isEmpty() && demand.mayBeNew() && fresh.equals(subnet)) {
-            this.requiredSilence = times.tenSeconds();
+            this.requiredSilence = times.takeoverIfNew();
         } else if (formers.isEmpty() && union(states, State::share).size() - used - free > used + free) {
-            this.requiredSilence = times.tenMinutes(); // The quarantine usually ends first.
+            this.requiredSilence = times.takeoverIfCooling();
         } else {
-            this.requiredSilence = times.minute();
+            this.requiredSilence = times.takeover();
         }
     }
 
@@ -104,6 +104,6 @@ final class Unowned {
     /** Returns whether no address can be had within a minute, unless one is released. */
     boolean isExhausted() {
         return free == 0
-                && (wanted().isEmpty() || remainingWait() > context.times().minute());
+                && (wanted().isEmpty() || remainingWait() > context.times().takeover());
     }
 }

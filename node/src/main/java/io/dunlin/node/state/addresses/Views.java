@@ -45,9 +45,14 @@ final class Views {
 
     /** Returns the states of the live hosts, by name. */
     Map<String, State> states() {
+        return states(-1);
+    }
+
+    /** Returns those that have been shown after the given time. */
+    Map<String, State> states(long since) {
         var states = new TreeMap<String, State>();
         byHost.forEach((host, view) -> {
-            if (view.state() != null && context.roster().isLive(host)) {
+            if (view.state() != null && view.at() > since && context.roster().isLive(host)) {
                 states.put(host, view.state());
             }
         });

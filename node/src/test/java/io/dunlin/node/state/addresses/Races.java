@@ -1,0 +1,139 @@
+package io.dunlin.node.state.addresses;
+
+import io.dunlin.ipam.IpamConfig;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The scripts of the {@link Scenario}s whose timing chance rarely finds. */
+final class Races {
+    private Races() {}
+
+    /** Starts hosts that have opened a network of the given size, without takeovers and without a quarantine. */
+    private static List<SimulatedHost> open(World world, int size, int prefix) {
+        world.allowsTakeovers = false;
+        world.pools = IpamConfig.of().pool("10.0.0.0/24", prefix).quarantine(Duration.ZERO);
+        List<SimulatedHost> hosts = Scenario.cluster(world, size);
+        for (SimulatedHost host : hosts) {
+            host.open("a");
+            world.run(2);
+        }
+        return hosts;
+    }
+
+    private static void attachMany(SimulatedHost host) {
+        IntStream.range(0, 13).forEach(_ -> host.attach("a"));
+    }
+
+    private static void isolate(World world, SimulatedHost host) {
+        world.split(world.hosts.keySet(), name -> name.equals(host.name) ? 0 : 1);
+    }
+
+    /** Makes a host claim its whole subnet, as after answers that have missed a gift. Safety must not depend on a good choice. */
+    private static void forceClaim(SimulatedHost host) {
+        Allocator allocator = host.protocol.subnets().all().iterator().next();
+        var round = new Round<AddressMessage.Addresses>(host.protocol.context(), _ -> true);
+        allocator.propose(new Allocator.Proposal(
+                round, AddressSet.allocatable(allocator.id().range()), false, null));
+        allocator.step();
+    }
+
+    /** While g claims the only address, it passes from a, which has not answered yet, to c, which has, and may have restarted. */
+    static void overtakenClaim(World world) {
+        List<SimulatedHost> hosts = open(world, 3, 30);
+        SimulatedHost a = hosts.get(0);
+        SimulatedHost g = hosts.get(1);
+        world.jams.add(List.of(g.name, a.name));
+        forceClaim(g);
+        world.run(0.05);
+        world.jams.add(List.of(g.name, "h2"));
+        if (world.random.nextBoolean()) {
+            world.kill("h2");
+            world.restart("h2", true).open("a");
+            world.run(1.5);
+        }
+        SimulatedHost c = world.host("h2");
+        c.gossip.declareDead(g.name);
+        String job = c.attach("a");
+        world.run(0.05);
+        c.detach("a", job);
+        world.run(1.5);
+        world.jams.remove(List.of(g.name, a.name));
+        world.run(3);
+        world.jams.clear();
+        c.attach("a");
+        world.run(10);
+    }
+
+    /** A host crashes just after a gift, and returns while it is cut off. */
+    static void crashAfterGift(World world) {
+        SimulatedHost giver = open(world, 1, 28).getFirst();
+        SimulatedHost taker = world.start("new", List.of(giver.name));
+        world.run(6);
+        attachMany(taker);
+        world.run(0.05);
+        isolate(world, giver);
+        world.kill(giver.name);
+        attachMany(world.restart(giver.name, true));
+        world.run(20);
+    }
+
+    /** A service's first host removes it, and is cut off before it hears that a second one has declared it. */
+    static void serviceOutlivesItsFirstHost(World world) {
+        List<SimulatedHost> hosts = open(world, 2, 28);
+        hosts.get(0).attach("a", "vip:web");
+        world.run(2);
+        hosts.get(1).attach("a", "vip:web");
+        world.run(0.01);
+        isolate(world, hosts.get(0));
+        hosts.get(0).detach("a", "vip:web");
+        attachMany(hosts.get(0));
+        world.run(20);
+    }
+
+    /** While a's answer about a service is on its way to b, a removes the service, and c claims its virtual IP. */
+    static void staleVirtualIp(World world) {
+        List<SimulatedHost> hosts = open(world, 3, 28);
+        SimulatedHost a = hosts.get(0);
+        a.attach("a", "vip:web");
+        world.run(2);
+        hosts.get(1).close("a"); // This makes it forget a's proposal.
+        hosts.get(1).open("a");
+        world.run(2);
+        world.delays.put(List.of(a.name, "h1"), 1.3);
+        hosts.get(1).attach("a", "vip:web");
+        world.run(0.01);
+        a.detach("a", "vip:web");
+        world.run(1.1);
+        forceClaim(hosts.get(2));
+        attachMany(hosts.get(2));
+        world.run(10);
+    }
+
+    /** One side of a partition takes over the other's share. Nobody attaches after they have met. */
+    static void quietReturn(World world) {
+        List<SimulatedHost> hosts = Scenario.cluster(world, 2);
+        hosts.forEach(host -> host.attach("a"));
+        world.run(5);
+        isolate(world, hosts.get(0));
+        IntStream.range(0, 150).forEach(_ -> hosts.get(0).attach("a"));
+        world.run(100);
+        world.heal();
+        world.run(5);
+        world.referee.checkContact();
+    }
+
+    /** A host is reclaimed, and returns without its state, but with a device whose address another host has allocated. */
+    static void deviceReturnsLate(World world) {
+        List<SimulatedHost> hosts = open(world, 2, 28);
+        hosts.get(1).attach("a");
+        world.run(2);
+        world.kill("h1");
+        world.run(10);
+        hosts.get(0).protocol.reclaim("h1");
+        attachMany(hosts.get(0));
+        world.run(10);
+        world.restart("h1", false);
+        world.run(10);
+    }
+}
