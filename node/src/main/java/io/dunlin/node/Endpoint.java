@@ -17,6 +17,7 @@ import javax.net.SocketFactory;
  * An endpoint on this node: the attachment of one workload to a network. {@link #close} detaches it and removes its
  * device and routes. Thread-safe.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class Endpoint implements AutoCloseable {
     private final NodeExplainAdapter explainer;
     private final AttachedNetwork network;

@@ -89,7 +89,8 @@ public final class NodeNetworks {
     /** Returns those of {@link #all} that have one of the VNIs. */
     public List<AttachedNetwork> withVnis(Set<Vni> vnis) {
         synchronized (lock) {
-            return vnis.stream().map(byVni::get).filter(Objects::nonNull).toList();
+            Map<Vni, AttachedNetwork> open = byVni; // The checker cannot see that the function runs at once.
+            return vnis.stream().map(open::get).filter(Objects::nonNull).toList();
         }
     }
 

@@ -50,6 +50,9 @@ final class AddressMessageFormat {
     /** Runs and times are stored and announced in six bytes, and a host must be able to exceed any that it is told. */
     private static final long MAX_TIME = 1L << 47;
 
+    /** The statuses, indexed by their encoding. */
+    private static final List<Status> STATUSES = List.of(Status.OPEN, Status.STORED, Status.PROPOSED, Status.ABSENT);
+
     private AddressMessageFormat() {}
 
     static boolean matches(Bytes bytes) {
@@ -85,7 +88,7 @@ final class AddressMessageFormat {
         for (Definition each : names.definitions()) {
             Bytes record = each.record().encode();
             out.string(each.name())
-                    .varint(each.status().ordinal())
+                    .varint(STATUSES.indexOf(each.status()))
                     .number(record.length(), 2)
                     .raw(record);
         }
@@ -156,8 +159,8 @@ final class AddressMessageFormat {
         String name = name(in);
         long status = in.varint();
         Optional<NetworkRecord> record = NetworkRecord.decode(in.raw((int) in.number(2)));
-        require(status < Status.values().length && record.isPresent());
-        return new Definition(name, record.orElseThrow(), Status.values()[(int) status]);
+        require(status < STATUSES.size() && record.isPresent());
+        return new Definition(name, record.orElseThrow(), STATUSES.get((int) status));
     }
 
     private static Addresses addresses(RecordReader in) {

@@ -11,6 +11,7 @@ import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -67,7 +68,8 @@ class AddressSetTest {
             var record = new NetworkRecord(new Vni(1 + i), List.of(subnet), false, false, false, "n", 1);
             assertThat(occupancy.namesNear(record))
                     .isEqualTo(records.keySet().stream()
-                            .filter(each -> records.get(each).overlaps(record))
+                            .filter(each ->
+                                    Objects.requireNonNull(records.get(each)).overlaps(record))
                             .collect(Collectors.toSet()));
             boolean isRemoved = random.nextBoolean();
             records.compute(name, (_, _) -> isRemoved ? null : record);

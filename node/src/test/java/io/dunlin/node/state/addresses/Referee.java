@@ -5,7 +5,6 @@ import io.dunlin.node.state.addresses.SimulatedGossip.Held;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -35,8 +34,8 @@ final class Referee {
     long movedDevices;
 
     private final World world;
-    private final Map<Allocator, AddressSet> owned = new IdentityHashMap<>();
-    private final Map<SimulatedHost, Long> takeoversOf = new IdentityHashMap<>();
+    private final Map<Allocator, AddressSet> owned = new HashMap<>();
+    private final Map<SimulatedHost, Long> takeoversOf = new HashMap<>();
     private final Map<SubnetId, AddressSet> excused = new HashMap<>();
 
     Referee(World world) {

@@ -31,12 +31,12 @@ final class SimulatedGossip implements AddressCluster {
     private final long startedAt;
     private Rows own;
 
-    record Key(Vni vni, String holder) {}
+    record HolderKey(Vni vni, String holder) {}
 
     record Held(IpAddress address, Precedence precedence) {}
 
     /** All rows of one run of a node. */
-    record Rows(long generation, long run, Map<String, NetworkRecord> networks, Map<Key, Held> holders) {}
+    record Rows(long generation, long run, Map<String, NetworkRecord> networks, Map<HolderKey, Held> holders) {}
 
     SimulatedGossip(World world, SimulatedHost host, List<String> seeds) {
         this.world = world;
@@ -126,7 +126,7 @@ final class SimulatedGossip implements AddressCluster {
         });
     }
 
-    void put(Key key, @Nullable Held held) {
+    void put(HolderKey key, @Nullable Held held) {
         var holders = new LinkedHashMap<>(own.holders());
         holders.compute(key, (_, _) -> held);
         publish(new Rows(own.generation(), own.run(), own.networks(), holders));

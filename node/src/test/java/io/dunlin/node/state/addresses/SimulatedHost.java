@@ -6,7 +6,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.RefusedException;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.state.addresses.SimulatedGossip.Held;
-import io.dunlin.node.state.addresses.SimulatedGossip.Key;
+import io.dunlin.node.state.addresses.SimulatedGossip.HolderKey;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.node.state.records.Precedence;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -186,7 +186,7 @@ final class SimulatedHost {
                 retry(failure, () -> request(network, holder));
             } else if (waitingIn(network).remove(holder)) {
                 var result = new Held(allocation.addresses().getFirst(), allocation.precedence());
-                var key = new Key(record.vni(), holder);
+                var key = new HolderKey(record.vni(), holder);
                 heldIn(network).put(holder, result);
                 world.referee.onAllocated(
                         this, network, holder, world.now - since, devices.remove(List.of(network, holder)));
@@ -201,7 +201,7 @@ final class SimulatedHost {
     }
 
     /** Applies the node's rule for conflicts. */
-    void onRow(Key key, Held theirs) {
+    void onRow(HolderKey key, Held theirs) {
         open.forEach((network, record) -> {
             for (var own : record.vni().equals(key.vni())
                     ? List.copyOf(heldIn(network).entrySet())
@@ -226,7 +226,7 @@ final class SimulatedHost {
         devices.remove(List.of(network, holder));
         protocol.release(network, holder, true);
         if (heldIn(network).remove(holder) != null) {
-            gossip.put(new Key(Objects.requireNonNull(open.get(network)).vni(), holder), null);
+            gossip.put(new HolderKey(Objects.requireNonNull(open.get(network)).vni(), holder), null);
         }
     }
 
