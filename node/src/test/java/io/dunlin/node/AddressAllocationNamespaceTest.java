@@ -111,7 +111,7 @@ class AddressAllocationNamespaceTest {
 
     @Test
     void aKilledNodeKeepsItsAddressesAfterARestart() {
-        for (int number = 1; number <= NODES; number++) { // the owner first
+        for (int number = 1; number <= NODES; number++) { // the creator first
             AllocatingNodeProcess killed = Objects.requireNonNull(nodes.get(number));
             killed.kill();
             assertThat(startNode(number)).isEqualTo(killed.addresses());

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Replaces five hosts with 200 TUN endpoints in one /24, one by one and the creator first, so that each replacement
- * removes the network's owner. Hosts 6 to 10 have new names and no state, and take over the sandboxes of hosts 1 to 5.
+ * Replaces five hosts with 200 TUN endpoints in one /24, one by one and the creator first. Each retires, or is killed and
+ * reclaimed. Hosts 6 to 10 have new names and no state, and take over the sandboxes of hosts 1 to 5.
  */
 @Timeout(600)
 @Tag("slow")
@@ -87,11 +87,13 @@ class HostReplacementNamespaceTest {
         }
         for (int host = 1; host <= HOSTS; host++) {
             SandboxHostProcess retired = Objects.requireNonNull(hosts.get(host));
-            assertThat(retired.ask("owner")).isEqualTo("h" + host);
             if (isGraceful) {
+                retired.ask("detach");
                 retired.close();
             } else {
                 retired.kill();
+                assertThat(Objects.requireNonNull(hosts.get(host + 1)).ask("reclaim h" + host))
+                        .isEqualTo("40");
             }
             hosts.remove(host);
             addresses.remove(host);

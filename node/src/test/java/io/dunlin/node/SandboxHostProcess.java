@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.ipam.IpamConfig;
+import io.dunlin.testkit.Await;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -58,8 +59,20 @@ final class SandboxHostProcess {
     }
 
     private static String answer(String command, OverlayNode node, OverlayNetwork network) throws IOException {
+        if (command.startsWith("reclaim ")) {
+            String dead = command.substring("reclaim ".length());
+            Await.await(() -> !node.parts().membership.isAlive(dead)
+                    && network.peers().all().stream()
+                            .allMatch(peer -> peer.isHeld() || !peer.node().equals(dead)));
+            return String.valueOf(node.reclaimAddresses(dead));
+        }
         return switch (command) {
-            case "owner" -> node.pools().networks().getFirst().owner();
+            case "detach" -> {
+                for (Endpoint endpoint : network.endpoints()) {
+                    endpoint.close();
+                }
+                yield "detached";
+            }
             case "conflicts" ->
                 node.health().problems().stream()
                         .filter(problem -> problem.subject().contains("boxes"))

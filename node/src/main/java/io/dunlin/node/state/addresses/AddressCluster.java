@@ -16,7 +16,7 @@ public interface AddressCluster {
     interface Watcher {
         void hostsChanged();
 
-        void networkChanged(String network);
+        void networkChanged(String network, String node);
 
         void announced(Vni vni, String node, String holder, List<IpAddress> addresses);
 

@@ -212,8 +212,8 @@ final class AddressProtocol implements AddressCluster.Watcher {
     }
 
     @Override
-    public void networkChanged(String network) {
-        networks.onRowsChanged(network);
+    public void networkChanged(String network, String node) {
+        networks.onRowChanged(network, node);
     }
 
     @Override

@@ -355,7 +355,8 @@ final class Allocator {
         var remembered = new ArrayList<>(theirs);
         remembered.add(sightings.remembered(id.vni(), null));
         // A host that has lost its state no longer shows the addresses of its rows, but is about to claim them.
-        remembered.add(new Remembered(sightings.announced(id.vni()), Map.of(), AddressSet.EMPTY, Map.of()));
+        AddressSet blocked = settings.excluded().plus(sightings.announced(id.vni()));
+        remembered.add(new Remembered(blocked, Map.of(), AddressSet.EMPTY, Map.of()));
         return new Unowned(context, subnet, states, remembered, missing, requests.demand(!settings.isRestored()));
     }
 
@@ -419,8 +420,10 @@ final class Allocator {
         String donor = "";
         AddressSet richest = AddressSet.EMPTY;
         for (var each : states.entrySet()) {
-            AddressSet offer =
-                    each.getValue().free().intersect(subnet).minus(claimed).minus(share.owned());
+            AddressSet offer = each.getValue()
+                    .free()
+                    .intersect(subnet)
+                    .minus(claimed.plus(share.owned()).plus(settings.excluded()));
             if (!offer.intersect(formers).isEmpty()) {
                 return gift(each.getKey(), offer.intersect(formers));
             }

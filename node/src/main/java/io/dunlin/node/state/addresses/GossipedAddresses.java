@@ -36,6 +36,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -130,12 +131,9 @@ public final class GossipedAddresses implements AddressAuthority {
         this.cluster = cluster;
         this.timeout = SLOW_DISK.plusNanos(times.timeout());
         this.fileLock = fileLock;
-        this.agent = new Agent<>(
-                "addresses",
-                env.supervisor().timer("dunlin-address-allocator-" + self),
-                this::handle,
-                () -> {},
-                env.errors());
+        ScheduledThreadPoolExecutor thread = env.supervisor().timer("dunlin-address-allocator-" + self);
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        this.agent = new Agent<>("addresses", thread, this::handle, () -> {}, env.errors());
         this.protocol = new AddressProtocol(
                 new AddressProtocol.Setup(
                         self,
@@ -162,8 +160,8 @@ public final class GossipedAddresses implements AddressAuthority {
         }
 
         @Override
-        public void networkChanged(String network) {
-            agent.execute(() -> protocol.networkChanged(network));
+        public void networkChanged(String network, String node) {
+            agent.execute(() -> protocol.networkChanged(network, node));
         }
 
         @Override

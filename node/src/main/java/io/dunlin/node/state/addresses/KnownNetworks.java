@@ -71,13 +71,10 @@ final class KnownNetworks {
         return rows(name).keySet().stream().min(NetworkRecord.OLDEST_FIRST);
     }
 
-    /** Reads a name's rows again. A row that comes or goes replaces what its node has reported. */
+    /** Reads a name's rows again. */
     void refresh(String name) {
         Map<NetworkRecord, Set<String>> current = context.cluster().definitions(name);
         Map<NetworkRecord, Set<String>> before = rows(name);
-        reports.getOrDefault(name, new HashMap<>())
-                .keySet()
-                .removeIf(node -> isIn(before, node) != isIn(current, node));
         if (!current.isEmpty()) {
             absent.remove(name);
             rows.put(name, current);
@@ -96,8 +93,9 @@ final class KnownNetworks {
         index(name);
     }
 
-    private static boolean isIn(Map<NetworkRecord, Set<String>> definitions, String node) {
-        return definitions.values().stream().anyMatch(nodes -> nodes.contains(node));
+    /** Forgets what a node has said about a name, because its row says more. */
+    void forgetReport(String name, String node) {
+        Optional.ofNullable(reports.get(name)).ifPresent(byNode -> byNode.remove(node));
     }
 
     void onMessage(AddressMessage message, Names body) {

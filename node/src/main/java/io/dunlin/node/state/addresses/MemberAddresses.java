@@ -50,7 +50,10 @@ public final class MemberAddresses implements AddressCluster {
     @Override
     public void watch(Watcher watcher, boolean isHost) {
         watch(HOSTS, _ -> watcher.hostsChanged());
-        watch(NetworkRecord.TABLE, change -> watcher.networkChanged(change.row().key()));
+        watch(
+                NetworkRecord.TABLE,
+                change ->
+                        watcher.networkChanged(change.row().key(), change.row().owner()));
         if (isHost) {
             member.pursueSeeds();
             watch(EndpointRecord.TABLE, change -> report(change, MemberAddresses::ofEndpoint, watcher));

@@ -194,7 +194,8 @@ final class Networks {
         }
     }
 
-    void onRowsChanged(String name) {
+    void onRowChanged(String name, String node) {
+        known.forgetReport(name, node);
         changed.add(name);
         alarm.setIn(openings.containsKey(name) ? 0 : REFRESH_DELAY);
     }

@@ -312,6 +312,8 @@ final class Requests {
         }
         if (usage.inQuarantine() > 0) {
             text += "; an address will be free soon";
+        } else if (missing.isEmpty() && usage.free() > 0) {
+            text += "; the others are excluded on this node, or other hosts cannot give them up";
         }
         return missing.isEmpty()
                 ? text

@@ -3,7 +3,9 @@ package io.dunlin.node.state.addresses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.ipam.IpamConfig;
+import io.dunlin.ipam.Subnet;
 import io.dunlin.node.NetworkSpec;
+import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.List;
 import java.util.Objects;
@@ -197,6 +199,19 @@ class AddressProtocolTest {
         assertThat(hosts.get(0).heldIn("a").values())
                 .hasSize(21)
                 .noneMatch(held -> held.address().equals(remote));
+    }
+
+    @Test
+    void aHostNeitherAllocatesNorGathersTheAddressesThatItExcludes() {
+        SimulatedHost first = attached(1).getFirst();
+        world.pools = world.pools.exclude(Subnet.parse("10.0.0.128/25"));
+        SimulatedHost picky = world.start("picky", List.of("h0"));
+        picky.attach("a", "db");
+        world.run(3);
+        assertThat(Cidr.parse("10.0.0.0/25").contains(address(picky, "db"))).isTrue();
+        IntStream.range(0, 251).forEach(_ -> first.attach("a"));
+        world.run(10);
+        assertThat(first.isWaiting()).isFalse();
     }
 
     @Test

@@ -145,8 +145,8 @@ class SafeguardsTest {
                 new Removal(
                         "announced addresses are not claimed",
                         "Allocator",
-                        "new Remembered(sightings.announced(id.vni()),",
-                        "new Remembered(AddressSet.EMPTY,",
+                        "settings.excluded().plus(sightings.announced(id.vni()))",
+                        "settings.excluded()",
                         Scenario.ROLLING_LOST_DISKS,
                         "old workload"),
                 new Removal(

@@ -110,8 +110,10 @@ final class SimulatedGossip implements AddressCluster {
         }
         if (!before.networks().equals(after.networks())) {
             Stream.concat(before.networks().keySet().stream(), after.networks().keySet().stream())
+                    .filter(network -> !Objects.equals(
+                            before.networks().get(network), after.networks().get(network)))
                     .sorted()
-                    .forEach(host.protocol::networkChanged);
+                    .forEach(network -> host.protocol.networkChanged(network, name));
         }
         before.holders().forEach((key, held) -> {
             if (!isSameRun || !held.equals(after.holders().get(key))) {
