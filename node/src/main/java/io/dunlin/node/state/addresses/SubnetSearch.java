@@ -156,7 +156,7 @@ final class SubnetSearch {
         AddressSet vnis = AddressSet.union(
                 networks.stream().map(each -> AddressSet.of(each.vni().value())).toList());
         all.add(usage(
-                NumberSpace.VNI.toString(),
+                "VNIs " + NumberSpace.VNI.first() + " to " + NumberSpace.VNI.last(),
                 AddressSet.range(NumberSpace.VNI.first(), NumberSpace.VNI.last() + 1L),
                 vnis));
         return all;
