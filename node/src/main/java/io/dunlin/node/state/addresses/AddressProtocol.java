@@ -369,7 +369,11 @@ final class AddressProtocol implements AddressCluster.Watcher {
     void stop(boolean keepsDevices) {
         boolean hasStoredAddresses = context.store().isDurable()
                 && subnets.all().stream().anyMatch(each -> each.share().hasAllocatedEndpoints());
-        if (context.messenger().isHost() && context.times().settle() != 0 && !keepsDevices && !hasStoredAddresses) {
+        if (context.messenger().isHost()
+                && context.times().settle() != 0
+                && !keepsDevices
+                && !hasStoredAddresses
+                && !isLastWitness()) {
             context.now();
             subnets.all().forEach(each -> each.share().retire());
             context.messenger().retire();
@@ -377,5 +381,14 @@ final class AddressProtocol implements AddressCluster.Watcher {
         context.store().trySync();
         subnets.all().forEach(Allocator::close);
         isStopped = true;
+    }
+
+    /** Returns whether all other listed hosts are missing, so that nobody would hear of a retirement, or remember them. */
+    private boolean isLastWitness() {
+        List<String> hosts = context.roster().peers().stream()
+                .map(peer -> peer.name)
+                .filter(name -> !context.roster().hasRetired(name))
+                .toList();
+        return !hosts.isEmpty() && hosts.stream().noneMatch(context.cluster()::isAlive);
     }
 }
