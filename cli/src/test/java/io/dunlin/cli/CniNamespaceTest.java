@@ -253,6 +253,7 @@ class CniNamespaceTest {
                                         "http://node/v1/networks"))
                         .orFail()
                         .output())
-                .contains("\"networks\":[]");
+                .containsOnlyOnce("\"name\"")
+                .contains("\"notAttached\":true");
     }
 }

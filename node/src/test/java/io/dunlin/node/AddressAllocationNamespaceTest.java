@@ -65,7 +65,7 @@ class AddressAllocationNamespaceTest {
                 "h" + number,
                 "n" + number,
                 "192.168.39." + number,
-                number == 1 ? "192.168.39.2" : "192.168.39.1",
+                "192.168.39.1",
                 directory.resolve("n" + number),
                 "w" + number);
         nodes.put(number, node);

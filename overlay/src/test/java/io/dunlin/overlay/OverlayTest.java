@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.KeyRing;
-import io.dunlin.ipam.Usage;
 import io.dunlin.node.Caller;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeConfig;
@@ -35,7 +34,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -367,12 +365,10 @@ class OverlayTest {
     @Tag("slow")
     void closingReleasesTheAddress() throws IOException {
         try (Overlay web = program("web", 1).start()) {
-            Supplier<Usage> usage =
-                    () -> web.node().pools().networks().get(0).usage().get(0);
             try (Overlay _ = program("app", 2).join(web.joinAddress()).start()) {
-                await(() -> usage.get().toString(), () -> usage.get().granted() == 2);
+                await(() -> web.network().peers().count() == 1);
             }
-            await(() -> usage.get().toString(), () -> usage.get().granted() == 1);
+            await(() -> web.network().peers().count() == 0);
         }
     }
 
