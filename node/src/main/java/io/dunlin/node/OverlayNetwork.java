@@ -162,6 +162,9 @@ public final class OverlayNetwork implements AutoCloseable {
      */
     public Endpoint attach(EndpointSpec endpoint, EndpointOptions options) throws IOException {
         var request = new EndpointRequest(endpoint, options, endpoint.isForSockets(), options.outlivesNode());
+        if (request.isDynamic()) {
+            node.networks.requireDistinctSubnets(network, endpoint);
+        }
         return facadeOf(network.endpoints().attach(request));
     }
 

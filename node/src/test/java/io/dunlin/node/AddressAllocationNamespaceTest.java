@@ -1,6 +1,7 @@
 package io.dunlin.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.testkit.NamespaceLab;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -107,6 +108,20 @@ class AddressAllocationNamespaceTest {
     void eachEndpointGetsUniqueAddressesAndReachesTheOthers() {
         assertAddressesAreUnique();
         assertAllReachEachOther();
+    }
+
+    @Test
+    void aNamespaceCannotJoinTwoNetworksWithOneSubnet() throws IOException {
+        try (var node = OverlayNode.start(
+                NodeConfig.named("local").dataPath("127.0.11.7").port(FreePort.find()))) {
+            lab.namespace("twice");
+            var endpoint = EndpointSpec.named("app").namespace(lab.path("twice").toString());
+            node.network(NetworkSpec.named("one").subnet("172.28.0.0/24")).attach(endpoint);
+            OverlayNetwork second = node.network(NetworkSpec.named("two").subnet("172.28.0.0/24"));
+            assertThatThrownBy(() -> second.attach(endpoint.device("second")))
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageContaining("already has an endpoint in network \"one\"");
+        }
     }
 
     @Test

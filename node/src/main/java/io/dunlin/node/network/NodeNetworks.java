@@ -1,6 +1,7 @@
 package io.dunlin.node.network;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
@@ -18,6 +19,7 @@ import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.security.KeyPolicy;
 import io.dunlin.node.state.services.EndpointHealth;
 import io.dunlin.node.state.services.HealthChecks;
+import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -111,6 +113,38 @@ public final class NodeNetworks {
         return snapshot.stream()
                 .flatMap(network -> network.state().endpoints().stream())
                 .toList();
+    }
+
+    /** Refuses a device in a namespace that reaches the same addresses through another network, which would get all the traffic. */
+    public void requireDistinctSubnets(AttachedNetwork network, EndpointSpec endpoint) {
+        if (endpoint.place() instanceof EndpointSpec.Place.InMemory) {
+            return;
+        }
+        List<Cidr> subnets = network.state().spec().subnets();
+        for (AttachedNetwork other : snapshot()) {
+            NetworkState state = other.state();
+            if (!other.equals(network)
+                    && overlap(subnets, state.spec().subnets())
+                    && state.endpoints().stream()
+                            .anyMatch(each -> each.spec().place().equals(endpoint.place()))) {
+                throw new RefusedException(
+                        Reason.ADDRESS_IN_USE,
+                        "endpoint \"" + endpoint.name() + "\": its namespace already has an endpoint in network \""
+                                + state.name() + "\", whose subnets "
+                                + state.spec().subnets() + " overlap " + subnets);
+            }
+        }
+    }
+
+    private static boolean overlap(List<Cidr> some, List<Cidr> others) {
+        for (Cidr one : some) {
+            for (Cidr other : others) {
+                if (one.overlaps(other)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Attaches the node to all of the networks, or to none. */

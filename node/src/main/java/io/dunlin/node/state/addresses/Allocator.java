@@ -155,6 +155,9 @@ final class Allocator {
         if (isLatest) {
             removeOverlap(theirs);
         }
+        if (theirs != null && theirs.free().isEmpty() && free().isEmpty()) {
+            share.yieldLeftovers();
+        }
         Gift gift = gifts.get(message.from());
         boolean isRepeated = gift != null && gift.round() == message.round();
         if (isLatest && !isRepeated && !question.gift().isEmpty()) {
@@ -400,11 +403,15 @@ final class Allocator {
         boolean isContested = !claimed.isEmpty()
                 && states.values().stream().anyMatch(state -> !state.claim().isEmpty());
         if (unowned.isExhausted() && !isContested) {
+            if (!requests.isEmpty() && share.yieldLeftovers()) {
+                serve();
+                return plan(now);
+            }
             requests.refuse(viewedAt);
         }
         if (now >= refreshAt || requests.hasArrivedSince(viewedAt)) {
             refreshAt = AddressTimes.NEVER;
-            return new Proposal(new Round<>(context, views::hasShare), AddressSet.EMPTY, false, null);
+            return new Proposal(new Round<>(context, views::isInvolved), AddressSet.EMPTY, false, null);
         }
         if (!requests.isEmpty() || (isContested && share.owned().isEmpty())) {
             backOff();

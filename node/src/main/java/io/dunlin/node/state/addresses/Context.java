@@ -43,10 +43,11 @@ record Context(
         List<String> seeds = cluster.silentSeeds();
         return seeds.isEmpty()
                 ? Optional.empty()
-                : Optional.of("node " + self
-                        + " cannot allocate until it has joined its cluster, and these seeds do not answer: "
-                        + String.join(", ", seeds)
-                        + ". Start them, or put this host first in its own list to found a new cluster");
+                : Optional.of(
+                        "node " + self
+                                + " cannot allocate until it has joined its cluster, and these seeds do not answer: "
+                                + String.join(", ", seeds)
+                                + ". Check their addresses, and start them. Only the first host of a list may found a new cluster alone");
     }
 
     /** Says what a call that has timed out was waiting for. */

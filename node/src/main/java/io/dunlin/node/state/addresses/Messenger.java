@@ -97,6 +97,10 @@ final class Messenger {
 
     void answer(AddressMessage question, Body body) {
         boolean isListDifferent = question.run() != 0 && question.digest() != roster.digest(run);
+        Roster.Peer peer = roster.peer(question.from());
+        if (isListDifferent && question.digest() != 0 && peer != null) {
+            peer.mayKnowMore = true;
+        }
         send(question.from(), question.round(), true, isListDifferent ? roster.list() : List.of(), body);
     }
 
@@ -104,8 +108,9 @@ final class Messenger {
         send(node, 0, true, roster.list(), new Hello(false));
     }
 
-    /** Asks a host that has not answered, or tells one that its run is listed as over. */
+    /** Asks a host that has not answered or has another list, or tells one that its run is listed as over. */
     void remind(Roster.Peer peer, Hello hello) {
+        peer.mayKnowMore = false;
         if (peer.isOutdated()) {
             sendList(peer.name);
         } else {

@@ -246,6 +246,9 @@ final class Networks {
         var listed = new ArrayList<PoolsStatus.Network>();
         existing.forEach((name, record) -> {
             Network own = find(name);
+            if (own == null && context.messenger().isHost() && known.rows(name).isEmpty()) {
+                return; // It is only stored, and still counts in the pools.
+            }
             List<Allocator> allocators = own == null || !context.messenger().isHost() ? List.of() : own.allocators();
             listed.add(new PoolsStatus.Network(
                     name,

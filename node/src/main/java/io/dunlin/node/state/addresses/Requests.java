@@ -310,10 +310,10 @@ final class Requests {
         if (missing.isEmpty() && usage.free() > 0) {
             missing = context.roster().missing().stream().map(peer -> peer.name).toList();
         }
-        if (usage.inQuarantine() > 0) {
+        if (usage.inQuarantine() > 0 || share.leftovers() > 0) {
             text += "; an address will be free soon";
         } else if (missing.isEmpty() && usage.free() > 0) {
-            text += "; the others are excluded on this node, or other hosts cannot give them up";
+            text += "; this node cannot get the others, which may be excluded here, or held by other hosts";
         }
         return missing.isEmpty()
                 ? text

@@ -40,6 +40,10 @@ final class Roster {
     final class Peer {
         final String name;
         long run;
+
+        /** Whether a question has shown that its list differs, as after a lost retirement. */
+        boolean mayKnowMore;
+
         private boolean isRetired;
         private long silentSince;
         private boolean isHeard;
@@ -72,7 +76,7 @@ final class Roster {
 
         /** Returns whether gossip shows a host that has yet to answer, or that must learn what others list for it. */
         boolean needsReminder() {
-            return rowRun != 0 && (silence() > 0 || isOutdated());
+            return rowRun != 0 && (silence() > 0 || mayKnowMore || isOutdated());
         }
 
         boolean isOutdated() {

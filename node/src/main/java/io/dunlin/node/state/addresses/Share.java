@@ -216,7 +216,22 @@ final class Share {
         lose(owned);
     }
 
+    int leftovers() {
+        return leftovers.size();
+    }
+
+    /** Releases the leftovers. The time since the start counts as their quarantine. */
     void releaseLeftovers() {
-        List.copyOf(leftovers).forEach(holder -> release(holder, true));
+        boolean needsQuarantine = context.now() < context.times().quarantine();
+        List.copyOf(leftovers).forEach(holder -> release(holder, needsQuarantine));
+    }
+
+    /** Releases the leftovers for a full subnet, once they have had a minute to come back. Returns whether there were any. */
+    boolean yieldLeftovers() {
+        boolean isDue = !leftovers.isEmpty() && context.now() >= context.times().minute();
+        if (isDue) {
+            releaseLeftovers();
+        }
+        return isDue;
     }
 }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +37,10 @@ final class Views {
         return true;
     }
 
-    boolean hasShare(Peer peer) {
+    /** Returns whether a host has shown a share, or remembered addresses. */
+    boolean isInvolved(Peer peer) {
         View view = byHost.get(peer.name);
-        return view != null && view.state() != null;
+        return view != null && (view.state() != null || !view.remembered().equals(Remembered.NOTHING));
     }
 
     /** Returns the states of the live hosts, by name. */
@@ -59,29 +59,32 @@ final class Views {
         return states;
     }
 
-    /** Returns what hosts have remembered lately. */
+    /** Returns what the live hosts have remembered lately. */
     List<Remembered> remembered() {
-        return recent().map(View::remembered).toList();
+        return byHost.entrySet().stream()
+                .filter(each -> context.roster().isLive(each.getKey()) && isRecent(each.getValue()))
+                .map(each -> each.getValue().remembered())
+                .toList();
     }
 
     /** Returns the addresses that any host, even a missing one, may still be claiming. */
     AddressSet claimed() {
-        return AddressSet.union(recent().map(View::state)
+        return AddressSet.union(byHost.entrySet().stream()
+                .filter(each -> isRecent(each.getValue()) && !context.roster().hasRetired(each.getKey()))
+                .map(each -> each.getValue().state())
                 .filter(Objects::nonNull)
                 .map(State::claim)
                 .toList());
     }
 
-    private Stream<View> recent() {
-        long now = context.now();
-        return byHost.values().stream().filter(view -> now - view.at() < AddressTimes.MEMORY);
+    private boolean isRecent(View view) {
+        return context.now() - view.at() < AddressTimes.MEMORY;
     }
 
     /** Forgets the old views that no decision needs, and returns whether none is left. */
     boolean expire(boolean hasShare) {
-        long now = context.now();
         byHost.entrySet()
-                .removeIf(each -> now - each.getValue().at() >= AddressTimes.MEMORY
+                .removeIf(each -> !isRecent(each.getValue())
                         && !(hasShare
                                 && each.getValue().state() != null
                                 && context.roster().isLive(each.getKey())));

@@ -105,6 +105,40 @@ class AddressProtocolTest {
     }
 
     @Test
+    void aReclaimAlsoReachesAHostThatIsNotAttachedAndHasMissedIt() {
+        world.pools = IpamConfig.of().pool("10.0.0.0/24", 30);
+        List<SimulatedHost> hosts = Scenario.cluster(world, 3);
+        hosts.get(2).attach("a");
+        world.run(2);
+        world.kill("h2");
+        hosts.get(0).attach("a");
+        world.run(20);
+        world.jams.add(List.of("h0", "h1"));
+        hosts.get(0).protocol.reclaim("h2");
+        world.jams.clear();
+        world.run(8);
+        assertThat(hosts.get(1).protocol.context().roster().hasRetired("h2")).isTrue();
+        assertThat(hosts.get(0).isWaiting()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"h0", "h1"})
+    void aFullSubnetTakesTheAddressesThatNobodyHasAskedForSinceARestart(String asker) {
+        world.pools = IpamConfig.of().pool("10.0.0.0/24", 30);
+        List<SimulatedHost> hosts = Scenario.cluster(world, 2);
+        hosts.get(1).attach("a");
+        world.run(2);
+        hosts.get(1).heldIn("a").clear();
+        world.kill("h1");
+        world.restart("h1", true);
+        world.host(asker).attach("a");
+        world.run(55);
+        assertThat(world.host(asker).isWaiting()).isTrue();
+        world.run(20);
+        assertThat(world.host(asker).isWaiting()).isFalse();
+    }
+
+    @Test
     void aHostThatWasReclaimedWhileItRanIsListedAgain() {
         List<SimulatedHost> hosts = attached(2);
         world.split(SEEDS, SEEDS::indexOf);

@@ -8,8 +8,11 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.ipam.IpamConfig;
+import io.dunlin.node.Endpoint;
+import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.state.addresses.StoredAddresses;
@@ -52,8 +55,13 @@ class StoredPlaintextNetworksTest {
                         .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8))))
                 .pools(PoolsConfig.DEFAULT.ranges(RANGES).stateFile(file));
         try (var node = OverlayNode.start(config)) {
-            assertThat(node.network(NetworkSpec.named("plain")).spec().isEncrypted())
-                    .isTrue();
+            OverlayNetwork network = node.network(NetworkSpec.named("plain"));
+            assertThat(network.spec().isEncrypted()).isTrue();
+            if (before.stream().anyMatch(line -> line.startsWith("  host1.db of host1"))) { // 0.1.0 had released it.
+                Endpoint db = network.attach(EndpointSpec.named("host1.db").inMemory());
+                assertThat(before)
+                        .contains("  host1.db of host1 has " + db.spec().addresses());
+            }
         }
 
         assertThat(describe(file))
