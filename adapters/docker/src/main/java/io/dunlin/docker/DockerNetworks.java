@@ -281,7 +281,9 @@ final class DockerNetworks {
                                         + ": check that the socket and the plugin directory belong to the same daemon (\"docker\" in the configuration file)"))
                 .name();
         DockerNetwork named = network.named(name);
-        state.put(named);
+        if (!state.replace(named)) {
+            throw unknown(network.id());
+        }
         state.save();
         LOG.info(log, "Docker network " + name + " is mapped to the overlay network of the same name");
         return named;

@@ -86,6 +86,11 @@ final class DockerState {
         networks.put(network.id(), network);
     }
 
+    /** Replaces a network, and returns false if it has been removed in the meantime. */
+    synchronized boolean replace(DockerNetwork network) {
+        return networks.replace(network.id(), network) != null;
+    }
+
     synchronized void put(Attachment attachment) {
         attachments.put(attachment.reservation(), attachment);
     }

@@ -117,7 +117,7 @@ final class StoredState {
                                     new Vni(Integer.parseInt(words.get(1))),
                                     name(words.get(2)),
                                     holder(words.get(3)),
-                                    few(in)));
+                                    AddressSet.read(in)));
                 default -> in.markMalformed();
             }
             if (in.isMalformed()) {
