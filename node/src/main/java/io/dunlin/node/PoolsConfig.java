@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param stateFile the file that stores this node's networks, its shares of their subnets and its endpoints' addresses, with
  *     mode 0600. Its directory must exist. The node locks a file beside it, whose name ends in {@code .lock}. If null, they
  *     are kept only in memory, and a restarted node asks the other hosts
- * @param patience how long a host may ignore a question before the others go on without it. The waits before they take over
+ * @param patience how long a host may ignore a question before the others continue without it. The waits before they take over
  *     its addresses are multiples of this time, so a larger value makes duplicates in a partition rarer. Use the same value on
  *     all hosts
  * @param reclaimAfter how long a failed or stopped host stays listed; choose more than its longest expected downtime.

@@ -121,7 +121,7 @@ final class Allocator {
         requests.refuseAll(Reason.CLOSED, "the network is closed");
     }
 
-    /** Starts anew after the host has joined, or has learned of an earlier founding, under which its share is void. */
+    /** Drops the current round after the host has joined, or has learned of an earlier founding, under which its share is void. */
     void onFounding(boolean isVoid) {
         if (isVoid) {
             share.lose(subnet);
@@ -263,7 +263,7 @@ final class Allocator {
         }
     }
 
-    /** Does whatever is due. */
+    /** Serves the waiting calls, and starts, repeats or ends the rounds that are due. */
     void step() {
         long now = context.now();
         alarm.setFor(requests.serveStored());

@@ -65,7 +65,7 @@ final class RivalNetworks {
         leadingSince.remove(name);
     }
 
-    /** Returns the definition that the network has from now on. Whoever chooses a VNI is responsible for its conflicts. */
+    /** Returns the definition that the network has from now on. A user who chooses a VNI is responsible for its conflicts. */
     NetworkRecord review(String name, NetworkRecord own, boolean isVniExplicit) {
         NetworkRecord oldest =
                 known.oldestRow(name).filter(row -> row.isOlderThan(own)).orElse(own);
