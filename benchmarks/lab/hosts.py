@@ -88,15 +88,20 @@ class Hosts:
             f"server {{ listen 80 backlog=4096; listen 8080 backlog=4096; {sized}location / {{ return 200 {page}; }} }} }}\n")
         return ["/usr/sbin/nginx", "-e", "stderr", "-p", str(self.directory), "-c", f"{self.directory}/nginx.conf"]
 
-    def down(self):
-        for process, _ in reversed(self.processes):
+    def stop_all_but(self, first):
+        """Stops the processes that were started after the given number of others."""
+        self.processes, stopping = self.processes[:first], self.processes[first:]
+        for process, _ in reversed(stopping):
             process.terminate()
-        for process, _ in self.processes:
+        for process, _ in stopping:
             try:
                 process.wait(10)
             except subprocess.TimeoutExpired:
                 process.kill()
                 process.wait()
+
+    def down(self):
+        self.stop_all_but(0)
         for name in self.names:
             run("ip", "netns", "del", self.ns(name), check=False)
 

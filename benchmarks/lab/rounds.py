@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Mapping
 from commands import output_file, positive, write
 from hosts import three
 
-Measurement = Callable[[], float]
+Measurement = Callable[[], float | dict[str, float]]  # A measurement with several figures names each.
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
@@ -50,16 +50,20 @@ class Rounds:
         """Warms up the ways that run on JVMs, measures all ways in rotating order, and prints minimum / median / maximum."""
         for way in jvms:
             self.warm_up(ways[way])
-        values: dict[str, list[float]] = {way: [] for way in ways}
+        figures: dict[str, dict[str, list[float]]] = collections.defaultdict(lambda: {way: [] for way in ways})
         order = collections.deque(ways)
         for number in range(self.options.rounds):
             for way in order:
-                values[way].append(ways[way]())
-                self.samples.append({"round": number, "row": row, "way": way, "value": values[way][-1]})
+                result = ways[way]()
+                named = {f"{row} {name}": value for name, value in result.items()} if isinstance(result, dict) else {row: result}
+                for figure, value in named.items():
+                    figures[figure][way].append(value)
+                    self.samples.append({"round": number, "row": figure, "way": way, "value": value})
             order.rotate()
-        for way, own in values.items():
-            ratios = "" if way == baseline else f"{three([a / b for a, b in zip(own, values[baseline])])} of {baseline}"
-            print(f"{row:28} {way:10} {three(own):>22} {unit:7} {ratios}".rstrip(), flush=True)
+        for figure, values in figures.items():
+            for way, own in values.items():
+                ratios = "" if way == baseline else f"{three([a / b for a, b in zip(own, values[baseline])])} of {baseline}"
+                print(f"{figure:28} {way:10} {three(own):>22} {unit:7} {ratios}".rstrip(), flush=True)
 
     def finish(self) -> None:
         """Writes the samples in the form that the script "results" reads."""

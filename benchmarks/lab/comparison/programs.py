@@ -13,7 +13,7 @@ HOME = pathlib.Path(__file__).resolve().parents[3]
 SOURCES = HOME / "benchmarks/lab/native"
 BUILT = HOME / "benchmarks/target/lab"
 PEERS = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "dunlin/lab/peers"
-DEBIAN_PACKAGES = {"ip": "iproute2", "nft": "nftables", "wg": "wireguard-tools", "nginx": "nginx-light",
+DEBIAN_PACKAGES = {"ip": "iproute2", "nft": "nftables", "wg": "wireguard-tools", "nginx": "nginx-light", "dnsmasq": "dnsmasq-base",
                    "redis-benchmark": "redis-tools", "redis-cli": "redis-tools", "setpriv": "util-linux"}
 
 
