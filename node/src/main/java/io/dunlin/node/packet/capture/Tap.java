@@ -25,9 +25,9 @@ public final class Tap {
         targets.computeIfAbsent(queue, _ -> new ArrayList<>()).add(new Target(ring, where));
     }
 
-    /** Captures a batch that was just read from the worker's queue of a device, before any stage has changed it. */
-    public void fromDevice(PacketDevice queue, PacketBatch batch) {
-        copy(queue, batch, 0, batch.count(), true);
+    /** Captures the packets from an index onward, which were just read from the worker's queue of a device. */
+    public void fromDevice(PacketDevice queue, PacketBatch batch, int from) {
+        copy(queue, batch, from, batch.count(), true);
     }
 
     /** Captures the packets {@code from} (inclusive) to {@code to} (exclusive), before they are written to the queue. */

@@ -91,15 +91,16 @@ public final class MulticastStage {
         }
     }
 
-    /** Forwards the multicast and broadcast packets in a batch from a device. */
+    /** Forwards the multicast and broadcast packets of a device, which begin at the index {@code from}. */
     void outbound(
             PacketBatch batch,
+            int from,
             Egress egress,
             PacketDevice device,
             ForwardingTable table,
             @Nullable PacketTrace trace,
             long now) {
-        int first = next(batch, 0);
+        int first = next(batch, from);
         GroupMember sender = first < batch.count() ? groups.sender(device) : null;
         ForwardingTable.Network network =
                 sender == null ? null : table.network(sender.vni().value());

@@ -59,6 +59,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link StandInSocket} replaces the stand-in address of a node on a free port with its address and port.
  * </ol>
  *
+ * <p>The stages before the encryption take one device's packets at a time. The rest can take {@linkplain #gather those of many}.
+ *
  * <p>Runs on the worker's thread, and allocates only for DNS queries that are forwarded upstream.
  */
 public final class OutboundPath {
@@ -81,9 +83,7 @@ public final class OutboundPath {
     private final PathMtus mtus;
     private final PeerMtus peerMtus;
     private final OutboundRouter router;
-
-    /** The length of each packet as the workload sent it. */
-    private final int[] sentLengths;
+    private final Senders senders;
 
     /** Null until the node has a multicast network. */
     private @Nullable MulticastStage multicast;
@@ -114,7 +114,7 @@ public final class OutboundPath {
         this.services = services;
         this.counters = counters;
         this.mtus = mtus;
-        this.sentLengths = new int[batch.capacity()];
+        this.senders = new Senders(batch);
         this.peerMtus = new PeerMtus(mtus, transit, underlay.localAddress().getAddress() instanceof Inet4Address);
         this.egress = new Egress(worker, underlay, transit, new EspOutbound(esp, counters), counters, batch.capacity());
         this.recorder = services.recorder();
@@ -125,7 +125,7 @@ public final class OutboundPath {
     }
 
     /**
-     * Processes one batch from the device through all stages.
+     * Processes one batch from the device through all stages, after sending any gathered packets.
      *
      * @param vni the network that the device's endpoint is attached to
      * @return the number of packets received
@@ -133,66 +133,96 @@ public final class OutboundPath {
      */
     public int run(PacketDevice device, int vni, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos)
             throws IOException {
-        egress.clear(batch);
+        sendGathered(table, nowNanos);
+        int received = read(device, vni, table, trace, nowNanos);
+        send(table, trace, nowNanos);
+        return received;
+    }
+
+    /**
+     * Like {@link #run}, but leaves the packets in the batch unless that is full, so that other devices share its system calls.
+     * Call {@link #sendGathered} before anything else uses the batch.
+     */
+    public int gather(PacketDevice device, int vni, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos)
+            throws IOException {
+        if (trace != null) {
+            return run(device, vni, table, trace, nowNanos); // A trace follows the batches of single devices.
+        }
+        int received = read(device, vni, table, null, nowNanos);
+        if (batch.isFull()) {
+            sendGathered(table, nowNanos);
+        }
+        return received;
+    }
+
+    /** Sends the packets that {@link #gather} has left in the batch, if there are any. */
+    public void sendGathered(ForwardingTable table, long nowNanos) {
+        send(table, null, nowNanos);
+    }
+
+    private int read(PacketDevice device, int vni, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos)
+            throws IOException {
+        if (!senders.hasRoutedAll()) {
+            senders.clear();
+            egress.clear(batch);
+        }
+        int first = batch.count();
+        int bytesBefore = batch.bytes();
         int received = device.receive(batch);
         if (received == 0) {
             return 0;
         }
         counters.add(Counter.DEVICE_RECEIVED_PACKETS, received);
-        counters.add(Counter.DEVICE_RECEIVED_BYTES, batch.bytes());
-        for (int i = 0; i < received; i++) {
-            sentLengths[i] = batch.length(i);
-        }
+        counters.add(Counter.DEVICE_RECEIVED_BYTES, batch.bytes() - bytesBefore);
+        senders.add(device, first);
         if (tap != null) {
-            tap.fromDevice(device, batch);
+            tap.fromDevice(device, batch, first);
         }
         if (trace != null) {
             trace.received(batch, device.name());
         }
         ForwardingTable.Network network = table.network(vni);
         if (network == null) {
-            for (int i = 0; i < batch.count(); i++) {
+            for (int i = first; i < batch.count(); i++) {
                 batch.drop(i, DropReason.UNKNOWN_VNI);
             }
         } else {
             router.begin(network, table, trace, nowNanos);
-            forwardAll(device, vni, table, trace, nowNanos);
+            forwardAll(first, device, vni, table, trace, nowNanos);
         }
         if (multicast != null) {
-            multicast.outbound(batch, egress, device, table, trace, nowNanos);
+            multicast.outbound(batch, first, egress, device, table, trace, nowNanos);
+        }
+        senders.onRouted();
+        return received;
+    }
+
+    private void send(ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
+        if (!senders.beginSending()) {
+            return;
         }
         flush();
-        countSent(device, received);
+        senders.countSent();
         if (trace != null) {
             trace.finished(batch, egress);
         }
         policy.sendRefusals(table, nowNanos);
-        return received;
-    }
-
-    private void countSent(PacketDevice device, int received) {
-        long packets = 0;
-        long bytes = 0;
-        long outsideBytes = 0;
-        for (int i = 0; i < received; i++) {
-            if (!batch.isDropped(i) && !batch.isRefused(i)) {
-                packets++;
-                bytes += sentLengths[i];
-                outsideBytes += batch.isOutside(i) ? sentLengths[i] : 0;
-            }
-        }
-        device.countSent(packets, bytes, outsideBytes);
     }
 
     private void forwardAll(
-            PacketDevice device, int vni, ForwardingTable table, @Nullable PacketTrace trace, long nowNanos) {
+            int first,
+            PacketDevice device,
+            int vni,
+            ForwardingTable table,
+            @Nullable PacketTrace trace,
+            long nowNanos) {
         int known = batch.count();
-        boolean isPrefetched = known > 1 && services.hasServices(vni) && services.isLarge();
+        boolean isPrefetched = known - first > 1 && services.hasServices(vni) && services.isLarge();
         if (isPrefetched) {
-            prefetch(vni);
+            prefetch(first, vni);
         }
         // The batch may grow: queued out-of-order fragments are appended when their first fragment arrives.
-        for (int i = 0; i < batch.count(); i++) {
+        for (int i = first; i < batch.count(); i++) {
             if (!isPrefetched || i >= known) {
                 check(i);
             }
@@ -243,10 +273,10 @@ public final class OutboundPath {
     }
 
     /**
-     * Validates all packets of the batch and prefetches their flow table entries, before any packet is load-balanced.
+     * Validates a device's packets and prefetches their flow table entries, before any packet is load-balanced.
      */
-    private void prefetch(int vni) {
-        for (int i = 0; i < batch.count(); i++) {
+    private void prefetch(int first, int vni) {
+        for (int i = first; i < batch.count(); i++) {
             check(i);
             if (!batch.isDropped(i)) {
                 services.expectOutbound(batch, i, vni);

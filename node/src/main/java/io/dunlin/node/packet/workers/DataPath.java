@@ -204,6 +204,7 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
         this.worker = new Worker(number == 0 ? node : node + "-" + number, poller, nanoClock, alarms, errors);
         worker.start();
         try {
+            worker.sendGatheredWith(now -> outbound.sendGathered(table.getAcquire(), now));
             Poller.Duty receive = batchedDuty(inboundBatch, now -> receive(now, errors));
             if (callers == null) {
                 worker.add(UNDERLAY, underlay, receive);
@@ -390,8 +391,12 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
      */
     void register(PacketDevice device, String endpoint, int vni, Predicate<IOException> onFailure) throws IOException {
         PacketDevice queue = device.queue(number);
-        Poller.Duty send = batchedDuty(
-                outboundBatch, this::usesBulkLinks, now -> outbound.run(queue, vni, table.getAcquire(), trace, now));
+        // Timers run devices with a rate limit, and callers run in-memory devices, outside the networks' turns.
+        boolean sharesBatch = queue.descriptor() != PacketDevice.NO_DESCRIPTOR && !(queue instanceof ShapedDevice);
+        Poller.Duty path = sharesBatch
+                ? now -> outbound.gather(queue, vni, table.getAcquire(), trace, now)
+                : now -> outbound.run(queue, vni, table.getAcquire(), trace, now);
+        Poller.Duty send = batchedDuty(outboundBatch, this::usesBulkLinks, path);
         worker.addDevice("endpoint \"" + endpoint + "\"", queue, vni, send, onFailure);
         if (queue instanceof ShapedDevice shaped) {
             worker.call(() -> {

@@ -10,12 +10,16 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
  * Divides a worker's time among networks rather than devices. In each duty cycle, a network's ready devices run until they
  * have used one time slice, and the others go first in the next cycle. A network's packet therefore waits for one slice of each
- * other network, however many devices those keep busy. Confined to the worker's thread.
+ * other network, however many devices those keep busy.
+ *
+ * <p>Consecutive devices of any networks may leave their packets in one batch, which is sent before another source runs and at the
+ * end of the cycle. A network that fills the batch pays for sending it. Confined to the worker's thread.
  */
 final class NetworkTurns {
     /** The time after which no further device of a network starts in the same cycle, in nanoseconds. */
@@ -57,6 +61,7 @@ final class NetworkTurns {
 
     private final LongSupplier nanoClock;
     private final Runner runner;
+    private final LongConsumer sendGathered;
     private final Map<Integer, Network> networks = new HashMap<>();
     private final IdentityHashMap<Pollable, Device> devices = new IdentityHashMap<>();
 
@@ -65,7 +70,9 @@ final class NetworkTurns {
 
     private long cycle;
 
-    NetworkTurns(LongSupplier nanoClock, Runner runner) {
+    /** Creates the turns of a worker. {@code sendGathered} takes the time, and sends the devices' batch without throwing. */
+    NetworkTurns(LongSupplier nanoClock, Runner runner, LongConsumer sendGathered) {
+        this.sendGathered = sendGathered;
         this.nanoClock = nanoClock;
         this.runner = runner;
     }
@@ -91,14 +98,23 @@ final class NetworkTurns {
 
     /** Runs the duties of one cycle, and returns their number of packets. Sources without a network always run. */
     int run(Poller poller, int ready, long nowNanos) {
-        if (ready == 1 && backlog.isEmpty()) {
-            return runner.run(poller.ready(0), nowNanos); // Nothing competes, so nothing is timed.
-        }
+        boolean isAlone = ready == 1 && backlog.isEmpty(); // Nothing competes then, so nothing is timed.
+        int packets = isAlone ? runner.run(poller.ready(0), nowNanos) : runInTurns(poller, ready, nowNanos);
+        sendGathered.accept(nowNanos);
+        return packets;
+    }
+
+    private int runInTurns(Poller poller, int ready, long nowNanos) {
         cycle++;
         int packets = 0;
         for (int i = 0; i < ready; i++) {
             Poller.Duty duty = poller.ready(i);
-            packets += duty instanceof Device device ? offer(device, nowNanos) : runner.run(duty, nowNanos);
+            if (duty instanceof Device device) {
+                packets += offer(device, nowNanos);
+            } else {
+                sendGathered.accept(nowNanos);
+                packets += runner.run(duty, nowNanos);
+            }
         }
         for (int i = backlog.size() - 1; i >= 0; i--) {
             Network network = backlog.get(i);

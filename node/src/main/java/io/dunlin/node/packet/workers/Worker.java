@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -61,6 +62,7 @@ final class Worker implements AutoCloseable {
     private final Set<Pollable> watched = Collections.newSetFromMap(new IdentityHashMap<>());
     private final NetworkTurns turns;
     private Alarm[] alarms;
+    private LongConsumer gathered = _ -> {};
     private boolean stopped;
 
     /** Used while that lock is held. */
@@ -82,7 +84,7 @@ final class Worker implements AutoCloseable {
         this.nanoClock = nanoClock;
         this.alarms = alarms.toArray(Alarm[]::new);
         this.errors = errors;
-        this.turns = new NetworkTurns(nanoClock, this::run);
+        this.turns = new NetworkTurns(nanoClock, this::run, this::sendGathered);
         this.padding = new PaddingBenefit(nanoClock.getAsLong());
         // The duty cycle handles the failures of its sources and tasks. One that escapes it is therefore fatal.
         this.loop = errors.supervisor()
@@ -134,6 +136,11 @@ final class Worker implements AutoCloseable {
             }
             return true;
         });
+    }
+
+    /** Sets the action that sends the batch which {@linkplain NetworkTurns devices share}. It takes the time. */
+    void sendGatheredWith(LongConsumer send) throws IOException {
+        call(() -> gathered = send);
     }
 
     /** Does the same as {@link #add}, for a task that already runs on the worker's thread. */
@@ -379,6 +386,14 @@ final class Worker implements AutoCloseable {
         } catch (IOException | RuntimeException | Error e) {
             errors.record("worker", e);
             return 0;
+        }
+    }
+
+    private void sendGathered(long now) {
+        try {
+            gathered.accept(now);
+        } catch (RuntimeException | Error e) {
+            errors.record("worker", e);
         }
     }
 

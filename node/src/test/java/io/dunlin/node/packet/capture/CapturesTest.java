@@ -75,7 +75,7 @@ class CapturesTest {
         for (int worker : new int[] {1, 0, 0, 1}) {
             nanos += 3_000;
             load(udp(payload(worker)));
-            tap(worker).fromDevice(web, batch);
+            tap(worker).fromDevice(web, batch, 0);
         }
 
         Pcapng file = finish(reader);
@@ -93,7 +93,7 @@ class CapturesTest {
         load(udp(payload(1)), udp(payload(2)), udp(payload(3)));
         batch.drop(1, DropReason.ISOLATED);
 
-        tap(0).fromDevice(db, batch);
+        tap(0).fromDevice(db, batch, 0);
         tap(0).toDevice(web, batch, 1, 3);
 
         assertThat(finish(reader).contents()).containsExactly(hex(udp(payload(3))));
@@ -105,7 +105,7 @@ class CapturesTest {
         load(udp6(DATA));
         batch.setSegmentSize(0, 100);
 
-        tap(0).fromDevice(web, batch);
+        tap(0).fromDevice(web, batch, 0);
 
         assertThat(finish(reader).contents()).isEqualTo(datagrams());
     }
@@ -143,7 +143,7 @@ class CapturesTest {
         batch.memory().u16(udp + 6, partial);
         batch.setChecksumPartial(0, udp, udp + 6);
 
-        tap(0).fromDevice(web, batch);
+        tap(0).fromDevice(web, batch, 0);
 
         assertThat(finish(reader).contents()).containsExactly(hex(udp(DATA)));
         assertThat(batch.memory().u16(udp + 6)).isEqualTo(partial);
@@ -155,7 +155,7 @@ class CapturesTest {
         load(udp(DATA), udp6(DATA));
         batch.setSegmentSize(1, 100);
 
-        tap(0).fromDevice(web, batch);
+        tap(0).fromDevice(web, batch, 0);
         Pcapng file = Pcapng.parse(readAll(reader));
 
         assertThat(file.contents())
@@ -172,7 +172,7 @@ class CapturesTest {
         CaptureReader reader = start(CaptureOptions.DEFAULT);
         load(udp(payload(60_000)));
         for (int i = 0; i < 100; i++) {
-            tap(0).fromDevice(web, batch);
+            tap(0).fromDevice(web, batch, 0);
         }
         long fitting = CaptureSession.BUFFER_BYTES / 2 / 60_080;
         assertThat(reader.dropped()).isEqualTo(100 - fitting);
@@ -183,7 +183,7 @@ class CapturesTest {
             readSome(reader, bytes);
         }
         nanos++;
-        tap(0).fromDevice(web, batch);
+        tap(0).fromDevice(web, batch, 0);
         reader.stop();
         bytes.writeBytes(readAll(reader));
 
@@ -203,7 +203,7 @@ class CapturesTest {
         batch.setSegmentSize(0, 1000);
         batch.setChecksumPartial(0, batch.start(0) + 20, batch.start(0) + 36);
         for (int i = 0; i < 100; i++) {
-            tap(0).fromDevice(web, batch);
+            tap(0).fromDevice(web, batch, 0);
         }
 
         int captured = finish(reader).packets().size();
@@ -223,7 +223,7 @@ class CapturesTest {
         for (int round = 0; round < 20; round++) {
             long before = threads.getCurrentThreadAllocatedBytes();
             for (int i = 0; i < 500; i++) {
-                tap.fromDevice(web, batch);
+                tap.fromDevice(web, batch, 0);
             }
             long allocated = threads.getCurrentThreadAllocatedBytes() - before;
             if (reader.dropped() == 0) {

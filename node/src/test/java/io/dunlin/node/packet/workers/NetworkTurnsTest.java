@@ -74,6 +74,32 @@ class NetworkTurnsTest {
     }
 
     @Test
+    void theBatchOfTheDevicesIsSentBeforeAnotherSourceRunsAndAtTheEndOfTheCycle() throws IOException {
+        var steps = new ArrayList<String>();
+        var turns = new NetworkTurns(clock::get, (duty, _) -> run(duty), _ -> steps.add("send"));
+        try (var poller = new NioPoller()) {
+            int vni = 1;
+            for (String name : List.of("first", "second", "socket", "third")) {
+                var source = new Flood();
+                Poller.Duty duty = _ -> steps.add(name) ? 1 : 0;
+                poller.add(source, name.equals("socket") ? duty : turns.add(source, vni++, duty));
+            }
+
+            turns.run(poller, poller.poll(0), 0);
+        }
+
+        assertThat(steps).containsExactly("first", "second", "send", "socket", "third", "send");
+    }
+
+    private static int run(Poller.Duty duty) {
+        try {
+            return duty.run(0);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Test
     void aDeviceThatIsRemovedWhileItWaitsDoesNotRun() throws IOException {
         try (var worker = new Worker("test", new NioPoller(), clock::get, List.of(), new ErrorLog("test"))) {
             worker.start();
