@@ -1,5 +1,6 @@
 package io.dunlin.tcp;
 
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -342,6 +343,12 @@ final class Receiver {
 
     int peek(byte[] into, int at, int bytes) {
         int copied = buffer.peek(into, at, bytes);
+        isPeeked = copied > 0;
+        return copied;
+    }
+
+    int peek(ByteBuffer into) {
+        int copied = buffer.peek(into);
         isPeeked = copied > 0;
         return copied;
     }

@@ -220,6 +220,19 @@ public final class TcpConnection {
         return count;
     }
 
+    /**
+     * Appends bytes like {@link #addGranted(byte[], int, int)} from a heap or direct buffer, and advances its position.
+     *
+     * @since 0.8.0
+     */
+    public int addGranted(ByteBuffer from) {
+        int count = canSend() ? sender.buffer().write(from, from.remaining()) : 0;
+        if (count > 0) {
+            updateBookkeeping();
+        }
+        return count;
+    }
+
     /** Returns the number of written bytes that the peer has not yet acknowledged. */
     public int unacknowledgedBytes() {
         return sender.buffer().size();
@@ -264,6 +277,15 @@ public final class TcpConnection {
      */
     public int peek(byte[] into, int at, int bytes) {
         return orEndOfStream(receiver.peek(into, at, bytes));
+    }
+
+    /**
+     * Copies data like {@link #peek(byte[], int, int)} into a heap or direct buffer, and advances its position.
+     *
+     * @since 0.8.0
+     */
+    public int peek(ByteBuffer into) {
+        return orEndOfStream(receiver.peek(into));
     }
 
     private int orEndOfStream(int copied) {

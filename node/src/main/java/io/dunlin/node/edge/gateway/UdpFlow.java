@@ -17,7 +17,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
@@ -163,25 +162,22 @@ final class UdpFlow implements DatagramFlows.Entry {
 
     @Override
     public void ready() {
-        byte[] buffer = sockets.buffer();
         if (!channel.isOpen()) {
             return; // The channel was closed earlier in this iteration of the event loop.
         }
         try {
             for (int i = 0; i < MAX_BURST; i++) {
-                ByteBuffer into = ByteBuffer.wrap(buffer);
+                ByteBuffer into = sockets.buffer();
                 if (channel.receive(into) == null) {
                     return;
                 }
                 hasReply = true;
                 client.flows().onReply(flow);
                 lastUsed = sockets.now();
-                toWorkload.accept(IpPacket.udp(
-                        flow.target(),
-                        flow.targetPort(),
-                        flow.client(),
-                        flow.clientPort(),
-                        Arrays.copyOf(buffer, into.position())));
+                var data = new byte[into.position()];
+                into.get(0, data);
+                toWorkload.accept(
+                        IpPacket.udp(flow.target(), flow.targetPort(), flow.client(), flow.clientPort(), data));
             }
             if (!hasSeenBurst) { // Most flows carry one request, and need no larger buffer.
                 hasSeenBurst = true;

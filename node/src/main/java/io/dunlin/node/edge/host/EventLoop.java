@@ -3,6 +3,7 @@ package io.dunlin.node.edge.host;
 import io.dunlin.node.background.ErrorLog;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
@@ -47,8 +48,8 @@ public interface EventLoop extends AutoCloseable {
      */
     boolean prefersInlineWrites();
 
-    /** Returns a shared scratch buffer, which is valid only until the current handler or task returns. */
-    byte[] buffer();
+    /** Returns the shared direct scratch buffer, cleared. It is valid only until the current handler or task returns. */
+    ByteBuffer buffer();
 
     /** Returns the log in which socket handlers record failures. */
     ErrorLog errors();

@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.host;
 
+import io.dunlin.common.host.DirectBuffers;
 import io.dunlin.common.pacing.FairPool;
 import io.dunlin.common.threads.Loop;
 import io.dunlin.common.threads.Uninterruptibly;
@@ -13,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -61,7 +63,7 @@ public final class HostSockets implements EventLoop {
     private volatile @Nullable DescriptorWatch descriptors;
 
     // Confined to the event loop's thread.
-    private final byte[] buffer = new byte[BUFFER_SIZE];
+    private final ByteBuffer buffer = DirectBuffers.allocate(BUFFER_SIZE);
     private final Queue<TimerTask> timers = new PriorityQueue<>(Comparator.comparingLong(TimerTask::nanos));
 
     private List<InetAddress> addresses = List.of();
@@ -209,8 +211,8 @@ public final class HostSockets implements EventLoop {
     }
 
     @Override
-    public byte[] buffer() {
-        return buffer;
+    public ByteBuffer buffer() {
+        return buffer.clear();
     }
 
     /** Returns the addresses of this host, cached for at most a second. Must be called on the event loop's thread. */

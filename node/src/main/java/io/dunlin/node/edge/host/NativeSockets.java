@@ -3,9 +3,11 @@ package io.dunlin.node.edge.host;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.tcp.sockets.internal.RelayedSocket;
 import io.dunlin.vxlan.io.linux.internal.TcpDescriptors;
+import io.dunlin.vxlan.wire.Memory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectionKey;
 import java.util.Arrays;
@@ -22,6 +24,8 @@ public final class NativeSockets {
 
     private final TcpDescriptors descriptors;
     private final ErrorLog errors;
+    private final Memory memory = Memory.allocate(EventLoop.BUFFER_SIZE);
+    private final ByteBuffer buffer = memory.segment().asByteBuffer();
 
     /** The handlers, indexed by file descriptor. The kernel assigns the lowest free number, so the table is dense. */
     private EventLoop.@Nullable Handler[] handlers = new EventLoop.Handler[0];
@@ -42,6 +46,19 @@ public final class NativeSockets {
             listener.close();
             throw e;
         }
+    }
+
+    /** Implements {@link EventLoop#buffer}. The clients' streams accept no other buffer. */
+    public ByteBuffer buffer() {
+        return buffer.clear();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Buffers are equal if their contents are.
+    private Memory memoryOf(ByteBuffer given) {
+        if (given != buffer) {
+            throw new IllegalArgumentException("cannot use " + given + ": expected the event loop's buffer");
+        }
+        return memory;
     }
 
     /** Returns the handler of a descriptor that has been watched, or null if its socket has been closed. */
@@ -156,13 +173,17 @@ public final class NativeSockets {
         }
 
         @Override
-        public int read(byte[] into, int bytes) throws IOException {
-            return descriptors.read(descriptor(), into, bytes);
+        public int read(ByteBuffer into) throws IOException {
+            int count = descriptors.read(descriptor(), memoryOf(into), into.position(), into.remaining());
+            into.position(into.position() + Math.max(0, count));
+            return count;
         }
 
         @Override
-        public int write(byte[] from, int bytes) throws IOException {
-            return descriptors.write(descriptor(), from, bytes);
+        public int write(ByteBuffer from) throws IOException {
+            int count = descriptors.write(descriptor(), memoryOf(from), from.position(), from.remaining());
+            from.position(from.position() + count);
+            return count;
         }
 
         @Override

@@ -77,11 +77,10 @@ final class BalancerConnection implements EventLoop.Handler {
             return;
         }
         try {
-            int bytes = socket.stream().read(loop.buffer(), ProxyHeader.MAX_LENGTH);
-            var data = ByteBuffer.wrap(loop.buffer(), 0, Math.max(0, bytes));
-            if (bytes < 0) {
+            ByteBuffer data = loop.buffer().limit(ProxyHeader.MAX_LENGTH);
+            if (socket.stream().read(data) < 0) {
                 end();
-            } else if (decoder.consume(data)) {
+            } else if (decoder.consume(data.flip())) {
                 var earlyData = new byte[data.remaining()];
                 data.get(earlyData);
                 finish();

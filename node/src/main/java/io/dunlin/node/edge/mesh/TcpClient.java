@@ -158,7 +158,7 @@ final class TcpClient implements EventLoop.Handler {
             return false;
         }
         try {
-            return relay.answer(backend, context.responseBuffer().array());
+            return relay.answer(backend, context.responseBuffer());
         } finally {
             isRelaying.set(false);
         }

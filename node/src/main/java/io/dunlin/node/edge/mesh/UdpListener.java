@@ -86,7 +86,7 @@ final class UdpListener implements EventLoop.Handler {
                             BACKLOG_PAUSE_NANOS); // The socket stays ready, and holds the rest of the burst.
                     return;
                 }
-                ByteBuffer data = ByteBuffer.wrap(port.sockets.buffer());
+                ByteBuffer data = port.sockets.buffer();
                 InetSocketAddress from = open.receive(data);
                 if (from == null) {
                     return;

@@ -10,6 +10,7 @@ import io.dunlin.vxlan.io.linux.internal.EpollPoller;
 import io.dunlin.vxlan.io.linux.internal.TcpDescriptors;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -48,7 +49,6 @@ public final class WorkerLoop implements EventLoop {
     private final NativeSockets sockets;
     private final Tasks tasks = new Tasks();
     private final Timers timers = new Timers();
-    private final byte[] buffer = new byte[BUFFER_SIZE];
 
     // The results of the last poll that are still to be handled. Confined to the worker's thread.
     private int nextReady;
@@ -179,8 +179,8 @@ public final class WorkerLoop implements EventLoop {
     }
 
     @Override
-    public byte[] buffer() {
-        return buffer;
+    public ByteBuffer buffer() {
+        return sockets.buffer();
     }
 
     @Override

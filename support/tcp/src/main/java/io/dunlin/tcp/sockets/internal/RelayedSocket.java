@@ -9,11 +9,11 @@ import jdk.net.ExtendedSocketOptions;
 
 /** The non-blocking kernel socket of a {@link SocketRelay}. Closing it is idempotent, and delivers its buffered data. */
 public interface RelayedSocket extends Closeable {
-    /** Reads at most {@code bytes} bytes into the start of an array. Returns their number, or -1 at the end of the stream. */
-    int read(byte[] into, int bytes) throws IOException;
+    /** Reads into a buffer, and advances its position. Returns the number of bytes, or -1 at the end of the stream. */
+    int read(ByteBuffer into) throws IOException;
 
-    /** Writes at most {@code bytes} bytes from the start of an array, and returns how many the socket has accepted. */
-    int write(byte[] from, int bytes) throws IOException;
+    /** Writes from a buffer, and advances its position. Returns how many bytes the socket has accepted. */
+    int write(ByteBuffer from) throws IOException;
 
     /** Sends a FIN after the buffered data. */
     void shutdownOutput() throws IOException;
@@ -28,13 +28,13 @@ public interface RelayedSocket extends Closeable {
     static RelayedSocket of(SocketChannel channel) {
         return new RelayedSocket() {
             @Override
-            public int read(byte[] into, int bytes) throws IOException {
-                return channel.read(ByteBuffer.wrap(into, 0, bytes));
+            public int read(ByteBuffer into) throws IOException {
+                return channel.read(into);
             }
 
             @Override
-            public int write(byte[] from, int bytes) throws IOException {
-                return channel.write(ByteBuffer.wrap(from, 0, bytes));
+            public int write(ByteBuffer from) throws IOException {
+                return channel.write(from);
             }
 
             @Override

@@ -4,6 +4,7 @@ import io.dunlin.tcp.KernelSendBuffer;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
@@ -164,19 +165,19 @@ public final class SocketRelay {
      * thread, which avoids waking another thread. The caller must hold the socket stack's lock, and {@link #carry} must
      * not be running concurrently.
      *
-     * @param buffer a scratch buffer; its length is the maximum response size
+     * @param buffer a scratch buffer; its capacity is the maximum response size
      * @return true if nothing else remains to be relayed
      */
-    public boolean answer(TcpConnection connection, byte[] buffer) {
+    public boolean answer(TcpConnection connection, ByteBuffer buffer) {
         int available = connection.available();
-        boolean isAnswer = !isSocketFull && available > 0 && available <= buffer.length && !connection.isEnded();
+        boolean isAnswer = !isSocketFull && available > 0 && available <= buffer.capacity() && !connection.isEnded();
         if (!isAnswer || connection.state() == TcpState.CLOSED || isFinPending) {
             return false;
         }
-        int bytes = connection.peek(buffer, 0, buffer.length);
+        int _ = connection.peek(buffer.clear());
         int sent = 0;
         try {
-            sent = socket.write(buffer, bytes);
+            sent = socket.write(buffer.flip());
             resizeSendBuffer(sent);
         } catch (IOException e) {
             return false; // carry() will hit the same failure and close the relay.
@@ -189,11 +190,11 @@ public final class SocketRelay {
     /**
      * Relays the available data in both directions.
      *
-     * @param buffer a scratch buffer
+     * @param buffer a scratch buffer, which saves a copy in each direction if it is direct
      * @return whether more data may be available immediately
      * @throws IOException if either side has failed or was reset
      */
-    public boolean carry(TcpConnection connection, byte[] buffer) throws IOException {
+    public boolean carry(TcpConnection connection, ByteBuffer buffer) throws IOException {
         boolean hasMore = toSocket(connection, buffer);
         operations = toConnection(connection, buffer) | (isSocketFull ? SelectionKey.OP_WRITE : 0);
         return hasMore;
@@ -209,7 +210,7 @@ public final class SocketRelay {
         return isSocketEof && isConnectionEof;
     }
 
-    private boolean toSocket(TcpConnection connection, byte[] buffer) throws IOException {
+    private boolean toSocket(TcpConnection connection, ByteBuffer buffer) throws IOException {
         for (int round = 0; round < MAX_ROUNDS; round++) {
             int bytes = isConnectionEof ? 0 : peek(connection, buffer);
             if (bytes == 0) {
@@ -221,7 +222,7 @@ public final class SocketRelay {
                 return false;
             }
             try {
-                delivered = socket.write(buffer, bytes);
+                delivered = socket.write(buffer.flip());
             } catch (IOException e) {
                 relayLastMessage(connection, buffer);
                 throw e;
@@ -239,8 +240,8 @@ public final class SocketRelay {
     }
 
     /** Relays what the socket's peer has sent before its RST, such as a server's reason for rejecting an upload. */
-    private void relayLastMessage(TcpConnection connection, byte[] buffer) throws IOException {
-        int bytes = isSocketEof ? 0 : socket.read(buffer, Math.min(space(connection), buffer.length));
+    private void relayLastMessage(TcpConnection connection, ByteBuffer buffer) throws IOException {
+        int bytes = isSocketEof ? 0 : socket.read(buffer.clear().limit(Math.min(space(connection), buffer.capacity())));
         if (bytes > 0) {
             var _ = write(connection, buffer, bytes);
         }
@@ -257,13 +258,13 @@ public final class SocketRelay {
      * Copies data from the overlay connection without consuming it. Returns the number of bytes copied, or -1 at the
      * end of the stream.
      */
-    private int peek(TcpConnection connection, byte[] buffer) throws IOException {
+    private int peek(TcpConnection connection, ByteBuffer buffer) throws IOException {
         host.lock();
         try {
             skipDelivered(connection);
             followKeepAlive(connection);
-            int desired = isSocketFull ? 0 : Math.min(writeLimit, buffer.length);
-            int bytes = connection.peek(buffer, 0, desired);
+            int desired = isSocketFull ? 0 : Math.min(writeLimit, buffer.capacity());
+            int bytes = connection.peek(buffer.clear().limit(desired));
             boolean isClosed = connection.state() == TcpState.CLOSED;
             // Check for data and for closure under a single lock acquisition; otherwise a FIN that arrives between the
             // checks would be mistaken for an abort.
@@ -308,14 +309,14 @@ public final class SocketRelay {
      * Relays data from the kernel socket to the overlay connection. Returns {@code OP_READ} if the selector should wait
      * for more data, or 0 otherwise.
      */
-    private int toConnection(TcpConnection connection, byte[] buffer) throws IOException {
+    private int toConnection(TcpConnection connection, ByteBuffer buffer) throws IOException {
         int space = isSocketEof && earlyData == null && delivered == NOT_PEEKED ? 0 : space(connection);
         for (int round = 0; round < MAX_ROUNDS && !isSocketEof && !isSocketDrained; round++) {
             if (space == 0) {
                 return 0; // Stop reading until the peer acknowledges some data.
             }
-            int desired = Math.min(space, buffer.length);
-            int bytes = socket.read(buffer, desired);
+            int desired = Math.min(space, buffer.capacity());
+            int bytes = socket.read(buffer.clear().limit(desired));
             isSocketDrained =
                     bytes < desired; // After a short read, wait for readiness instead of paying for another read.
             if (bytes != 0) {
@@ -381,7 +382,7 @@ public final class SocketRelay {
      * @param bytes the number of bytes, or a negative value at the end of the stream
      * @return the number of additional bytes that the connection can accept
      */
-    private int write(TcpConnection connection, byte[] buffer, int bytes) {
+    private int write(TcpConnection connection, ByteBuffer buffer, int bytes) {
         host.lock();
         try {
             if (bytes < 0) {
@@ -397,12 +398,12 @@ public final class SocketRelay {
                 }
                 return 0;
             }
-            int written = connection.addGranted(buffer, 0, bytes);
+            int written = connection.addGranted(buffer.flip());
             connection.transmit();
             if (earlyData != null) {
                 int before = earlyData.length;
                 earlyData = Arrays.copyOf(earlyData, before + bytes);
-                System.arraycopy(buffer, 0, earlyData, before, bytes);
+                buffer.get(0, earlyData, before, bytes);
                 earlyWritten = before + written;
                 connection.chargeOverhead(OBJECT_OVERHEAD + earlyData.length);
             }

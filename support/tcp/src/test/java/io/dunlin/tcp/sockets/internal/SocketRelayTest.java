@@ -43,7 +43,7 @@ class SocketRelayTest {
     private final MemoryDevice there = new MemoryDevice("there", MTU);
     private final SocketStack host = host(here, "10.0.0.1");
     private final SocketStack far = host(there, "10.0.0.2");
-    private final byte[] buffer = new byte[1 << 16];
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 16);
     private final Thread wire = Thread.ofPlatform().daemon().unstarted(this::pass);
     private volatile boolean isOver;
 
