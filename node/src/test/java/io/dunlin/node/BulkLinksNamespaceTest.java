@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends bulk data from node A to node B, whose host receives each datagram separately, as a pod does. */
@@ -43,6 +44,8 @@ class BulkLinksNamespaceTest {
     private static final int BLOCK = 1 << 20;
 
     private final Random random = new Random(1);
+    private NodeConfig.SocketKind kindOfA = NodeConfig.SocketKind.LINUX;
+    private NodeConfig.SocketKind kindOfB = NodeConfig.SocketKind.LINUX;
     private Hosts hosts;
     private OverlayNode a;
     private OverlayNode b;
@@ -62,10 +65,18 @@ class BulkLinksNamespaceTest {
                 .orFail();
         a = hosts.start(
                 "h1",
-                NodeConfig.named("a").dataPath(prefix + 1).underlayMtu(1500).workers(1));
+                NodeConfig.named("a")
+                        .dataPath(prefix + 1)
+                        .socket(kindOfA)
+                        .underlayMtu(1500)
+                        .workers(1));
         b = hosts.start(
                 "h2",
-                NodeConfig.named("b").dataPath(prefix + 2).underlayMtu(1500).workers(1));
+                NodeConfig.named("b")
+                        .dataPath(prefix + 2)
+                        .socket(kindOfB)
+                        .underlayMtu(1500)
+                        .workers(1));
         onA = a.network(BACKEND);
         onB = b.network(BACKEND);
         onA.remote(RemoteSpec.named("w2").address("10.0.0.3").address("fd00::3").vtep(prefix + 2));
@@ -158,6 +169,19 @@ class BulkLinksNamespaceTest {
         sendUntil(() -> b.bottlenecks().stream().anyMatch(line -> line.contains("TCP port 4789")));
         hosts.lab().run("h2", "nft", "delete table inet t").orFail();
         sendOverLink();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PORTABLE, PORTABLE", "PORTABLE, LINUX", "LINUX, PORTABLE"})
+    void aNodeWithThePortableSocketHasLinksAndOutlivesThem(NodeConfig.SocketKind from, NodeConfig.SocketKind to)
+            throws Exception {
+        kindOfA = from;
+        kindOfB = to;
+        connect();
+        sendOverLink();
+        blockTcp("drop");
+        long target = sent + 20L * BLOCK;
+        sendUntil(() -> sent >= target);
     }
 
     @Test

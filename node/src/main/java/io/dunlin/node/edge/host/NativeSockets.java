@@ -134,7 +134,7 @@ public final class NativeSockets {
 
         @Override
         public @Nullable ClientSocket accept() throws IOException {
-            TcpDescriptors.Accepted accepted = descriptors.accept(descriptor());
+            var accepted = descriptors.accept(descriptor());
             return accepted == null ? null : new Client(accepted.socket(), accepted.peer());
         }
 

@@ -1,6 +1,6 @@
 package io.dunlin.node.packet.bulk;
 
-import io.dunlin.vxlan.io.linux.internal.TcpDescriptors;
+import io.dunlin.vxlan.io.internal.StreamSockets;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
@@ -24,7 +24,7 @@ abstract sealed class BulkLink permits SendingLink, ReceivingLink {
     static final int HANDSHAKE_TICKS = 20;
     static final int IDLE_TICKS = 300;
 
-    final TcpDescriptors sockets;
+    final StreamSockets sockets;
 
     /** The peer's VTEP. */
     final IpAddress peer;
@@ -32,11 +32,11 @@ abstract sealed class BulkLink permits SendingLink, ReceivingLink {
     private final ByteBuffer received = ByteBuffer.allocate(Long.BYTES);
     private final byte[] scratch = new byte[Long.BYTES];
     private final Memory sent = Memory.of(scratch);
-    private int socket = TcpDescriptors.NO_DESCRIPTOR;
+    private int socket = StreamSockets.NO_DESCRIPTOR;
     private int watched;
     private @Nullable String endReason;
 
-    BulkLink(TcpDescriptors sockets, IpAddress peer) {
+    BulkLink(StreamSockets sockets, IpAddress peer) {
         this.sockets = sockets;
         this.peer = peer;
     }
@@ -95,7 +95,7 @@ abstract sealed class BulkLink permits SendingLink, ReceivingLink {
 
     /** Closes the socket. The connections that used the link retransmit over UDP whatever it has not delivered. */
     final void end(String reason) {
-        setSocket(TcpDescriptors.NO_DESCRIPTOR);
+        setSocket(StreamSockets.NO_DESCRIPTOR);
         endReason = reason;
     }
 

@@ -2,7 +2,7 @@ package io.dunlin.node.packet.bulk;
 
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.vxlan.io.Pollable;
-import io.dunlin.vxlan.io.linux.internal.TcpDescriptors;
+import io.dunlin.vxlan.io.internal.StreamSockets;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class BulkLinks implements AutoCloseable {
     private static final PrintableLog LOG = PrintableLog.of(BulkLinks.class);
 
-    /** The limit for each direction. A link takes up to 72 KiB of heap. */
+    /** The limit for each direction. A link takes up to 76 KiB of heap. */
     private static final int MAX_LINKS = 32;
 
     private static final int MAX_LEAD = 64 << 20;
@@ -43,7 +43,7 @@ public final class BulkLinks implements AutoCloseable {
     private final List<BulkLink> links = new ArrayList<>();
 
     /** Null until the first link. */
-    private @Nullable TcpDescriptors sockets;
+    private @Nullable StreamSockets sockets;
 
     // The results of the last poll that a full batch has left unserved.
     private int nextReady;
@@ -61,6 +61,9 @@ public final class BulkLinks implements AutoCloseable {
     public interface Host {
         /** Runs a task between two batches. The caller may be an application's thread, in another network namespace. */
         void post(Runnable task);
+
+        /** Returns sockets of the kind that the worker can poll. */
+        StreamSockets openSockets() throws IOException;
 
         /** Starts to call {@link #receive} whenever the source is ready. */
         void watch(Pollable source) throws IOException;
@@ -135,14 +138,14 @@ public final class BulkLinks implements AutoCloseable {
         return links.stream().filter(direction::isInstance).map(direction::cast).toList();
     }
 
-    private Optional<TcpDescriptors> sockets() {
+    private Optional<StreamSockets> sockets() {
         try {
             if (sockets == null) {
-                sockets = new TcpDescriptors();
+                sockets = host.openSockets();
                 host.watch(sockets);
             }
         } catch (IOException | Error e) {
-            // Descriptors that the worker does not watch must not be used for the next link.
+            // Sockets that the worker does not watch must not be used for the next link.
             close();
             report("cannot open a bulk link: " + e);
         }
@@ -169,9 +172,9 @@ public final class BulkLinks implements AutoCloseable {
     }
 
     /** Returns the link that takes a TCP packet for a VTEP, or null if the packet is sent over UDP. */
-    public @Nullable SendingLink select(IpAddress vtep, int flow, int bytes) {
+    public @Nullable SendingLink select(IpAddress vtep, int vni, int flow, int bytes) {
         SendingLink link = linkTo(vtep);
-        return link != null && link.takes(flow, bytes) ? link : null;
+        return link != null && link.takes(vni, flow, bytes) ? link : null;
     }
 
     private @Nullable SendingLink linkTo(IpAddress vtep) {

@@ -1,6 +1,6 @@
 package io.dunlin.node.packet.bulk;
 
-import io.dunlin.vxlan.io.linux.internal.TcpDescriptors;
+import io.dunlin.vxlan.io.internal.StreamSockets;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.internal.VxlanHeader;
@@ -34,7 +34,7 @@ final class ReceivingLink extends BulkLink {
     private int silentTicks;
 
     /** Creates a link that accepts only a connection from the given address on the underlay. */
-    ReceivingLink(TcpDescriptors sockets, IpAddress peer, IpAddress peerAddress, RandomGenerator entropy) {
+    ReceivingLink(StreamSockets sockets, IpAddress peer, IpAddress peerAddress, RandomGenerator entropy) {
         super(sockets, peer);
         this.peerAddress = peerAddress;
         this.hello = entropy.nextLong();
@@ -77,7 +77,7 @@ final class ReceivingLink extends BulkLink {
     }
 
     private void accept() throws IOException {
-        TcpDescriptors.Accepted client = sockets.accept(socket());
+        StreamSockets.Accepted client = sockets.accept(socket());
         if (client == null) {
             return;
         }

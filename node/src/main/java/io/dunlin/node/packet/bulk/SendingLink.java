@@ -5,7 +5,7 @@ import static io.dunlin.node.packet.bulk.FrameReader.PREFIX;
 
 import io.dunlin.vxlan.VxlanEncap;
 import io.dunlin.vxlan.internal.EspRoom;
-import io.dunlin.vxlan.io.linux.internal.TcpDescriptors;
+import io.dunlin.vxlan.io.internal.StreamSockets;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -14,12 +14,18 @@ import java.net.ProtocolException;
 import java.nio.channels.SelectionKey;
 import org.jspecify.annotations.Nullable;
 
-/** The invited end of a bulk link. Its only queue is the kernel's send buffer. */
+/**
+ * The invited end of a bulk link. Its only queue is the kernel's send buffer, which cannot be divided among networks. A full
+ * link therefore serves only the network that has found it full. The others use UDP, so that none can starve another.
+ */
 public final class SendingLink extends BulkLink {
     /** A packet of this size moves its flow to the link. Bursts of small calls stay below it, and would gain nothing. */
     private static final int LARGE_PACKET = 40 << 10;
 
     static final int DRAIN_TICKS = 100;
+
+    /** The time for which a link that was full serves only one network. */
+    static final int RESERVED_TICKS = 10;
 
     private static final int FLOW_BUCKETS = 1024;
 
@@ -32,6 +38,9 @@ public final class SendingLink extends BulkLink {
      */
     private final long[] lastLarge = new long[FLOW_BUCKETS];
 
+    /** The VNI of each of those packets. A flow of another network with the same hash does not follow it. */
+    private final int[] lastLargeVni = new int[FLOW_BUCKETS];
+
     /** The end of a frame that the socket has accepted only in part. */
     private final byte[] rest = new byte[PREFIX + MAX_PACKET];
 
@@ -41,11 +50,13 @@ public final class SendingLink extends BulkLink {
     private long written;
     private long confirmed;
     private int idleTicks;
+    private int reservedVni;
+    private int reservedTicks;
 
     /** Why the link takes no further packets, or null. It still delivers the others, because the peer may only be slow. */
     private @Nullable IOException fault;
 
-    SendingLink(TcpDescriptors sockets, IpAddress peer, Invitation invitation) {
+    SendingLink(StreamSockets sockets, IpAddress peer, Invitation invitation) {
         super(sockets, peer);
         this.invitation = invitation;
     }
@@ -55,9 +66,10 @@ public final class SendingLink extends BulkLink {
         watch(SelectionKey.OP_WRITE);
     }
 
-    /** Returns whether a TCP packet, given by its flow hash and its length, belongs on this link. */
-    boolean takes(int flow, int bytes) {
+    /** Returns whether a TCP packet, given by its network, its flow hash and its length, belongs on this link. */
+    boolean takes(int vni, int flow, int bytes) {
         if (!isWelcome
+                || isReservedForOther(vni)
                 || fault != null
                 || endReason() != null
                 || EspRoom.sealed(VxlanEncap.OVERHEAD + bytes) > MAX_PACKET) {
@@ -66,18 +78,27 @@ public final class SendingLink extends BulkLink {
         int bucket = flow & FLOW_BUCKETS - 1;
         if (bytes >= LARGE_PACKET) {
             lastLarge[bucket] = written + 1; // This covers the rest of the batch, until send() knows the position.
+            lastLargeVni[bucket] = vni;
         }
-        return lastLarge[bucket] > confirmed;
+        return lastLarge[bucket] > confirmed && lastLargeVni[bucket] == vni;
+    }
+
+    private boolean isReservedForOther(int vni) {
+        return reservedTicks > 0 && vni != reservedVni;
     }
 
     boolean hasUnconfirmed() {
         return written > confirmed;
     }
 
-    /** Sends an ESP packet, whose headroom is overwritten. Returns false if the link is full or has ended. */
-    public boolean send(PacketBatch batch, int index) {
+    /** Sends an ESP packet of a network, and overwrites its headroom. Returns false if the link is full or has ended. */
+    public boolean send(PacketBatch batch, int index, int vni) {
         try {
             if (endReason() != null || !writeRest()) {
+                if (!isReservedForOther(vni)) {
+                    reservedVni = vni;
+                    reservedTicks = RESERVED_TICKS;
+                }
                 return false;
             }
             int at = batch.start(index) - PREFIX;
@@ -132,6 +153,7 @@ public final class SendingLink extends BulkLink {
 
     @Override
     void tick() {
+        reservedTicks = Math.max(0, reservedTicks - 1);
         if (++idleTicks > (isWelcome ? IDLE_TICKS : HANDSHAKE_TICKS)) {
             end(isWelcome ? "it is idle" : "TCP port " + invitation.port() + " does not respond");
         } else if (fault != null) {

@@ -31,6 +31,7 @@ final class BulkEgress {
     /** The link of each packet that waits for {@link #flush}, and null for all others. */
     private final @Nullable SendingLink[] pending;
 
+    private final int[] pendingVni;
     private int pendingEnd;
 
     BulkEgress(BulkLinks links, Transit transit, EspOutbound esp, Counters counters, int capacity) {
@@ -39,6 +40,7 @@ final class BulkEgress {
         this.esp = esp;
         this.counters = counters;
         this.pending = new SendingLink[capacity];
+        this.pendingVni = new int[capacity];
     }
 
     void clear() {
@@ -49,18 +51,19 @@ final class BulkEgress {
     /** Prepares an IP packet for {@link #flush}, or returns false if it does not belong on a link. */
     boolean add(PacketBatch batch, int index, long fromMac, Route.Remote to, ForwardingTable.Network network) {
         IpAddress vtep = to.vtep();
+        int vni = network.vni().value();
         SendingLink link = network.encryptsTo(vtep.high(), vtep.low()) && batch.protocol(index) == IpProtocol.TCP
-                ? links.select(vtep, batch.flow(index), batch.length(index))
+                ? links.select(vtep, vni, batch.flow(index), batch.length(index))
                 : null;
         if (link == null || !esp.hasKey(vtep) || transit.paths().indirectTo(vtep.high(), vtep.low()) != null) {
             return false;
         }
         int segments = batch.isSuperPacket(index) ? keepWhole(batch, index) : 1;
-        VxlanEncap.encap(
-                batch, index, network.vni().value(), fromMac, to.mac(PacketRoute.destinationLow(batch, index)));
+        VxlanEncap.encap(batch, index, vni, fromMac, to.mac(PacketRoute.destinationLow(batch, index)));
         batch.setPeer(index, vtep.high(), vtep.low());
         esp.sealWhole(batch, index, segments);
         pending[index] = link;
+        pendingVni[index] = vni;
         pendingEnd = Math.max(pendingEnd, index + 1);
         return true;
     }
@@ -86,7 +89,7 @@ final class BulkEgress {
             if (link == null || batch.isDropped(i)) {
                 continue;
             }
-            if (link.send(batch, i)) {
+            if (link.send(batch, i, pendingVni[i])) {
                 counters.add(Counter.LINK_SENT_PACKETS, 1);
             } else {
                 batch.drop(i, DropReason.LINK_FULL);

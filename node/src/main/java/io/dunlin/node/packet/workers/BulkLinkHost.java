@@ -7,16 +7,32 @@ import io.dunlin.node.packet.path.StandIns;
 import io.dunlin.node.packet.transit.Transit;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.internal.Poller;
+import io.dunlin.vxlan.io.internal.StreamSockets;
+import io.dunlin.vxlan.io.internal.TcpChannels;
+import io.dunlin.vxlan.io.linux.internal.TcpDescriptors;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Connects {@link BulkLinks} to the duty cycle and the paths of a worker. */
-record BulkLinkHost(Worker worker, Poller.Duty receive, OutboundPath outbound, Transit transit, StandIns standIns)
+record BulkLinkHost(
+        Worker worker,
+        Poller.Duty receive,
+        OutboundPath outbound,
+        Transit transit,
+        StandIns standIns,
+        boolean isNative,
+        LongSupplier nanoClock)
         implements BulkLinks.Host {
     @Override
     public void post(Runnable task) {
         worker.post(task);
+    }
+
+    @Override
+    public StreamSockets openSockets() throws IOException {
+        return isNative ? new TcpDescriptors() : new TcpChannels(nanoClock);
     }
 
     @Override

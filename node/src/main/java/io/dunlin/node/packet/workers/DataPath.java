@@ -277,11 +277,17 @@ public final class DataPath implements Captures.Worker, AutoCloseable {
         });
     }
 
-    /** Lets a {@linkplain #isNative native} worker open bulk links. It must be the node's only worker. */
+    /** Lets a worker with a kernel socket open bulk links. It must be the node's only worker. */
     void enableBulkLinks(NodeEnvironment env, StandIns standIns) throws IOException {
         Poller.Duty receive = now -> inbound.run(Objects.requireNonNull(bulkLinks), table.getAcquire(), trace, now);
-        var host =
-                new BulkLinkHost(worker, batchedDuty(inboundBatch, () -> true, receive), outbound, transit, standIns);
+        var host = new BulkLinkHost(
+                worker,
+                batchedDuty(inboundBatch, () -> true, receive),
+                outbound,
+                transit,
+                standIns,
+                isNative(),
+                nanoClock);
         var links = new BulkLinks(host, env.dataPath(), nanoClock, env.entropy());
         bulkLinks = links;
         worker.addAlarm(new BulkLinkHost.Ticks(links));

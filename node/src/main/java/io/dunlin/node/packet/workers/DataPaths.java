@@ -24,6 +24,7 @@ import io.dunlin.node.platform.PortSearch;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.io.UdpBatchSocket;
+import io.dunlin.vxlan.io.internal.NioUdpSocket;
 import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.DropReason;
@@ -131,8 +132,10 @@ public final class DataPaths implements RouteReaders, AutoCloseable {
                 sockets.removeFirst(); // the data path now owns the socket
             }
             // A link would take away the parallelism of several workers.
-            if (config.workers() == 1 && config.offloads() && started.getFirst().isNative()) {
-                started.getFirst().enableBulkLinks(env, standIns);
+            DataPath first = started.getFirst();
+            boolean isSingle = first.isNative() ? config.workers() == 1 : first.socket() instanceof NioUdpSocket;
+            if (isSingle && config.offloads()) {
+                first.enableBulkLinks(env, standIns);
             }
         } catch (IOException | RuntimeException e) {
             close(callers, started);

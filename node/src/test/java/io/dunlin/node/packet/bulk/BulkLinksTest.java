@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.dunlin.vxlan.io.Pollable;
+import io.dunlin.vxlan.io.internal.StreamSockets;
+import io.dunlin.vxlan.io.linux.internal.TcpDescriptors;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.DataOutputStream;
@@ -28,14 +30,27 @@ import org.junit.jupiter.api.condition.OS;
 /** Tests the two ends of a link on loopback. The test's thread is both workers, and only it advances their clocks. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "uses epoll and several loopback addresses")
 class BulkLinksTest {
+    private static final int VNI = 5;
     private static final int FLOW = 7;
     private static final int LARGE = 60_000;
 
     private final Random random = new Random(1);
-    private final End sender = new End("127.0.91.1");
-    private final End receiver = new End("127.0.91.2");
+    private final End sender = new End(subnet() + 1);
+    private final End receiver = new End(subnet() + 2);
 
-    private static final class End implements BulkLinks.Host {
+    String subnet() {
+        return "127.0.91.";
+    }
+
+    /** Returns the sockets that an end uses. */
+    StreamSockets newSockets() throws IOException {
+        return new TcpDescriptors();
+    }
+
+    /** Called before an end is served, as a worker polls before each duty. */
+    void poll() throws IOException {}
+
+    private final class End implements BulkLinks.Host {
         final IpAddress address;
         final BulkLinks links;
         final PacketBatch batch = new PacketBatch(4, 65_535);
@@ -52,6 +67,11 @@ class BulkLinksTest {
         @Override
         public void post(Runnable task) {
             task.run();
+        }
+
+        @Override
+        public StreamSockets openSockets() throws IOException {
+            return newSockets();
         }
 
         @Override
@@ -72,6 +92,7 @@ class BulkLinksTest {
         void serve() {
             batch.clear();
             try {
+                poll();
                 int count = links.receive(batch);
                 for (int i = 0; i < count; i++) {
                     packets.add(batch.memory().toArray(batch.start(i), batch.length(i)));
@@ -113,13 +134,13 @@ class BulkLinksTest {
     }
 
     private boolean takes(int flow, int bytes) {
-        return sender.links.select(receiver.address, flow, bytes) != null;
+        return sender.links.select(receiver.address, VNI, flow, bytes) != null;
     }
 
     private SendingLink open() {
         sender.links.onInvitation(receiver.address, invite());
         serveUntil(() -> takes(FLOW, LARGE));
-        return Objects.requireNonNull(sender.links.select(receiver.address, FLOW, LARGE));
+        return Objects.requireNonNull(sender.links.select(receiver.address, VNI, FLOW, LARGE));
     }
 
     private byte[] packet(int length) {
@@ -133,7 +154,7 @@ class BulkLinksTest {
         sender.batch.clear();
         sender.batch.memory().put(sender.batch.nextStart(), packet);
         sender.batch.setFlow(sender.batch.append(packet.length), FLOW);
-        return link.send(sender.batch, 0);
+        return link.send(sender.batch, 0, VNI);
     }
 
     @Test
@@ -147,6 +168,32 @@ class BulkLinksTest {
         serveUntil(() -> receiver.packets.size() == accepted.size());
         assertThat(receiver.packets).isNotEmpty().containsExactlyElementsOf(accepted);
         assertThat(send(link, packet(100))).isTrue();
+    }
+
+    @Test
+    void whileOneNetworkKeepsALinkFullTheOthersUseUdp() {
+        SendingLink link = open();
+        assertThat(link.takes(VNI + 1, FLOW + 1, LARGE)).isTrue();
+        long accepted = IntStream.range(0, 5000)
+                .takeWhile(_ -> send(link, packet(LARGE)))
+                .count();
+        assertThat(link.takes(VNI + 1, FLOW + 1, LARGE)).isFalse();
+        assertThat(link.takes(VNI + 1, FLOW + 1, 100)).isFalse();
+        assertThat(takes(FLOW, LARGE)).isTrue();
+
+        serveUntil(() -> receiver.packets.size() == accepted);
+        receiver.tick(1);
+        serveUntil(() -> !link.hasUnconfirmed());
+        sender.tick(SendingLink.RESERVED_TICKS);
+        assertThat(link.takes(VNI + 1, FLOW + 1, LARGE)).isTrue();
+    }
+
+    @Test
+    void aFlowDoesNotFollowThatOfAnotherNetworkWithTheSameHash() {
+        SendingLink link = open();
+        assertThat(send(link, packet(LARGE))).isTrue();
+        assertThat(link.takes(VNI, FLOW, 100)).isTrue();
+        assertThat(link.takes(VNI + 1, FLOW, 100)).isFalse();
     }
 
     /** Native calls allocate their arguments until they are compiled, so the rounds continue until then. */
@@ -164,6 +211,7 @@ class BulkLinksTest {
             for (int i = 0; i < 100; i++) {
                 var _ = takes(FLOW, LARGE) && send(link, packet);
                 receiver.batch.clear();
+                poll();
                 received += receiver.links.receive(receiver.batch);
             }
             allocated = threads.getCurrentThreadAllocatedBytes() - before;
@@ -236,7 +284,7 @@ class BulkLinksTest {
 
     @Test
     void aClientAtAnotherAddressDoesNotUseUpTheInvitation() throws IOException {
-        try (var stranger = connectFrom(IpAddress.parse("127.0.91.3"), invite())) {
+        try (var stranger = connectFrom(IpAddress.parse(subnet() + 3), invite())) {
             assertThat(open().endReason()).isNull();
             assertThat(stranger.getInputStream().read()).isEqualTo(-1);
         }
@@ -277,7 +325,8 @@ class BulkLinksTest {
             receiver.tick(1);
         }
         assertThat(receiver.invitations).hasSize(10);
-        assertThat(receiver.lastEnd()).contains("from 127.0.91.1", "has not accepted the invitation to TCP port");
+        assertThat(receiver.lastEnd())
+                .contains("from " + sender.address, "has not accepted the invitation to TCP port");
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** A portable poller based on the JDK's selector, for {@link NioUdpSocket} and in-memory sources. */
+/** A portable poller based on the JDK's selector, for {@link NioUdpSocket}, {@link TcpChannels} and in-memory sources. */
 public final class NioPoller implements Poller {
     private static final Duty REMOVED = _ -> 0;
 
@@ -43,7 +43,9 @@ public final class NioPoller implements Poller {
             throw new IllegalArgumentException("the NIO poller does not support native file descriptors");
         }
         if (source instanceof NioUdpSocket socket) {
-            socket.channel().register(selector, SelectionKey.OP_READ, socket);
+            socket.channel().register(selector, SelectionKey.OP_READ, (Runnable) socket::markReady);
+        } else if (source instanceof TcpChannels channels) {
+            channels.selectWith(selector);
         }
         sources.add(new Source(source, duty));
         source.signalTo(this);
@@ -62,7 +64,7 @@ public final class NioPoller implements Poller {
             SelectionKey key = socket.channel().keyFor(selector);
             if (key != null) {
                 key.cancel();
-                selector.selectNow();
+                selector.selectNow(NioPoller::markReady);
             }
         }
     }
@@ -73,18 +75,19 @@ public final class NioPoller implements Poller {
         // case, Selector.wakeup() makes the next select() return immediately.
         boolean inMemory = collect();
         if (inMemory || timeoutNanos == 0) {
-            selector.selectNow();
+            selector.selectNow(NioPoller::markReady);
         } else if (timeoutNanos < 0) {
-            selector.select();
+            selector.select(NioPoller::markReady);
         } else {
-            selector.select(Math.max(1, timeoutNanos / 1_000_000));
+            selector.select(NioPoller::markReady, Math.max(1, timeoutNanos / 1_000_000));
         }
-        for (SelectionKey key : selector.selectedKeys()) {
-            ((NioUdpSocket) key.attachment()).markReady();
-        }
-        selector.selectedKeys().clear();
         collect();
         return ready.size();
+    }
+
+    /** Tells a key's source that it is ready. */
+    private static void markReady(SelectionKey key) {
+        ((Runnable) key.attachment()).run();
     }
 
     /** Collects the ready sources and returns whether there are any. */

@@ -4,8 +4,8 @@ import static io.dunlin.vxlan.io.linux.LinuxException.check;
 import static io.dunlin.vxlan.io.linux.internal.SocketCalls.*;
 
 import io.dunlin.common.threads.OverlapCheck;
-import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.Signal;
+import io.dunlin.vxlan.io.internal.StreamSockets;
 import io.dunlin.vxlan.io.linux.LinuxException;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
@@ -19,17 +19,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Non-blocking kernel TCP sockets that a data-path worker can serve, which it cannot do with the JDK's channels. The
+ * The native {@link StreamSockets}, for a worker with an {@link EpollPoller}, which cannot serve the JDK's channels. The
  * sockets are watched by a level-triggered epoll(7) instance, and the worker polls that instance as a single source.
- * Any number of ready sockets therefore leaves room for the worker's other sources.
- *
- * <p>A socket is identified by its file descriptor. The caller owns it, and must close it exactly once. No method
- * blocks, and reading, writing and polling do not allocate. Not thread-safe.
+ * Any number of ready sockets therefore leaves room for the worker's other sources. A socket's number is its file descriptor.
  *
  * <p>The kernel reuses a closed socket's number. Using it here fails with EBADF, and closing it again does nothing,
  * unless it now belongs to another socket with TCP_NODELAY and SO_KEEPALIVE, such as one that this class has opened.
  */
-public final class TcpDescriptors implements Pollable, AutoCloseable {
+public final class TcpDescriptors implements StreamSockets {
     /** The maximum number of sockets per {@link #poll}. The next call reports the others first. */
     private static final int MAX_EVENTS = 128;
 
@@ -71,14 +68,6 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
 
     private int epoll;
 
-    /**
-     * A connection that a listening socket has accepted.
-     *
-     * @param socket its descriptor
-     * @param peer the client's address and port
-     */
-    public record Accepted(int socket, InetSocketAddress peer) {}
-
     /** Creates an instance that watches no sockets. */
     public TcpDescriptors() throws IOException {
         epoll = check(EpollCalls.create(state), "epoll_create1", "TCP sockets");
@@ -90,6 +79,7 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
      *
      * @throws BindException if the address cannot be bound
      */
+    @Override
     public int listen(InetSocketAddress address, int backlog) throws IOException {
         boolean isWildcard = address.getAddress().isAnyLocalAddress();
         IpAddress ip = isWildcard ? new IpAddress(0, 0) : IpAddress.of(address.getAddress());
@@ -125,10 +115,7 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
         }
     }
 
-    /**
-     * Starts to connect from a local address, with TCP_NODELAY and SO_KEEPALIVE. The socket becomes writable when the
-     * attempt ends, and a write then reports its failure.
-     */
+    @Override
     public int connect(IpAddress from, InetSocketAddress to) throws IOException {
         int family = Sockaddr.family(from);
         IpAddress target = IpAddress.of(to.getAddress());
@@ -160,7 +147,7 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
         Sockaddr.putAddress(name, 0, family, address.high(), address.low());
     }
 
-    /** Accepts a connection, or returns null if none is waiting. */
+    @Override
     public @Nullable Accepted accept(int listener) throws IOException {
         nameLength.hostI32(0, name.size());
         int socket = ACCEPT.call(
@@ -172,7 +159,7 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
         return new Accepted(socket, decodeName());
     }
 
-    /** Returns the address and port to which a socket is bound. */
+    @Override
     public InetSocketAddress localAddress(int socket) throws IOException {
         check(getsockname(state, unlessClosed(socket), name.segment()), "getsockname", SOCKET);
         return decodeName();
@@ -184,7 +171,7 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
         return new InetSocketAddress(address.toInetAddress(), Sockaddr.port(name, 0));
     }
 
-    /** Reads at most {@code bytes} bytes into the start of an array. Returns their number, or -1 at the end of the stream. */
+    @Override
     public int read(int socket, byte[] into, int bytes) throws IOException {
         int length = Math.min(bytes, BUFFER_SIZE);
         Objects.checkFromToIndex(0, length, into.length); // The kernel would take a negative length as a huge one.
@@ -198,7 +185,7 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
         }
     }
 
-    /** Reads at most {@code bytes} bytes into off-heap memory. Returns their number, or -1 at the end of the stream. */
+    @Override
     public int read(int socket, Memory into, int at, int bytes) throws IOException {
         Objects.checkFromIndexSize(at, bytes, into.size());
         try {
@@ -212,7 +199,7 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
         }
     }
 
-    /** Writes at most {@code bytes} bytes from the start of an array, and returns how many the socket has accepted. */
+    @Override
     public int write(int socket, byte[] from, int bytes) throws IOException {
         transfers.enter();
         try {
@@ -224,7 +211,7 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
         }
     }
 
-    /** Writes at most {@code bytes} bytes from off-heap memory, and returns how many the socket has accepted. */
+    @Override
     public int write(int socket, Memory from, int at, int bytes) throws IOException {
         Objects.checkFromIndexSize(at, bytes, from.size());
         try {
@@ -235,12 +222,12 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
         }
     }
 
-    /** Returns the shortest recent round trip of a connection in microseconds, or 0 if the kernel does not tell. */
+    @Override
     public int minRoundTripMicros(int socket) {
         return Math.max(0, getsockopt(state, unlessClosed(socket), IPPROTO_TCP, TCP_INFO, TCPI_MIN_RTT));
     }
 
-    /** Returns the number of segments that a connection has retransmitted, or 0 if the kernel does not tell. */
+    @Override
     public int retransmissions(int socket) {
         return Math.max(0, getsockopt(state, unlessClosed(socket), IPPROTO_TCP, TCP_INFO, TCPI_TOTAL_RETRANS));
     }
@@ -268,12 +255,7 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
         check(setsockopt(state, unlessClosed(socket), level, option, value), "setsockopt", SOCKET);
     }
 
-    /**
-     * Changes the operations for which {@link #poll} reports a socket. Both sets consist of {@link SelectionKey}
-     * constants. A socket with an empty set is not reported, even if it has failed.
-     *
-     * @param before the previous set, which is empty for a new socket
-     */
+    @Override
     public void watch(int socket, int before, int after) throws IOException {
         if (before == after) {
             return;
@@ -288,17 +270,17 @@ public final class TcpDescriptors implements Pollable, AutoCloseable {
         check(EpollCalls.control(state, epoll, operation, unlessClosed(socket), change.address()), "epoll_ctl", SOCKET);
     }
 
-    /** Finds the sockets that are ready, without waiting, and returns their number. */
+    @Override
     public int poll() throws IOException {
         return check(EpollCalls.await(state, epoll, events.address(), MAX_EVENTS, 0), "epoll_wait", "TCP sockets");
     }
 
-    /** Returns the {@code index}-th socket that the last {@link #poll} found. It may have been closed since then. */
+    @Override
     public int ready(int index) {
         return events.hostI32(index * EpollCalls.EVENT_SIZE + EpollCalls.EVENT_DATA);
     }
 
-    /** Closes a socket, which also stops watching it. The kernel still delivers its buffered data. */
+    @Override
     public void close(int socket) {
         if (unlessClosed(socket) >= 0) {
             FileCalls.close(socket);

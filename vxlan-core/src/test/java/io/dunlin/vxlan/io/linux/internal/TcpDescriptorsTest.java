@@ -6,6 +6,7 @@ import static java.nio.channels.SelectionKey.OP_WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.vxlan.io.internal.StreamSockets;
 import io.dunlin.vxlan.io.linux.LinuxException;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -31,7 +32,7 @@ class TcpDescriptorsTest {
     private EpollPoller poller;
     private int listener;
     private Socket client;
-    private TcpDescriptors.Accepted accepted;
+    private StreamSockets.Accepted accepted;
 
     @BeforeEach
     void connect() throws IOException {
