@@ -31,23 +31,14 @@ def build(jdk, programs, javac_flags):
     return class_path
 
 
-class Jvms(Hosts):
-    """Hosts that run the programs of one Maven project."""
+class JvmHosts(Hosts):
+    """Hosts that run Java programs."""
 
-    def __init__(self, directory, prefix, names, programs, jar, javac_flags=()):
+    def __init__(self, directory, prefix, names, jdk, class_path):
         super().__init__(directory, prefix, names)
-        self.jar = jar
-        self.jdk = find_jdk()
-        self.class_path = build(self.jdk, programs, tuple(javac_flags))
+        self.jdk = jdk
+        self.class_path = class_path
         self.jvms = {}
-        self.keys = self.directory / "cluster.keys"
-        self.keys.touch(0o600)
-        self.keys.write_bytes(base64.b64encode(os.urandom(32)) + b"\n")
-
-    def agent(self, name, number, join="192.168.39.1", jar=None):
-        """Returns the flags that make a JVM a node of the encrypted network. The first node has nothing to join."""
-        return [f"-javaagent:{jar or self.jar}=name={name},network=lab,encrypted=true,key-file={self.keys},"
-                f"address=192.168.39.{number}" + (f",join={join}" if join else "")]
 
     def jvm(self, name, host, flags, program, *arguments, jdk=None):
         """Starts a JVM, and waits until its program is ready."""
@@ -75,3 +66,20 @@ class Jvms(Hosts):
     def ask(self, client, command, secs):
         print(command, file=self.jvms[client].stdin, flush=True)
         return self.answer(client, secs + 60)
+
+
+class Jvms(JvmHosts):
+    """Hosts that run the programs of one Maven project."""
+
+    def __init__(self, directory, prefix, names, programs, jar, javac_flags=()):
+        jdk = find_jdk()
+        super().__init__(directory, prefix, names, jdk, build(jdk, programs, tuple(javac_flags)))
+        self.jar = jar
+        self.keys = self.directory / "cluster.keys"
+        self.keys.touch(0o600)
+        self.keys.write_bytes(base64.b64encode(os.urandom(32)) + b"\n")
+
+    def agent(self, name, number, join="192.168.39.1", jar=None):
+        """Returns the flags that make a JVM a node of the encrypted network. The first node has nothing to join."""
+        return [f"-javaagent:{jar or self.jar}=name={name},network=lab,encrypted=true,key-file={self.keys},"
+                f"address=192.168.39.{number}" + (f",join={join}" if join else "")]
