@@ -39,6 +39,9 @@ final class RowGossip {
      */
     private static final int EAGER_FANOUT = 3;
 
+    /** Enough random draws to find the whole fanout almost always, even if there are no further members. */
+    private static final int EAGER_DRAWS = 32;
+
     /** The rate limit for immediate pushes, in packets per second. {@link #EAGER_BURST} is the burst size. */
     private static final int EAGER_RATE = 150;
 
@@ -49,6 +52,9 @@ final class RowGossip {
     private static final int LARGE_EAGER_RATE = 30;
 
     private static final int EAGER_BURST = 60;
+
+    /** In a small cluster, relays leave this many packets of the burst to the member's own updates. */
+    private static final int OWN_RESERVE = 4 * EAGER_FANOUT;
 
     private static final int QUEUE_CAPACITY = 1024;
 
@@ -71,7 +77,10 @@ final class RowGossip {
         this.eagerSince = peers.nanoTime();
     }
 
-    /** Schedules the dissemination of changes to the local member's rows. */
+    /**
+     * Schedules the dissemination of changes to the local member's rows. In a busy small cluster, they are collected until the rate
+     * limit allows a push, which is far sooner than the next gossip round.
+     */
     void localChanged() {
         if (!collecting) {
             peers.schedule(COALESCE_WINDOW.toNanos(), this::collect);
@@ -80,11 +89,16 @@ final class RowGossip {
     }
 
     private void collect() {
+        earnTokens();
+        if (peers.isSmallCluster() && eagerTokens < EAGER_FANOUT) {
+            peers.schedule(Duration.ofSeconds(1).toNanos() / EAGER_RATE, this::collect);
+            return;
+        }
         collecting = false;
         OwnerRows local = store.local();
         if (sentGeneration == local.generation()) {
             List<byte[]> messages = messages(local);
-            messages.forEach(message -> disseminate(own, message));
+            messages.forEach(message -> disseminate(own, message, 0));
             if (messages.isEmpty()) {
                 announce(local.owner());
             }
@@ -121,7 +135,7 @@ final class RowGossip {
     /** Relays a row update that this member had not seen before. */
     void relay(byte[] update) {
         if (update.length <= peers.maxPacketMessage()) {
-            disseminate(relayed, update);
+            disseminate(relayed, update, peers.isSmallCluster() ? OWN_RESERVE : 0);
         }
     }
 
@@ -160,13 +174,13 @@ final class RowGossip {
 
     private void sendDigests(List<OwnerDigest> digests) {
         if (!digests.isEmpty()) {
-            disseminate(own, TableCodec.encode(new Digests(peers.localName(), 0, digests)));
+            disseminate(own, TableCodec.encode(new Digests(peers.localName(), 0, digests)), 0);
             digests.clear();
         }
     }
 
-    private void disseminate(RetransmitQueue queue, byte[] message) {
-        queue.add(message, pushEagerly(message), peers.nanoTime());
+    private void disseminate(RetransmitQueue queue, byte[] message, int reserve) {
+        queue.add(message, pushEagerly(message, reserve), peers.nanoTime());
         peers.onGossipQueued();
     }
 
@@ -175,8 +189,7 @@ final class RowGossip {
         return own.isEmpty() && relayed.isEmpty();
     }
 
-    /** Pushes a message immediately to a few random members, and returns the number of members it was sent to. */
-    private int pushEagerly(byte[] message) {
+    private void earnTokens() {
         long now = peers.nanoTime();
         int rate = peers.isSmallCluster() ? EAGER_RATE : LARGE_EAGER_RATE;
         long earned = (now - eagerSince) * rate / Duration.ofSeconds(1).toNanos();
@@ -184,11 +197,21 @@ final class RowGossip {
             eagerTokens = Math.min(EAGER_BURST, eagerTokens + earned);
             eagerSince = now;
         }
-        if (eagerTokens < EAGER_FANOUT) {
+    }
+
+    /**
+     * Pushes a message immediately to a few random members, and returns the number of members it was sent to.
+     *
+     * @param reserve the number of packets that the rate limit must still allow afterwards
+     */
+    private int pushEagerly(byte[] message, int reserve) {
+        earnTokens();
+        if (eagerTokens < EAGER_FANOUT + reserve) {
             return 0;
         }
         var sent = new HashSet<String>();
-        for (int i = 0; i < 2 * EAGER_FANOUT && sent.size() < EAGER_FANOUT; i++) {
+        int fanout = Math.min(EAGER_FANOUT, peers.count());
+        for (int i = 0; i < EAGER_DRAWS && sent.size() < fanout; i++) {
             Member member = peers.random();
             if (member != null && sent.add(member.name())) {
                 peers.sendPacket(member, message);

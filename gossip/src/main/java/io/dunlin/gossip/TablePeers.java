@@ -69,6 +69,11 @@ final class TablePeers {
         return membership.retransmitLimit();
     }
 
+    /** Returns the number of other members. */
+    int count() {
+        return membership.size() - 1;
+    }
+
     boolean isSmallCluster() {
         return membership.size() <= SMALL_CLUSTER;
     }

@@ -55,6 +55,21 @@ class TablesTest {
     }
 
     @Test
+    void changesArrivePromptlyWhileAllMembersWriteFasterThanTheyMayPush() {
+        start(3);
+        for (int i = 0; i < 1000; i++) {
+            put("n" + i % 3, "k" + i, "v");
+            cluster.run(Duration.ofMillis(3));
+            if (i >= 15) {
+                String row = "k" + (i - 15) + "=v";
+                assertThat(List.of("n0", "n1", "n2"))
+                        .as("after 45 ms")
+                        .allMatch(node -> rows(node).contains(row));
+            }
+        }
+    }
+
+    @Test
     void antiEntropyRepairsLostUpdates() {
         start(5);
         cluster.loss = 1;
