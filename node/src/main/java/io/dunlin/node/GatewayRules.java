@@ -1,9 +1,11 @@
 package io.dunlin.node;
 
+import io.dunlin.common.text.Excerpt;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * address, which other nodes trust on their data path. On the local host, workloads reach only published ports, DNS and
  * the ports that {@link #openHostPort} opens, unless {@linkplain EndpointOptions#reachingHost() its firewall decides}.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class GatewayRules {
     /**
      * The address ranges that are blocked by default: link-local addresses, and the cloud metadata endpoints that serve
@@ -154,6 +157,54 @@ public final class GatewayRules {
      */
     public boolean isOpenOnHost(int port) {
         return openHostPorts.get(port);
+    }
+
+    /**
+     * Returns the rules as text for a state file: five lists, separated by semicolons.
+     *
+     * @hidden
+     * @since 0.8.0
+     */
+    public String encode() {
+        return Stream.<Stream<?>>of(
+                        allowed.stream(),
+                        denied.stream(),
+                        closedPorts.stream().boxed(),
+                        closedHostPorts.stream().boxed(),
+                        openHostPorts.stream().boxed())
+                .map(list -> list.map(Object::toString).collect(Collectors.joining(",")))
+                .collect(Collectors.joining(";"));
+    }
+
+    /**
+     * Parses the result of {@link #encode}.
+     *
+     * @throws IllegalArgumentException if the text is malformed
+     * @hidden
+     * @since 0.8.0
+     */
+    public static GatewayRules decode(String text) {
+        String[] lists = text.split(";", -1);
+        if (lists.length != 5) {
+            throw new IllegalArgumentException(
+                    "invalid egress rules \"" + Excerpt.of(text) + "\": expected five lists");
+        }
+        return new GatewayRules(
+                items(lists[0]).map(Cidr::parse).toList(),
+                items(lists[1]).map(Cidr::parse).toList(),
+                ports(lists[2]),
+                ports(lists[3]),
+                ports(lists[4]));
+    }
+
+    private static Stream<String> items(String list) {
+        return list.isEmpty() ? Stream.empty() : Stream.of(list.split(",", -1));
+    }
+
+    private static BitSet ports(String list) {
+        var ports = new BitSet();
+        items(list).mapToInt(Integer::parseUnsignedInt).forEach(ports::set);
+        return ports;
     }
 
     @Override

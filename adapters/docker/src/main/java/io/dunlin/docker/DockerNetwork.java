@@ -3,10 +3,12 @@ package io.dunlin.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.node.GatewayRules;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.wire.Cidr;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Docker network on this host.
@@ -20,6 +22,8 @@ import java.util.Optional;
  * @param mtu the overlay MTU in bytes, or 0 to derive it from the underlay
  * @param isStandIn whether the node created the network, as one of its {@link io.dunlin.docker.engine.StandIns}
  * @param hasMulticast whether the network was created with {@code --opt multicast}
+ * @param egress the overlay network's egress rules when it was last joined, or null. A restart forgets a network that a command has
+ *     created, but its containers keep running
  */
 record DockerNetwork(
         String id,
@@ -30,9 +34,28 @@ record DockerNetwork(
         boolean isMesh,
         int mtu,
         boolean isStandIn,
-        boolean hasMulticast) {
+        boolean hasMulticast,
+        @Nullable GatewayRules egress) {
+    DockerNetwork(
+            String id,
+            String pool,
+            String name,
+            NetworkSpec.Encryption encryption,
+            boolean isInternal,
+            boolean isMesh,
+            int mtu,
+            boolean isStandIn,
+            boolean hasMulticast) {
+        this(id, pool, name, encryption, isInternal, isMesh, mtu, isStandIn, hasMulticast, null);
+    }
+
     DockerNetwork named(String overlay) {
-        return new DockerNetwork(id, pool, overlay, encryption, isInternal, isMesh, mtu, isStandIn, hasMulticast);
+        return new DockerNetwork(
+                id, pool, overlay, encryption, isInternal, isMesh, mtu, isStandIn, hasMulticast, egress);
+    }
+
+    DockerNetwork egress(@Nullable GatewayRules rules) {
+        return new DockerNetwork(id, pool, name, encryption, isInternal, isMesh, mtu, isStandIn, hasMulticast, rules);
     }
 
     /**
@@ -65,7 +88,8 @@ record DockerNetwork(
     }
 
     NetworkOptions options() {
-        return hasMulticast ? NetworkOptions.DEFAULT.multicast() : NetworkOptions.DEFAULT;
+        NetworkOptions options = hasMulticast ? NetworkOptions.DEFAULT.multicast() : NetworkOptions.DEFAULT;
+        return egress == null ? options : options.egress(egress);
     }
 
     ObjectNode toJson() {
@@ -82,6 +106,9 @@ record DockerNetwork(
         if (hasMulticast) {
             json.put("multicast", true);
         }
+        if (egress != null) {
+            json.put("egress", egress.encode());
+        }
         return isStandIn ? json.put("standIn", true) : json;
     }
 
@@ -97,6 +124,7 @@ record DockerNetwork(
                 json.path("mesh").asBoolean(),
                 json.path("mtu").asInt(),
                 json.path("standIn").asBoolean(),
-                json.path("multicast").asBoolean());
+                json.path("multicast").asBoolean(),
+                json.has("egress") ? GatewayRules.decode(json.path("egress").asText()) : null);
     }
 }

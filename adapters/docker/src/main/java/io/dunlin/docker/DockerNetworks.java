@@ -243,6 +243,10 @@ final class DockerNetworks {
         NetworkSpec spec = network.spec();
         OverlayNetwork joined = participation.join(spec, network.options());
         active.add(id);
+        DockerNetwork current = network.egress(joined.options().egress().orElse(null));
+        if (!current.equals(network) && state.replace(current)) {
+            state.save();
+        }
         NetworkSpec existing = joined.spec();
         if (!existing.subnets().containsAll(spec.subnets())
                 || network.encryption() == NetworkSpec.Encryption.REQUIRED && !existing.isEncrypted()

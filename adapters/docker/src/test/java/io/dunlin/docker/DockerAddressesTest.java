@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.docker.dns.ContainerDns;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineClient;
+import io.dunlin.node.GatewayRules;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NetworkSpec.Encryption;
@@ -14,6 +15,7 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PoolsConfig;
+import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -285,6 +287,29 @@ class DockerAddressesTest {
 
         assertThat(networks.overlay("c1").options().hasMulticast()).isTrue();
         assertThat(DockerNetwork.of(network.toJson())).isEqualTo(network);
+    }
+
+    @Test
+    void anOverlayThatIsOpenedAgainAfterARestartKeepsItsEgressRules() throws IOException {
+        GatewayRules rules = GatewayRules.DEFAULT
+                .allow(List.of(Cidr.parse("192.0.2.0/24"), Cidr.parse("2001:db8::/32")))
+                .deny(List.of(Cidr.parse("192.0.2.7/32")))
+                .closePort(25)
+                .closeHostPort(22)
+                .openHostPort(5432);
+        OverlayNetwork before = node.network(NetworkSpec.named("job"), NetworkOptions.DEFAULT.egress(rules));
+        state.put(new DockerNetwork("j1", "0.0.0.9", "job", Encryption.DEFAULT, false, false, 0, false, false));
+        var _ = networks.overlay("j1");
+        before.close();
+
+        var restarted = new DockerNetworks(
+                node.supervisor(),
+                new DockerState(directory.resolve("docker.json")),
+                new Engine(new EngineClient(directory.resolve("docker.sock"))),
+                Participation.of(node),
+                lines::add);
+
+        assertThat(restarted.overlay("j1").options().egress()).contains(rules);
     }
 
     @Test
