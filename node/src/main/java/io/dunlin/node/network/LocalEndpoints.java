@@ -41,8 +41,10 @@ import io.dunlin.vxlan.io.Traffic;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -98,8 +100,9 @@ public final class LocalEndpoints {
     @GuardedBy("lock")
     private final NodeRoutes routes;
 
+    /** The endpoints that are being attached, with their addresses once those are known. */
     @GuardedBy("lock")
-    private final Set<String> attaching = new HashSet<>();
+    private final Map<String, List<IpAddress>> attaching = new HashMap<>();
 
     /** The detached endpoints whose devices may still exist. They are closed without the lock, because that is slow. */
     private final Set<Attachment> detached = ConcurrentHashMap.newKeySet();
@@ -169,7 +172,7 @@ public final class LocalEndpoints {
         membership.addresses().checkScope(service == null ? List.of() : List.of(service), options.labels());
         synchronized (lock) {
             network.requireFree(endpoint.name(), endpoint.addresses());
-            if (!attaching.add(endpoint.name())) {
+            if (attaching.putIfAbsent(endpoint.name(), List.of()) != null) {
                 throw new RefusedException(
                         RefusedException.Reason.NAME_IN_USE,
                         "network \"" + network.name() + "\": endpoint \"" + endpoint.name()
@@ -203,12 +206,29 @@ public final class LocalEndpoints {
     }
 
     private Attachment attachAllocated(EndpointRequest request) throws IOException {
+        claimAddresses(request.spec());
         EndpointSpec routed = egress.setUp(request);
         try {
             return attachRouted(request.with(routed));
         } catch (IOException | RuntimeException e) {
             egress.remove(routed);
             throw e;
+        }
+    }
+
+    /** The gateway finds an endpoint's egress rules by its addresses, so a second claimant must not get that far. */
+    private void claimAddresses(EndpointSpec endpoint) {
+        synchronized (lock) {
+            network.requireFree(endpoint.name(), endpoint.addresses());
+            attaching.forEach((other, addresses) -> {
+                if (!Collections.disjoint(addresses, endpoint.addresses())) {
+                    throw new RefusedException(
+                            RefusedException.Reason.ADDRESS_IN_USE,
+                            "endpoint \"" + endpoint.name() + "\": endpoint \"" + other
+                                    + "\" is already being attached with " + addresses);
+                }
+            });
+            attaching.put(endpoint.name(), endpoint.addresses());
         }
     }
 
