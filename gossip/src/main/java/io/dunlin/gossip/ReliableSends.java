@@ -118,6 +118,7 @@ final class ReliableSends {
             }
         } catch (RuntimeException | Error e) {
             done.accept(false);
+            lane.endAll(Delivery.FAILED); // There may be no other call whose end would start them.
             throw e;
         }
     }

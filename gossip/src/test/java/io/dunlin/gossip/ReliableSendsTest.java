@@ -1,6 +1,7 @@
 package io.dunlin.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.gossip.Gossip.Delivery;
 import io.dunlin.gossip.transport.HostPort;
@@ -103,6 +104,21 @@ class ReliableSendsTest {
     }
 
     @Test
+    void aCallThatCannotStartLeavesNoMessageWaiting() {
+        var members = new Members();
+        var sends = new ReliableSends(members, Duration.ofSeconds(10));
+        var outcomes = new ArrayList<Delivery>();
+        for (int i = 0; i < 100; i++) {
+            sends.send("b", new byte[1], outcomes::add);
+        }
+
+        members.isOutOfMemory = true;
+        assertThatThrownBy(() -> members.calls.removeFirst().accept(true)).isInstanceOf(OutOfMemoryError.class);
+
+        assertThat(outcomes).hasSize(100 - members.calls.size());
+    }
+
+    @Test
     void theQueueHasABudgetInWhichOneLargeMessageStillFits() {
         var budget = PendingSends.ofStreams(8 << 20);
         Bytes large = Bytes.wrap(new byte[2 << 20]);
@@ -117,6 +133,7 @@ class ReliableSendsTest {
     private static final class Members implements ReliableSends.Peers {
         final Deque<Consumer<Boolean>> calls = new ArrayDeque<>();
         long now;
+        boolean isOutOfMemory;
 
         @Override
         public long nanoTime() {
@@ -125,6 +142,9 @@ class ReliableSendsTest {
 
         @Override
         public boolean call(String member, byte[] data, Consumer<Boolean> done) {
+            if (isOutOfMemory) {
+                throw new OutOfMemoryError("simulated");
+            }
             return calls.add(done);
         }
     }
