@@ -115,19 +115,10 @@ public final class FlowTable {
      * told of closed, opening and UDP flows, whose eviction is routine. It replaces the previous listener, and is called
      * while a part of the table is locked, so it must not block, throw or use the table.
      *
-     * @since 0.7.0
-     */
-    public void onOverflow(Runnable listener) {
-        Objects.requireNonNull(listener, "listener");
-        onOverflowInNetwork(_ -> listener.run());
-    }
-
-    /**
-     * Like {@link #onOverflow}, but the listener gets the VNI of the flow's network.
-     *
+     * @param listener gets the VNI of the flow's network
      * @since 0.8.0
      */
-    public void onOverflowInNetwork(IntConsumer listener) {
+    public void onOverflow(IntConsumer listener) {
         Objects.requireNonNull(listener, "listener");
         for (FlowShard shard : shards) {
             shard.onOverflow(listener);

@@ -33,7 +33,7 @@ class UdpFlowTest {
     void evictingAnsweredFlowsIsNoOverflow() {
         var small = new BalancerFixture(FlowTable.MIN_CAPACITY);
         var hasOverflowed = new AtomicBoolean();
-        small.flows.onOverflow(() -> hasOverflowed.set(true));
+        small.flows.onOverflow(_ -> hasOverflowed.set(true));
         for (int port = 1; port < 5000; port++) {
             small.out(udp(new AddressPort(CLIENT.address(), port), DNS, 1));
             small.in(udp(small.destination(), small.source(), 1));

@@ -16,6 +16,6 @@ public final class CoreLimits {
                         + " connections are reset: raise -XX:MaxDirectMemorySize or " + NodeSettings.MAX_FLOWS.yaml()
                         + " (without node.yaml: " + NodeSettings.MAX_FLOWS.flag() + ", the agent's "
                         + NodeSettings.MAX_FLOWS.option() + ", or NodeConfig.maxFlows)");
-        flows.onOverflowInNetwork(vni -> limit.refusedIn(vni, null));
+        flows.onOverflow(vni -> limit.refusedIn(vni, null));
     }
 }

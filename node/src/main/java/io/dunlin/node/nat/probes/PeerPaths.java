@@ -246,8 +246,7 @@ final class PeerPaths {
 
     private static void addPaddedProbes(List<ProbeStage.Probe> probes, Path path, long nowNanos) {
         int sizes = path.sizes.next(!path.isWaiting, nowNanos);
-        // The smallest goes first. After a larger one, it would share that one's GSO packet, and might be dropped with
-        // it.
+        // The smallest goes first. After a larger one, it would share its GSO packet, and might be dropped with it.
         for (int index = SizeSearch.MAX_SIZES - 1; index >= 0; index--) {
             if ((sizes >>> index & 1) != 0) {
                 int number = path.number + 1 + index;

@@ -47,9 +47,8 @@ final class ChainCopy {
      */
     ChainCopy(Map<String, List<Rule>> filter, Cidr subnet, List<Traffic.HostPort> ports) {
         this.filter = filter;
-        // Docker forwards nothing between a container and its own host. A TCP socket of the host can have the number of
-        // a
-        // published port that is not listening.
+        // Docker forwards nothing between a container and its own host.
+        // A TCP socket of the host can have the number of a published port that is not listening.
         var input = new ArrayList<>(List.of("-i lo -j RETURN"));
         input.add(LABELED + " -g " + copy(new Traffic(false, true, subnet, ports)));
         input.add("-p tcp -m conntrack --ctdir REPLY -j RETURN");
