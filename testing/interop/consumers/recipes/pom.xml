@@ -4,7 +4,7 @@
   <groupId>com.example</groupId>
   <artifactId>recipes</artifactId>
   <version>1</version>
-  <description>The code of docs/library/frameworks.md</description>
+  <description>The recipes of docs/library/sockets.md</description>
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>21</maven.compiler.release>

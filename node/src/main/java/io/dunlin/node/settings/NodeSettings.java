@@ -34,7 +34,7 @@ import java.util.Locale;
 /**
  * The table of a node's settings. Each row has a setting's type, check, default and help, and its spelling in each entrance
  * that offers it. The Java API, {@code node.yaml}, the agent's options and variables, the flags of {@code run} and the
- * reference pages all follow from the rows. See "Adding a node setting" in CONTRIBUTING.md.
+ * reference pages all follow from the rows. See docs/internals/adding-settings.md.
  */
 public final class NodeSettings {
     /** The default port of {@link #TLS_LISTEN}. */

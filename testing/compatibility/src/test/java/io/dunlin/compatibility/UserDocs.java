@@ -23,6 +23,8 @@ public final class UserDocs {
             ":(top,glob)*/README.md",
             ":(top,glob)docs/**/*.md",
             ":(top,exclude)benchmarks",
+            ":(top,exclude)packaging/README.md",
+            ":(top,exclude)testing",
             ":(top,exclude)docs/adr",
             ":(top,exclude)docs/internals",
             ":(top,exclude)docs/reference/compatibility.md");

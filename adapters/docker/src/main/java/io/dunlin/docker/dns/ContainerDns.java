@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 /**
  * Resolves overlay DNS names for Docker containers. A container sends all queries to Docker's embedded resolver at
  * 127.0.0.11. In most setups, that resolver forwards them from the host's network namespace, where the node never sees
- * them (ADR 41). The node therefore runs a DNS proxy for each container:
+ * them (ADR 32). The node therefore runs a DNS proxy for each container:
  * <ol>
  *   <li>When a container joins its first overlay network, {@link Sandbox} waits for its network namespace.
  *   <li>{@link DnsProxy} listens in that namespace, and an nftables rule redirects the container's queries to it.

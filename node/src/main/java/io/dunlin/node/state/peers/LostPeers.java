@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resets the connections to remote endpoints whose user-space TCP stack has ended, as a kernel does for a process that
- * was killed (docs/adr/0060-a-dead-jvm-resets-its-connections.md). Such an endpoint is watched from the moment at which
+ * was killed (docs/adr/0074-established-connections-stay.md). Such an endpoint is watched from the moment at which
  * gossip removes its row or its node restarts, for as long as it is suspected or this node has connections to it.
  * Each check decides:
  *

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the programs of {@code README.md} and of two pages in {@code docs/library}, and
+ * Runs the programs of {@code README.md} and {@code docs/library/getting-started.md}, and
  * compares their standard output with the pages. If the test runs as root, the programs run as the user "nobody".
  * They run on the JDK that the system property {@code examples.java.home} names, or else on the test's own.
  */
@@ -80,11 +80,6 @@ class ExampleProgramsTest {
     @Test
     void tutorialProgramsPrintWhatThePageShows() throws IOException {
         runPrograms(Page.read("docs/library/getting-started.md"));
-    }
-
-    @Test
-    void partitionExamplePrintsWhatThePageShows() throws IOException {
-        runPrograms(Page.read("docs/library/testing.md"));
     }
 
     /** Runs each program of a page. Each has a console block, with the command in its first line. */

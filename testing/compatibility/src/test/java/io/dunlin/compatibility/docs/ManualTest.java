@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Keeps the documentation linked together, and the README, the manual and the results short. */
+/** Keeps the documentation linked together, and short. */
 class ManualTest {
     private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?!\\w+:)([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
@@ -62,8 +62,20 @@ class ManualTest {
     }
 
     @Test
-    void theManualHasAtMost26000Words() {
-        assertThat(manual().mapToLong(ManualTest::words).sum()).isLessThanOrEqualTo(26_000);
+    void contributingHasAtMost1200Words() {
+        assertThat(words(Page.read("CONTRIBUTING.md"))).isLessThanOrEqualTo(1_200);
+    }
+
+    @Test
+    void theManualReferenceChangelogAndContributingHaveAtMost82000Words() {
+        Stream<Page> reference =
+                pagesIn("docs/reference").filter(page -> !page.name().endsWith("flags.md"));
+        Stream<Page> others = Stream.of("CHANGELOG.md", "CONTRIBUTING.md").map(Page::read);
+        Stream<Page> all = Stream.concat(manual(), Stream.concat(reference, others));
+
+        assertThat(all.mapToLong(ManualTest::words).sum())
+                .as("words, without the generated flags.md")
+                .isLessThanOrEqualTo(82_000);
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
@@ -35,11 +36,17 @@ class SettingsPagesTest {
             if (setting.option().isEmpty()) {
                 return;
             }
-            String text = description(setting) + " Takes " + setting.type().values();
-            if (setting != NodeSettings.CLUSTER) {
-                text += setting.yaml().isEmpty()
-                        ? ". Refused with `config`"
-                        : ". With `config`, set `" + setting.yaml() + "` instead";
+            // The notes on a key of the file appear only on its page.
+            String text = (setting.yaml().isEmpty() ? description(setting) : setting.help()) + " Takes "
+                    + setting.type().values();
+            if (setting.yaml().isEmpty()) {
+                text += ". Refused with `config`";
+            } else {
+                String anchor = section(setting).isEmpty()
+                        ? "top-level"
+                        : section(setting).toLowerCase(Locale.ROOT);
+                text += ". See [`" + setting.yaml() + "`](node-yaml.md#" + anchor + ")";
+                text += setting == NodeSettings.CLUSTER ? "" : ", and set that instead if you use `config`";
             }
             text += setting.isDecidedBySwarm() ? ". Refused with `token-file`" : "";
             put(

@@ -107,10 +107,15 @@ class SnippetsTest {
             Stream<String> readmes = Stream.concat(Stream.of("README.md"), modules);
             return Stream.concat(readmes, docs.filter(name -> name.endsWith(".md")))
                     .filter(name -> !name.startsWith("docs/adr/"))
-                    .filter(name -> !name.equals("docs/library/frameworks.md")) // RecipesNamespaceTest checks it.
                     .map(Page::read)
+                    .map(SnippetsTest::withoutRecipes)
                     .toList();
         }
+    }
+
+    /** Cuts off the recipes for frameworks, which need other libraries. {@code RecipesNamespaceTest} checks them. */
+    private static Page withoutRecipes(Page page) {
+        return new Page(page.name(), page.text().replaceFirst("(?ms)^## Frameworks and clients$.*", ""));
     }
 
     private static List<String> strayJava(Page page) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs the code of docs/library/frameworks.md: the servers in one JVM, the clients in another, and neither with the agent. */
+/** Runs the recipes of docs/library/sockets.md: the servers in one JVM, the clients in another, and neither with the agent. */
 class RecipesNamespaceTest {
     private static final String PROJECT = "consumers/recipes";
     private static final String NATIVE_ACCESS = "--enable-native-access=ALL-UNNAMED";
@@ -50,8 +50,9 @@ class RecipesNamespaceTest {
                 code.append(withoutSpace(Files.readString(file)));
             }
         }
+        String page = Files.readString(Path.of("../../docs/library/sockets.md"));
         List<String> recipes = Pattern.compile("(?ms)^```java$(.*?)^```$")
-                .matcher(Files.readString(Path.of("../../docs/library/frameworks.md")))
+                .matcher(page.substring(page.indexOf("## Frameworks and clients")))
                 .results()
                 .map(block -> block.group(1))
                 .toList();
