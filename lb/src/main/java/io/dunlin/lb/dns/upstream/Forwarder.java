@@ -26,11 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class Forwarder implements AutoCloseable {
-    /**
-     * The client key for background cache refreshes. All refreshes count as one client in a network of its own, so
-     * the limits of both apply to them.
-     */
-    private static final Object BACKGROUND_CLIENT = new Object();
+    /** The client key for a network's background cache refreshes, which count as one of its clients. */
+    private record Refreshes(Object network) {}
 
     /** Stands for the network of a query that has none, and is therefore not limited to a share. */
     private static final Object NO_NETWORK = new Object();
@@ -74,12 +71,13 @@ public final class Forwarder implements AutoCloseable {
         this.resolver = new CachingResolver(upstreams, new SearchDomains(upstreams, search), this::runInBackground);
     }
 
-    private void runInBackground(Runnable task) {
-        var _ = tryStart(BACKGROUND_CLIENT, BACKGROUND_CLIENT, () -> {
+    private void runInBackground(Object network, Runnable task) {
+        var client = new Refreshes(network);
+        var _ = tryStart(network, client, () -> {
             try {
                 task.run();
             } finally {
-                release(BACKGROUND_CLIENT, BACKGROUND_CLIENT);
+                release(network, client);
             }
         });
     }
@@ -91,7 +89,18 @@ public final class Forwarder implements AutoCloseable {
      * @return the response, or null if the query must be {@linkplain #forward forwarded}
      */
     public byte @Nullable [] known(byte[] query, boolean isStream) {
-        return resolver.cached(query, isStream);
+        return known(NO_NETWORK, query, isStream);
+    }
+
+    /**
+     * Like {@link #known(byte[], boolean)}, for clients in several networks. An expired response is returned only to a
+     * network whose own queries get no response.
+     *
+     * @param network identifies the client's network
+     * @since 0.8.0
+     */
+    public byte @Nullable [] known(Object network, byte[] query, boolean isStream) {
+        return resolver.cached(Objects.requireNonNull(network, "network"), query, isStream);
     }
 
     /**
@@ -133,7 +142,7 @@ public final class Forwarder implements AutoCloseable {
         return tryStart(network, asker, () -> {
             byte[] answer = null;
             try {
-                answer = resolver.resolve(copy, isStream);
+                answer = resolver.resolve(network, copy, isStream);
             } finally {
                 release(network, asker);
                 deliver(answer, answered);

@@ -184,7 +184,7 @@ public final class GatewayDns {
             Object endpoint, int vni, IpAddress client, byte[] query, boolean isStream, ResponseWriter packet) {
         Consumer<byte @Nullable []> onResponse =
                 answer -> deferred.accept(new DeferredResponse(vni, client, batch -> append(batch, packet, answer)));
-        byte[] cached = forwarder.known(query, isStream);
+        byte[] cached = forwarder.known(vni, query, isStream);
         if (cached != null) {
             counters.add(Counter.NAMES_FROM_CACHE, 1);
             onResponse.accept(cached);

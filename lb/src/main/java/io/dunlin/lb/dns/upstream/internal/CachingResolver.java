@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>If no server responds, an expired response is served stale (RFC 8767).
  * </ol>
  *
+ * <p>Each query names its overlay network. A client can choose queries that get no response, so a failure affects only the
+ * queries of its own network.
+ *
  * <p>The cache is cleared when the host's name servers or search domains change, which indicates that it has moved to
  * another network. Thread-safe.
  */
@@ -43,12 +46,12 @@ public final class CachingResolver {
 
     /** An executor for background tasks that may block. It discards a task if too many are already in flight. */
     public interface Background {
-        void run(Runnable task);
+        void run(Object network, Runnable task);
     }
 
     private record Upstream(List<InetSocketAddress> servers, List<String> domains) {}
 
-    private record InFlightKey(CacheKey question, boolean isStream) {}
+    private record InFlightKey(Object network, CacheKey question, boolean isStream) {}
 
     private final Upstreams upstreams;
     private final SearchDomains search;
@@ -60,9 +63,11 @@ public final class CachingResolver {
      */
     private final Map<InFlightKey, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
 
+    /** The networks whose last upstream query got no response, each with the end of its recheck interval. */
+    private final Map<Object, Long> unresponsiveUntilNanos = new ConcurrentHashMap<>();
+
     private volatile Upstream last = new Upstream(List.of(), List.of());
     private volatile long checkedNanos;
-    private volatile long unresponsiveUntilNanos;
 
     public CachingResolver(Upstreams upstreams, SearchDomains search, Background background) {
         this.upstreams = upstreams;
@@ -71,45 +76,43 @@ public final class CachingResolver {
         this.nanoClock = upstreams.nanoClock();
         this.cache = new AnswerCache(nanoClock);
         this.checkedNanos = nanoClock.getAsLong() - CONFIG_CHECK_INTERVAL_NANOS;
-        this.unresponsiveUntilNanos = nanoClock.getAsLong();
     }
 
     /** Returns a cached response without blocking, or null if the caller must use {@link #resolve}. */
-    public byte @Nullable [] cached(byte[] query, boolean isStream) {
+    public byte @Nullable [] cached(Object network, byte[] query, boolean isStream) {
         long now = nanoClock.getAsLong();
         CacheKey question = now - checkedNanos < CONFIG_CHECK_INTERVAL_NANOS ? CacheKey.of(query) : null;
-        return question == null ? null : cached(question, query, isStream, now);
+        return question == null ? null : cached(network, question, query, isStream, now);
     }
 
-    private byte @Nullable [] cached(CacheKey question, byte[] query, boolean isStream, long now) {
+    private byte @Nullable [] cached(Object network, CacheKey question, byte[] query, boolean isStream, long now) {
         CachedAnswer answer = cache.get(question);
         if (answer == null) {
             return null;
         }
         boolean isFresh = answer.isFresh(now);
-        boolean areServersUnresponsive = now - unresponsiveUntilNanos < 0;
-        if (!isFresh && !areServersUnresponsive) {
+        if (!isFresh && now - unresponsiveUntilNanos.getOrDefault(network, now) >= 0) {
             return null;
         }
         if ((!isFresh || answer.isWorthRefreshing(PREFETCH_MIN_HITS, now)) && answer.beginRefresh(RECHECK_NANOS, now)) {
             byte[] copy = query.clone(); // The caller may reuse its array.
-            background.run(() -> refresh(question, copy, isStream));
+            background.run(network, () -> refresh(network, question, copy, isStream));
         }
         return answer.answer(query, isStream, now);
     }
 
     /** Resolves a query, blocking if necessary. Returns null if no server responded. */
-    public byte @Nullable [] resolve(byte[] query, boolean isStream) {
+    public byte @Nullable [] resolve(Object network, byte[] query, boolean isStream) {
         clearIfConfigChanged();
         CacheKey question = CacheKey.of(query);
         if (question == null) {
             return search.resolve(query, isStream, Long.MAX_VALUE);
         }
-        byte[] cached = cached(question, query, isStream, nanoClock.getAsLong());
+        byte[] cached = cached(network, question, query, isStream, nanoClock.getAsLong());
         if (cached != null) {
             return cached;
         }
-        var flight = new InFlightKey(question, isStream);
+        var flight = new InFlightKey(network, question, isStream);
         var own = new CompletableFuture<Boolean>();
         CompletableFuture<Boolean> others = inFlight.putIfAbsent(flight, own);
         if (others != null) {
@@ -124,7 +127,7 @@ public final class CachingResolver {
         }
         byte[] answer = null;
         try {
-            answer = queryServers(question, query, isStream);
+            answer = queryServers(network, question, query, isStream);
             return answer;
         } finally {
             inFlight.remove(flight);
@@ -132,34 +135,39 @@ public final class CachingResolver {
         }
     }
 
-    private byte @Nullable [] queryServers(CacheKey question, byte[] query, boolean isStream) {
+    private byte @Nullable [] queryServers(Object network, CacheKey question, byte[] query, boolean isStream) {
         CachedAnswer old = cache.get(question);
         byte[] answer = search.resolve(query, isStream, old == null ? Long.MAX_VALUE : STALE_TIMEOUT_NANOS);
-        updateCache(question, answer);
+        updateCache(network, question, answer);
         if (old == null || answer != null && !isFailure(answer)) {
             return answer;
         }
         long now = nanoClock.getAsLong();
         // The servers may just be slow, so retry the query in the background.
         if (answer == null && old.beginRefresh(RECHECK_NANOS, now)) {
-            background.run(() -> refresh(question, query, isStream));
+            background.run(network, () -> refresh(network, question, query, isStream));
         }
         return old.answer(query, isStream, now);
     }
 
-    private void refresh(CacheKey question, byte[] query, boolean isStream) {
-        updateCache(question, search.resolve(query, isStream, Long.MAX_VALUE));
+    private void refresh(Object network, CacheKey question, byte[] query, boolean isStream) {
+        updateCache(network, question, search.resolve(query, isStream, Long.MAX_VALUE));
     }
 
-    private void updateCache(CacheKey question, byte @Nullable [] answer) {
+    private void updateCache(Object network, CacheKey question, byte @Nullable [] answer) {
         long now = nanoClock.getAsLong();
-        unresponsiveUntilNanos = answer == null ? now + RECHECK_NANOS : now;
+        if (answer == null) {
+            unresponsiveUntilNanos.values().removeIf(until -> now - until >= 0);
+            unresponsiveUntilNanos.put(network, now + RECHECK_NANOS);
+        } else {
+            unresponsiveUntilNanos.remove(network);
+        }
         if (answer == null || isFailure(answer)) {
             return;
         }
         CachedAnswer entry = CachedAnswer.of(answer, now);
         if (entry != null) {
-            cache.put(question, entry);
+            cache.put(network, question, entry);
         } else if ((DnsHeader.flags(Memory.of(answer), 0) & DnsHeader.TRUNCATED) == 0) {
             cache.remove(question); // Evict the cached response, which has been superseded by an uncacheable one.
         }

@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -19,6 +20,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.ClientSubnetOption;
@@ -40,6 +42,8 @@ class CachingResolverTest {
     private static final InetSocketAddress OTHER =
             new InetSocketAddress(IpAddress.parse("192.0.2.2").toInetAddress(), 53);
     private static final int TTL = 100;
+    private static final String QUIET = "quiet";
+    private static final String GREEDY = "greedy";
 
     private final FakeServers servers = new FakeServers();
     private final Queue<Runnable> background = new ArrayDeque<>();
@@ -51,7 +55,10 @@ class CachingResolverTest {
     @BeforeEach
     void setUp() {
         var upstreams = new Upstreams(() -> config, _ -> false, servers, new Random(1), () -> servers.nowNanos);
-        resolver = new CachingResolver(upstreams, new SearchDomains(upstreams, () -> domains), background::add);
+        resolver = new CachingResolver(upstreams, new SearchDomains(upstreams, () -> domains), (network, task) -> {
+            assertThat(network).isEqualTo(QUIET);
+            background.add(task);
+        });
         servers.put(SERVER, sent -> List.of(addresses(sent, TTL, 1)));
     }
 
@@ -102,7 +109,7 @@ class CachingResolverTest {
     }
 
     private Message ask(Message query) {
-        Message answer = message(Objects.requireNonNull(resolver.resolve(query.toWire(), false)));
+        Message answer = message(Objects.requireNonNull(resolver.resolve(QUIET, query.toWire(), false)));
         assertThat(answer.getHeader().getID()).isEqualTo(query.getHeader().getID());
         assertThat(answer.getQuestion().getName().toString())
                 .isEqualTo(query.getQuestion().getName().toString());
@@ -131,7 +138,7 @@ class CachingResolverTest {
         advanceTime(91);
         ask(query("other.test."));
         byte[] buffer = query("a.test.").toWire();
-        assertThat(resolver.cached(buffer, false)).isNotNull();
+        assertThat(resolver.cached(QUIET, buffer, false)).isNotNull();
         System.arraycopy(query("b.test.").toWire(), 0, buffer, 0, buffer.length);
         servers.put(SERVER, sent -> {
             assertThat(message(sent).getQuestion().getName()).hasToString("a.test.");
@@ -162,7 +169,7 @@ class CachingResolverTest {
         Message ipv6 = Message.newQuery(Record.newRecord(name("www.test."), Type.AAAA, DClass.IN));
         for (Message query : List.of(noCheck, signed, ipv6, query("ww.test."))) {
             int before = servers.asked.size();
-            resolver.resolve(query.toWire(), false);
+            resolver.resolve(QUIET, query.toWire(), false);
             assertThat(servers.asked).hasSize(before + 1);
         }
         Message near = query("www.test.");
@@ -170,7 +177,7 @@ class CachingResolverTest {
                 new OPTRecord(1232, 0, 0, 0, List.of(new ClientSubnetOption(32, SERVER.getAddress()))),
                 Section.ADDITIONAL);
         for (int i = 0; i < 2; i++) {
-            resolver.resolve(near.toWire(), false);
+            resolver.resolve(QUIET, near.toWire(), false);
         }
         assertThat(servers.asked).as("for one network alone").hasSize(7);
     }
@@ -187,8 +194,8 @@ class CachingResolverTest {
         Message old = ask(query("many.test."));
         assertThat(old.getOPT()).isNull();
         assertThat(old.getHeader().getFlag(Flags.TC)).as("more than 512 bytes").isTrue();
-        byte[] stream =
-                Objects.requireNonNull(resolver.resolve(query("many.test.").toWire(), true));
+        byte[] stream = Objects.requireNonNull(
+                resolver.resolve(QUIET, query("many.test.").toWire(), true));
         assertThat(message(stream).getSection(Section.ANSWER)).hasSize(60);
         assertThat(servers.asked).hasSize(1);
     }
@@ -235,7 +242,7 @@ class CachingResolverTest {
             ask(query("often.test."));
         }
         advanceTime(91);
-        assertThat(resolver.cached(query("often.test.").toWire(), false))
+        assertThat(resolver.cached(QUIET, query("often.test.").toWire(), false))
                 .as("after a look at the host")
                 .isNull();
         assertThat(ttl(ask(query("often.test.")))).isEqualTo(9);
@@ -258,7 +265,7 @@ class CachingResolverTest {
         assertThat(servers.nowNanos - before).isLessThanOrEqualTo(CachingResolver.STALE_TIMEOUT_NANOS);
         before = servers.nowNanos;
         assertThat(ttl(ask(query("www.test.")))).isEqualTo(30);
-        assertThat(resolver.cached(query("www.test.").toWire(), false)).isNotNull();
+        assertThat(resolver.cached(QUIET, query("www.test.").toWire(), false)).isNotNull();
         assertThat(servers.nowNanos).as("without waiting").isEqualTo(before);
         runBackground();
         assertThat(background).isEmpty();
@@ -281,11 +288,11 @@ class CachingResolverTest {
         servers.put(OTHER, sent -> List.of(addresses(sent, 7, 1)));
         config = config.servers(List.of(OTHER));
         assertThat(ttl(message(Objects.requireNonNull(
-                        resolver.cached(query("www.test.").toWire(), false)))))
+                        resolver.cached(QUIET, query("www.test.").toWire(), false)))))
                 .as("for a second at most")
                 .isEqualTo(TTL);
         advanceTime(1);
-        assertThat(resolver.cached(query("www.test.").toWire(), false)).isNull();
+        assertThat(resolver.cached(QUIET, query("www.test.").toWire(), false)).isNull();
         assertThat(ttl(ask(query("www.test.")))).isEqualTo(7);
     }
 
@@ -324,10 +331,85 @@ class CachingResolverTest {
         IntStream.range(0, 40_000).forEach(i -> {
             byte[] query = query("name-" + i + ".test.").toWire();
             cache.put(
+                    QUIET,
                     Objects.requireNonNull(CacheKey.of(query)),
                     Objects.requireNonNull(CachedAnswer.of(addresses(query, TTL, 1), servers.nowNanos)));
         });
         assertThat(cache.size()).isBetween(5_000L, 20_000L);
+    }
+
+    /** Caches names with large answers, reads each several times, and returns their keys. */
+    private static List<CacheKey> fill(AnswerCache cache, String network, int names, int reads) {
+        var answer = Objects.requireNonNull(
+                CachedAnswer.of(addresses(query("a.test.").toWire(), TTL, 100), 0));
+        var keys = new ArrayList<CacheKey>();
+        for (int i = 0; i < names; i++) {
+            CacheKey key = Objects.requireNonNull(
+                    CacheKey.of(query(i + "." + network + ".").toWire()));
+            cache.put(network, key, answer);
+            IntStream.range(0, reads).forEach(_ -> cache.get(key));
+            keys.add(key);
+        }
+        return keys;
+    }
+
+    @Test
+    void aNetworkThatRepeatsManyNamesEvictsOnlyItsOwn() {
+        var cache = new AnswerCache(() -> 0);
+        List<CacheKey> quiet = fill(cache, QUIET, 200, 0);
+        List<CacheKey> greedy = fill(cache, GREEDY, 8000, 4);
+
+        assertThat(quiet).allMatch(key -> cache.get(key) != null);
+        assertThat(greedy).filteredOn(key -> cache.get(key) != null).hasSizeBetween(1000, 4000);
+    }
+
+    @Test
+    void aFloodOfUniqueNamesSparesThePopularOnesOfItsNetwork() {
+        var cache = new AnswerCache(() -> 0);
+        byte[] query = query("popular.test.").toWire();
+        CacheKey popular = Objects.requireNonNull(CacheKey.of(query));
+        cache.put(GREEDY, popular, Objects.requireNonNull(CachedAnswer.of(addresses(query, TTL, 1), 0)));
+        fill(cache, GREEDY, 500, 0);
+        IntStream.range(0, 100).forEach(_ -> cache.get(popular));
+        fill(cache, GREEDY, 8000, 0);
+
+        assertThat(cache.get(popular)).isNotNull();
+    }
+
+    @Test
+    void theNamesOfManyEarlierNetworksMakeRoomForANewOne() {
+        var cache = new AnswerCache(() -> 0);
+        IntStream.range(0, 300).forEach(job -> fill(cache, "job" + job, 10, 0));
+
+        assertThat(fill(cache, QUIET, 200, 4))
+                .filteredOn(key -> cache.get(key) != null)
+                .hasSizeGreaterThan(50);
+    }
+
+    @Test
+    void anotherNetworksUnansweredQueryCausesNoStaleAnswer() {
+        ask(query("www.test."));
+        advanceTime(TTL + 1);
+        servers.put(SERVER, _ -> List.of());
+        assertThat(resolver.resolve(GREEDY, query("silent.test.").toWire(), false))
+                .isNull();
+        servers.put(SERVER, sent -> List.of(addresses(sent, TTL, 1)));
+
+        assertThat(ttl(ask(query("www.test.")))).isEqualTo(TTL);
+    }
+
+    @Test
+    @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aQueryDoesNotWaitForTheSameQueryOfAnotherNetwork() {
+        var answers = new ArrayList<Message>();
+        servers.put(SERVER, _ -> {
+            servers.put(SERVER, sent -> List.of(addresses(sent, TTL, 1)));
+            answers.add(ask(query("www.test.")));
+            return List.of();
+        });
+        var _ = resolver.resolve(GREEDY, query("www.test.").toWire(), false);
+
+        assertThat(answers).extracting(CachingResolverTest::ttl).containsExactly((long) TTL);
     }
 
     @Test
