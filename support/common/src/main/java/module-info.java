@@ -43,6 +43,7 @@ module io.dunlin.common {
             io.dunlin.swarm;
     exports io.dunlin.common.pacing to
             io.dunlin.cluster,
+            io.dunlin.docker,
             io.dunlin.kubernetes,
             io.dunlin.lb,
             io.dunlin.links,

@@ -294,7 +294,7 @@ public final class Balancer {
             int record = shard.findByService(key, service.id(), packet.destinationPort);
             if (record == NONE) { // If the flow exists, another worker created it after the first lookup.
                 boolean mayTry = isRedispatchable(batch, index, service)
-                        && shard.handshakes().size() < Handshakes.CAPACITY;
+                        && shard.handshakes().hasRoomFor(key.vni);
                 Member member = choice.first(service, key, target, mayTry, nowNanos);
                 int sourcePort = member == null ? PortChoice.NONE : ports.first(key, member, target, table, nowNanos);
                 if (member == null || sourcePort == PortChoice.NONE) {

@@ -1,5 +1,7 @@
 package io.dunlin.lb;
 
+import io.dunlin.common.pacing.FairSlots;
+
 /**
  * The candidates for an eviction from a full shard. Flows are spread by a hash, so a sample also shows which networks hold the
  * most, and nothing has to be counted for each flow. Guarded by the shard's lock.
@@ -12,34 +14,15 @@ final class FlowSample {
 
     private final int[] records = new int[CAPACITY];
 
-    /** The index of each flow's network in {@link #vnis} and {@link #counts}. */
-    private final int[] networkOf = new int[CAPACITY];
-
     private final int[] vnis = new int[CAPACITY];
-    private final int[] counts = new int[CAPACITY];
     private int size;
-    private int networks;
-    private int largest;
 
     void clear() {
         size = 0;
-        networks = 0;
-        largest = 0;
     }
 
     void add(int record, int vni) {
-        int network = 0;
-        while (network < networks && vnis[network] != vni) {
-            network++;
-        }
-        if (network == networks) {
-            vnis[network] = vni;
-            counts[network] = 0;
-            networks++;
-        }
-        counts[network]++;
-        largest = Math.max(largest, counts[network]);
-        networkOf[size] = network;
+        vnis[size] = vni;
         records[size++] = record;
     }
 
@@ -55,8 +38,8 @@ final class FlowSample {
         return records[index];
     }
 
-    /** Returns whether a flow belongs to one of the networks that hold the most. That is true of at least one. */
-    boolean isInLargestNetwork(int index) {
-        return counts[networkOf[index]] >= largest - TOLERANCE;
+    /** Returns one bit for each flow of the networks that hold the most. */
+    long inLargestNetworks() {
+        return FairSlots.ofLargestNetworks(vnis, 0, size, FairSlots.NONE, TOLERANCE);
     }
 }

@@ -334,11 +334,7 @@ final class FlowShard {
         for (int record = oldest; record != NONE && !sample.isFull(); record = opening.next(record)) {
             sample.add(record, vni(record));
         }
-        int first = 0;
-        while (!sample.isInLargestNetwork(first)) {
-            first++;
-        }
-        return sample.record(first);
+        return sample.record(Long.numberOfTrailingZeros(sample.inLargestNetworks()));
     }
 
     int vni(int record) {
@@ -363,10 +359,11 @@ final class FlowShard {
         }
         int victim = NONE;
         long lowestPriority = Long.MAX_VALUE;
+        long inLargestNetworks = sample.inLargestNetworks();
         for (int i = 0; i < sample.size(); i++) {
             int offset = offset(sample.record(i));
             int state = FlowRecord.state(records(), offset);
-            if (state != FlowState.CLOSED && !sample.isInLargestNetwork(i)) {
+            if (state != FlowState.CLOSED && (inLargestNetworks >>> i & 1) == 0) {
                 continue;
             }
             long idle = Integer.toUnsignedLong(ticks - FlowRecord.lastSeen(records(), offset));

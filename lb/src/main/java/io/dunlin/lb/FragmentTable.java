@@ -1,12 +1,14 @@
 package io.dunlin.lb;
 
+import io.dunlin.common.pacing.FairSlots;
+
 /**
  * Caches the address translation applied to the first fragment of each IP datagram. Later fragments carry no ports, so
- * they are translated using this cache. The cache is bounded and {@value #WAYS}-way set-associative, and evicts the
- * oldest entry in a set. Thread-safe; a single lock suffices, because fragments are rare.
+ * they are translated using this cache. The cache is bounded and {@value #WAYS}-way set-associative, and evicts from
+ * the network that holds the most of a set. Thread-safe; a single lock suffices, because fragments are rare.
  */
 final class FragmentTable {
-    private static final int SETS = 256;
+    private static final int SLOTS = 1024;
     private static final int WAYS = 4;
     /** The lifetime of a cache entry, equal to the IP reassembly timeout (RFC 8200 section 4.5). */
     private static final long LIFETIME_NANOS = 60_000_000_000L;
@@ -15,19 +17,14 @@ final class FragmentTable {
     private static final int SOURCE_LOW = 1;
     private static final int DESTINATION_HIGH = 2;
     private static final int DESTINATION_LOW = 3;
-    /**
-     * The offset of the cache entry field that holds the VNI and the IP identification. The field is 0 in an unused
-     * entry.
-     */
-    private static final int PACKET = 4;
-
+    private static final int IDENTIFICATION = 4;
     private static final int NEW_SOURCE_HIGH = 5;
     private static final int NEW_SOURCE_LOW = 6;
     private static final int NEW_DESTINATION_HIGH = 7;
     private static final int NEW_DESTINATION_LOW = 8;
-    private static final int SEEN = 9;
-    private static final int WIDTH = 10;
+    private static final int WIDTH = 9;
 
+    private final FairSlots slots = new FairSlots(SLOTS, WAYS, LIFETIME_NANOS);
     private long[] entries = {}; // Allocated when the first fragment arrives.
 
     /**
@@ -36,33 +33,18 @@ final class FragmentTable {
      */
     synchronized void put(int vni, int identification, Addresses from, Addresses to, long nowNanos) {
         if (entries.length == 0) {
-            entries = new long[SETS * WAYS * WIDTH];
+            entries = new long[SLOTS * WIDTH];
         }
-        int set = set(vni, identification, from);
-        int entry = find(set, vni, identification, from);
-        if (entry < 0) {
-            entry = set;
-            for (int way = 0; way < WAYS; way++) {
-                int other = set + way * WIDTH;
-                if (isStale(other, nowNanos)) {
-                    entry = other;
-                    break;
-                }
-                if (entries[other + SEEN] - entries[entry + SEEN] < 0) {
-                    entry = other;
-                }
-            }
-        }
+        int entry = slots.put(vni, key(identification, from), nowNanos) * WIDTH;
         entries[entry + SOURCE_HIGH] = from.sourceHigh;
         entries[entry + SOURCE_LOW] = from.sourceLow;
         entries[entry + DESTINATION_HIGH] = from.destinationHigh;
         entries[entry + DESTINATION_LOW] = from.destinationLow;
-        entries[entry + PACKET] = packet(vni, identification);
+        entries[entry + IDENTIFICATION] = identification;
         entries[entry + NEW_SOURCE_HIGH] = to.sourceHigh;
         entries[entry + NEW_SOURCE_LOW] = to.sourceLow;
         entries[entry + NEW_DESTINATION_HIGH] = to.destinationHigh;
         entries[entry + NEW_DESTINATION_LOW] = to.destinationLow;
-        entries[entry + SEEN] = nowNanos;
     }
 
     /**
@@ -70,8 +52,9 @@ final class FragmentTable {
      * {@code to}. Returns false if the datagram's first fragment has not arrived.
      */
     synchronized boolean lookup(int vni, int identification, Addresses from, Addresses to, long nowNanos) {
-        int entry = entries.length == 0 ? -1 : find(set(vni, identification, from), vni, identification, from);
-        if (entry < 0 || isStale(entry, nowNanos)) {
+        int slot = slots.find(vni, key(identification, from), nowNanos);
+        int entry = slot * WIDTH;
+        if (slot == FairSlots.NONE || !matches(entry, identification, from)) {
             return false;
         }
         to.sourceHigh = entries[entry + NEW_SOURCE_HIGH];
@@ -81,29 +64,18 @@ final class FragmentTable {
         return true;
     }
 
-    private int find(int set, int vni, int identification, Addresses from) {
-        for (int entry = set; entry < set + WAYS * WIDTH; entry += WIDTH) {
-            if (entries[entry + PACKET] == packet(vni, identification)
-                    && entries[entry + SOURCE_LOW] == from.sourceLow
-                    && entries[entry + DESTINATION_LOW] == from.destinationLow
-                    && entries[entry + SOURCE_HIGH] == from.sourceHigh
-                    && entries[entry + DESTINATION_HIGH] == from.destinationHigh) {
-                return entry;
-            }
-        }
-        return -1;
+    /** A sender can choose packets whose keys collide, so the key alone does not identify an entry. */
+    private boolean matches(int entry, int identification, Addresses from) {
+        return entries[entry + IDENTIFICATION] == identification
+                && entries[entry + SOURCE_LOW] == from.sourceLow
+                && entries[entry + DESTINATION_LOW] == from.destinationLow
+                && entries[entry + SOURCE_HIGH] == from.sourceHigh
+                && entries[entry + DESTINATION_HIGH] == from.destinationHigh;
     }
 
-    private boolean isStale(int entry, long nowNanos) {
-        return entries[entry + PACKET] == 0 || nowNanos - entries[entry + SEEN] > LIFETIME_NANOS;
-    }
-
-    private static int set(int vni, int identification, Addresses from) {
-        long hash = FlowHash.mix(FlowHash.mix(from.sourceLow, from.destinationLow), packet(vni, identification));
-        return ((int) hash & SETS - 1) * WAYS * WIDTH;
-    }
-
-    private static long packet(int vni, int identification) {
-        return (long) vni << 32 | Integer.toUnsignedLong(identification);
+    private static long key(int identification, Addresses from) {
+        long source = FlowHash.mix(from.sourceHigh, from.sourceLow);
+        long destination = FlowHash.mix(from.destinationHigh, from.destinationLow);
+        return FlowHash.mix(FlowHash.mix(source, destination), identification);
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.lb;
 
+import io.dunlin.common.pacing.FairPool;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -7,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The handshakes in progress in one shard of the flow table. Most last for one round trip, so there are few, and a
- * linear search suffices. The pool grows on demand and never shrinks. Guarded by the shard's lock.
+ * linear search suffices. The pool grows on demand and never shrinks, and networks share it by the rule of {@link FairPool}.
+ * Guarded by the shard's lock.
  */
 final class Handshakes {
     static final int CAPACITY = 64;
@@ -60,17 +62,40 @@ final class Handshakes {
         return null;
     }
 
-    /** Returns a handshake that the caller must {@linkplain Handshake#begin begin}, or null if clients wait for all. */
+    /** Returns whether a network's share has room for another handshake. */
+    boolean hasRoomFor(int vni) {
+        int held = heldBy(vni);
+        return held < FairPool.limit(CAPACITY, size - held);
+    }
+
+    /** Returns whether a network holds more than half of what the others leave. */
+    boolean isCrowdedBy(int vni) {
+        int held = heldBy(vni);
+        return held > (CAPACITY - (size - held)) / 2;
+    }
+
+    private int heldBy(int vni) {
+        int held = 0;
+        for (int i = 0; i < size; i++) {
+            held += pool.get(i).key.vni == vni ? 1 : 0;
+        }
+        return held;
+    }
+
+    /**
+     * Returns a handshake that the caller must {@linkplain Handshake#begin begin}, or null if the network's clients wait for
+     * all of its share.
+     */
     @Nullable
-    Handshake claim(long now) {
-        if (size < CAPACITY) {
+    Handshake claim(int vni, long now) {
+        if (hasRoomFor(vni)) {
             if (size == pool.size()) {
                 pool.add(new Handshake(new FlowKey(seed)));
             }
             return pool.get(size++);
         }
         for (int i = 0; i < size; i++) {
-            if (pool.get(i).isAccepted) {
+            if (pool.get(i).isAccepted && pool.get(i).key.vni == vni) {
                 pool.get(i).giveUp(now);
                 return pool.get(i);
             }

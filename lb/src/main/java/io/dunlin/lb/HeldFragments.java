@@ -1,13 +1,14 @@
 package io.dunlin.lb;
 
+import io.dunlin.common.pacing.FairSlots;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Memory;
 
 /**
  * Buffers IP fragments that arrive before the first fragment of their datagram, which contains the ports. RFC 4787
  * (REQ-14) requires a NAT to handle such reordering. When the first fragment arrives, the buffered fragments are
- * appended to its batch. At most {@value #MAX_FRAGMENTS} fragments are buffered; beyond that, the oldest is evicted.
- * The buffer is allocated on first use. Not thread-safe: each worker has its own instance.
+ * appended to its batch. At most {@value #MAX_FRAGMENTS} fragments are buffered; beyond that, the network that holds
+ * the most loses its oldest. The buffer is allocated on first use. Not thread-safe: each worker has its own instance.
  */
 final class HeldFragments {
     private static final int MAX_FRAGMENTS = 16;
@@ -23,9 +24,8 @@ final class HeldFragments {
     private final int[] vni = new int[MAX_FRAGMENTS];
     private final int[] identification = new int[MAX_FRAGMENTS];
     private final Addresses[] addresses = new Addresses[MAX_FRAGMENTS];
-    private final long[] since = new long[MAX_FRAGMENTS];
+    private final FairSlots slots = new FairSlots(MAX_FRAGMENTS, MAX_FRAGMENTS, LIFETIME_NANOS);
     private int held;
-    private int next;
 
     HeldFragments() {
         for (int i = 0; i < MAX_FRAGMENTS; i++) {
@@ -47,8 +47,7 @@ final class HeldFragments {
         if (memory.size() == 0) {
             memory = Memory.of(new byte[MAX_FRAGMENTS * MAX_LENGTH]);
         }
-        int slot = next;
-        next = (next + 1) % MAX_FRAGMENTS;
+        int slot = slots.add(network, nowNanos);
         boolean isTaken = length[slot] != FREE;
         held += isTaken ? 0 : 1;
         batch.memory().copyTo(memory, batch.start(index), slot * MAX_LENGTH, batch.length(index));
@@ -56,7 +55,6 @@ final class HeldFragments {
         vni[slot] = network;
         identification[slot] = id;
         addresses[slot].copy(from);
-        since[slot] = nowNanos;
         return isTaken;
     }
 
@@ -65,18 +63,18 @@ final class HeldFragments {
      * first fragment arrives.
      */
     void release(PacketBatch batch, int network, int id, Addresses from, long nowNanos) {
-        for (int i = 0; held > 0 && i < MAX_FRAGMENTS; i++) {
-            int slot = (next + i) % MAX_FRAGMENTS; // Oldest first.
+        for (int slot = 0; held > 0 && slot < MAX_FRAGMENTS; slot++) {
             boolean matches = length[slot] != FREE
                     && identification[slot] == id
                     && vni[slot] == network
                     && addresses[slot].isSame(from);
             if (matches && batch.receivesLeft() > 0) {
-                if (nowNanos - since[slot] <= LIFETIME_NANOS) {
+                if (slots.isLive(slot, nowNanos)) {
                     memory.copyTo(batch.memory(), slot * MAX_LENGTH, batch.nextStart(), length[slot]);
                     batch.append(length[slot]);
                 }
                 length[slot] = FREE;
+                slots.free(slot);
                 held--;
             }
         }

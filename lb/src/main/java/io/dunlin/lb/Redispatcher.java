@@ -135,7 +135,7 @@ public final class Redispatcher {
             return;
         }
         Handshake known = shard.handshakes().find(key, member.serviceId(), FlowRecord.vipPort(records, at));
-        Handshake handshake = known != null ? known : shard.handshakes().claim(now);
+        Handshake handshake = known != null ? known : shard.handshakes().claim(key.vni, now);
         if (handshake == null) {
             counters.add(Counter.SYNS_UNTRACKED, 1);
             return;
@@ -295,7 +295,7 @@ public final class Redispatcher {
         }
         int record = waitingFlow(shard, handshake);
         if (now - handshake.expiresAt >= 0) {
-            if (record == FlowShard.NONE || shard.handshakes().size() > Handshakes.CAPACITY / 2) {
+            if (record == FlowShard.NONE || shard.handshakes().isCrowdedBy(handshake.key.vni)) {
                 return false;
             }
             // A backend that resumes answers every copy of the SYN. If its attempt were forgotten, the client would

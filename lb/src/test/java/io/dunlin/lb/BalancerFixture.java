@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** A test fixture: a balancer with one service of three backends, on virtual time. */
@@ -47,6 +48,7 @@ final class BalancerFixture {
     final PacketBatch batch = new PacketBatch(64, 65_535);
     final Balancer balancer;
     final FlowSweep sweep;
+    int vni = VNI;
     boolean mayAnswer = true;
     long now = 1_000_000_000L;
 
@@ -99,6 +101,20 @@ final class BalancerFixture {
         return flows.shard(flows.newKey().set(VNI, IpProtocol.TCP, address.high(), address.low(), client.port()));
     }
 
+    /** Lets each of 20 clients in another network, which has the same service, send its packets. */
+    void floodFromAnotherNetwork(int packetsEach, Function<AddressPort, byte[]> packet) {
+        Service web = Service.named(new Vni(VNI + 1), "web")
+                .vip("10.0.0.5")
+                .backend(backend(1))
+                .backend(backend(2));
+        services.setRelease(services.getPlain().with(edit -> edit.putService(web)));
+        vni = VNI + 1;
+        for (int i = 0; i < 20 * packetsEach; i++) {
+            out(packet.apply(AddressPort.of("10.0.0." + (100 + i % 20), 1 + i / 20)));
+        }
+        vni = VNI;
+    }
+
     void advanceTime(Duration time) {
         now += time.toNanos();
     }
@@ -106,13 +122,13 @@ final class BalancerFixture {
     /** Processes a single outbound packet and returns the verdict. */
     Balancer.Verdict out(byte[] packet) {
         batch.clear();
-        return balancer.outbound(batch, TestPackets.receive(batch, packet), VNI, now);
+        return balancer.outbound(batch, TestPackets.receive(batch, packet), vni, now);
     }
 
     /** Processes a single inbound packet and returns the verdict. */
     Balancer.Verdict in(byte[] packet) {
         batch.clear();
-        return balancer.inbound(batch, TestPackets.receive(batch, packet), VNI, now);
+        return balancer.inbound(batch, TestPackets.receive(batch, packet), vni, now);
     }
 
     /** Processes a single outbound packet after prefetching its flow. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
+import java.util.ArrayList;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -52,5 +53,22 @@ class FlowShardFairnessTest {
             assertThat(shard.findByService(key.set(QUIET, IpProtocol.UDP, 0, 1, port), SERVICE, 80))
                     .isNotEqualTo(FlowShard.NONE);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100})
+    void aNetworkThatLosesManyConnectionsLeavesAnotherItsResets(int quietAt) {
+        Memory record = Memory.of(new byte[FlowRecord.BYTES]);
+        for (int i = 0; i < 200; i++) {
+            key.set(i == quietAt ? QUIET : GREEDY, IpProtocol.TCP, 0, i % 20, 1 + i);
+            FlowRecord.write(record, 0, key, SERVICE, 80, 1, 0, 99, 80, 0);
+            shard.pendingResets().add(record, 0);
+        }
+
+        var networks = new ArrayList<Integer>();
+        while (shard.pendingResets().poll(record)) {
+            networks.add(FlowRecord.vni(record, 0));
+        }
+        assertThat(networks).hasSize(16).containsOnlyOnce(QUIET);
     }
 }

@@ -141,6 +141,26 @@ class FragmentsTest {
     }
 
     @Test
+    void anotherNetworksFloodDoesNotEvictAHeldFragment() {
+        byte[] whole = TestPackets.udp(CLIENT, DNS, 1000);
+        bench.out(fragment(whole, 7, false));
+        bench.floodFromAnotherNetwork(10, client -> fragment(TestPackets.udp(client, DNS, 1000), client.port(), false));
+        assertThat(bench.counters.get(DropReason.SERVICE_FRAGMENT)).isPositive();
+
+        bench.out(fragment(whole, 7, true));
+        assertThat(released(REWRITTEN)).isNotEmpty();
+    }
+
+    @Test
+    void anotherNetworksFloodDoesNotEvictATranslation() {
+        byte[] whole = TestPackets.udp(CLIENT, DNS, 1000);
+        bench.out(fragment(whole, 7, true));
+        bench.floodFromAnotherNetwork(500, client -> fragment(TestPackets.udp(client, DNS, 1000), client.port(), true));
+
+        assertThat(bench.out(fragment(whole, 7, false))).isEqualTo(REWRITTEN);
+    }
+
+    @Test
     void passesUnrelatedFragments() {
         bench.out(fragment(TestPackets.udp(CLIENT, DNS, 1000), 7, true));
         byte[] foreign = fragment(TestPackets.udp(BalancerFixture.backendEnd(2, 9), CLIENT, 1000), 7, false);

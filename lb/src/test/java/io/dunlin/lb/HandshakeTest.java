@@ -14,11 +14,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.lb.Balancer.Verdict;
 import io.dunlin.lb.RedispatcherTest.Sent;
 import io.dunlin.lb.TestPackets.AddressPort;
+import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.PacketBatch;
+import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.internal.Ipv4Header;
 import io.dunlin.vxlan.wire.internal.TcpHeader;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
@@ -170,6 +173,32 @@ class HandshakeTest extends RedispatchFixture {
         fillHandshakes();
         after(20_000);
         assertThat(bench.shardOf(CLIENT).handshakes().size()).isEqualTo(Handshakes.CAPACITY / 2);
+    }
+
+    @Test
+    void aSynTriesAnotherBackendWhileAnotherNetworkHoldsAllTheHandshakesItCan() {
+        bench.floodFromAnotherNetwork(500, client -> tcp(client, VIP, SYN));
+        assertThat(bench.counters.get(Counter.SYNS_UNTRACKED)).isPositive();
+
+        assertThat(connect(Set.of(ONE, TWO))).containsExactly(ONE, TWO, THREE);
+    }
+
+    @Test
+    void aNetworkBeyondItsShareNeitherTakesNorCrowdsOutTheHandshakesOfAnother() {
+        var handshakes = new Handshakes(1);
+        Handshake quiet = Objects.requireNonNull(handshakes.claim(1, 0));
+        quiet.key.set(1, IpProtocol.TCP, 0, 1, 1);
+        quiet.isAccepted = true;
+        for (int client = 0; client < Handshakes.CAPACITY; client++) {
+            Handshake greedy = handshakes.claim(2, 0);
+            if (greedy != null) {
+                greedy.key.set(2, IpProtocol.TCP, 0, client % 20, client);
+            }
+        }
+
+        assertThat(quiet.key.vni).isOne();
+        assertThat(handshakes.isCrowdedBy(1)).isFalse();
+        assertThat(handshakes.isCrowdedBy(2)).isTrue();
     }
 
     @Test

@@ -325,7 +325,7 @@ class RedispatcherTest extends RedispatchFixture {
         for (int i = 0; i < 10_000; i++) {
             syn(newClient());
         }
-        assertThat(bench.counters.get(Counter.SYNS_UNTRACKED)).isEqualTo(10_000 - 4096);
+        assertThat(bench.counters.get(Counter.SYNS_UNTRACKED)).isEqualTo(10_000 - 4096 / 8 * 7);
         assertThat(after(7000).size()).isLessThanOrEqualTo(2 * 4096);
         assertThat(attempts(3, Set.of(ONE))).containsEntry(ONE, 1);
         after(30_000);

@@ -21,7 +21,7 @@ public final class Agent<M> {
     /**
      * The capacity of the inbox. Further messages are dropped as if lost in transit, and their senders retransmit them.
      */
-    private static final int INBOX_CAPACITY = 4096;
+    public static final int INBOX_CAPACITY = 4096;
 
     private final String name;
     private final ScheduledThreadPoolExecutor thread;

@@ -1,6 +1,7 @@
 package io.dunlin.docker.dns;
 
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.pacing.FairPermits;
 import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.lb.dns.Zone;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -74,7 +74,7 @@ public final class ContainerDns {
      */
     public ContainerDns(
             Supervisor supervisor, LongSupplier nanoClock, Predicate<String> needsProxy, Consumer<String> log) {
-        this.shared = new DnsProxy.Shared(supervisor, new Semaphore(PERMITS), nanoClock);
+        this.shared = new DnsProxy.Shared(supervisor, new FairPermits<>(PERMITS), nanoClock);
         this.needsProxy = needsProxy;
         this.log = log;
     }
@@ -95,6 +95,7 @@ public final class ContainerDns {
                     Path.of(member.sandbox()),
                     namespace -> new DnsProxy(
                             namespace,
+                            member.overlay().spec().name(),
                             (query, isStream) -> lookUp(member, namespace, query, isStream),
                             shared,
                             errors));

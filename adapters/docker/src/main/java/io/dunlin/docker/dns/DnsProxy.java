@@ -1,5 +1,6 @@
 package io.dunlin.docker.dns;
 
+import io.dunlin.common.pacing.FairPermits;
 import io.dunlin.common.threads.AcceptLoop;
 import io.dunlin.common.threads.Loop;
 import io.dunlin.common.threads.Supervisor;
@@ -61,10 +62,11 @@ final class DnsProxy implements Closeable {
     /**
      * The resources shared by all DNS proxies on a node.
      *
-     * @param permits limits the total number of pending queries and connections across all containers
+     * @param permits limits the total number of pending queries and connections across all containers, by network
      */
-    record Shared(Supervisor supervisor, Semaphore permits, LongSupplier nanoClock) {}
+    record Shared(Supervisor supervisor, FairPermits<String> permits, LongSupplier nanoClock) {}
 
+    private final String network;
     private final Names names;
     private final Shared shared;
     private final Consumer<String> errors;
@@ -78,9 +80,12 @@ final class DnsProxy implements Closeable {
     /**
      * Starts the proxy, and redirects the container's DNS queries to it.
      *
+     * @param network the network whose share of the permits the container uses
      * @param errors receives errors that affect individual queries
      */
-    DnsProxy(NetworkNamespace namespace, Names names, Shared shared, Consumer<String> errors) throws IOException {
+    DnsProxy(NetworkNamespace namespace, String network, Names names, Shared shared, Consumer<String> errors)
+            throws IOException {
+        this.network = network;
         this.names = names;
         this.shared = shared;
         this.errors = errors;
@@ -191,17 +196,17 @@ final class DnsProxy implements Closeable {
     }
 
     /**
-     * Runs an I/O operation on a new virtual thread. Returns false if that would exceed the per-container or per-node
-     * concurrency limit.
+     * Runs an I/O operation on a new virtual thread. Returns false if that would exceed the container's concurrency
+     * limit, or its network's share of the node's.
      */
     private boolean spawn(int cost, Step step) {
         if (!permits.tryAcquire(cost)) {
             errors.accept("the container has too many pending queries");
             return false;
         }
-        if (!shared.permits().tryAcquire(cost)) {
+        if (!shared.permits().tryAcquire(network, cost)) {
             permits.release(cost);
-            errors.accept("the containers on this host have too many pending queries");
+            errors.accept("the containers of network " + network + " on this host have too many pending queries");
             return false;
         }
         boolean isSpawned = false;
@@ -223,7 +228,7 @@ final class DnsProxy implements Closeable {
     }
 
     private void release(int cost) {
-        shared.permits().release(cost);
+        shared.permits().release(network, cost);
         permits.release(cost);
     }
 

@@ -1,8 +1,13 @@
 package io.dunlin.node.packet.flows;
 
+import io.dunlin.common.pacing.FairPool;
+import io.dunlin.node.packet.policy.NetworkRates;
+import java.util.Arrays;
+
 /**
  * Selects one datagram per second from each direction of a flow, so that all others cost only two comparisons. If there
- * are too many flows for that, it selects a fixed number per second. Confined to the worker's thread. Does not allocate.
+ * are too many flows for that, it selects a fixed number per second, which networks share by the rule of
+ * {@link FairPool}. Confined to the worker's thread. Does not allocate.
  */
 final class DatagramFilter {
     /** Recording this many datagrams takes a few milliseconds. */
@@ -17,29 +22,40 @@ final class DatagramFilter {
     private final long[] stamps = new long[2 << SET_BITS];
 
     private final RecentFlows table;
+    private final int[] selectedByNetwork = new int[NetworkRates.BUCKETS];
     private long period = -1;
     private int generation;
-    private int budget;
+    private int selected;
+    private boolean hasSkipped;
 
     DatagramFilter(RecentFlows table) {
         this.table = table;
     }
 
     /** Returns whether to examine a datagram. Further ones of its flow are selected too, until it is {@link #mark}ed. */
-    boolean selects(int key, long nowNanos) {
+    boolean selects(int vni, int key, long nowNanos) {
         if (nowNanos >>> PERIOD_BITS != period) {
             period = nowNanos >>> PERIOD_BITS;
             generation++;
-            budget = MAX_PER_PERIOD;
+            selected = 0;
+            Arrays.fill(selectedByNetwork, 0);
         }
         int slot = slot(key);
         long stamp = stamp(key);
-        if (budget == 0 || stamps[slot] == stamp || stamps[slot + 1] == stamp) {
+        if (stamps[slot] == stamp || stamps[slot + 1] == stamp) {
             return false;
         }
-        if (--budget == 0) {
-            table.markSampled();
+        int network = NetworkRates.bucketOf(vni);
+        int held = selectedByNetwork[network];
+        if (held >= FairPool.limit(MAX_PER_PERIOD, selected - held)) {
+            if (!hasSkipped) {
+                hasSkipped = true;
+                table.markSampled();
+            }
+            return false;
         }
+        selectedByNetwork[network]++;
+        selected++;
         return true;
     }
 

@@ -93,7 +93,7 @@ public final class FlowRecorder {
         // The flow hash is the same in both directions, and does not cover the ports of fragments or of SCTP.
         int source = (int) IpHeader.sourceLow(memory, batch.start(index));
         key = batch.flow(index) + UdpHeader.ports(memory, transport) + (source + (vni << 8)) * 0x85EB_CA6B;
-        return datagrams.selects(key, nowNanos);
+        return datagrams.selects(vni, key, nowNanos);
     }
 
     private static boolean hasPorts(PacketBatch batch, int index) {

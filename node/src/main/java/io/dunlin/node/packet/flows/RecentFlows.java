@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.flows;
 
+import io.dunlin.common.pacing.FairSlots;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -15,12 +16,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's table of calls, which has a fixed size. Thread-safe; only {@link #snapshot} allocates.
  *
- * <p>The table is set-associative. A row's set depends only on its caller and target, its <em>pair</em>. Two rules keep
- * scans from displacing real callers:
+ * <p>The table is set-associative. A row's set depends only on its caller and target, its <em>pair</em>. Three rules keep
+ * scans and other networks from displacing real callers:
  * <ol>
  *   <li>A pair has a limited number of rows. Further ports are summed up in a row with {@link Flow#MANY_PORTS}.
  *   <li>A full set gives up an unanswered row, unless it has only a few. A scan of many targets therefore replaces its
  *       own rows.
+ *   <li>A full set gives up a row of the network that holds the most, unless the caller's has many unanswered ones.
  * </ol>
  *
  * <p>Rows do not expire, because a connection is seen only when it opens, and may then last for months.
@@ -55,6 +57,9 @@ public final class RecentFlows {
     /** The pair hash of each row, or {@link #FREE}. A lookup reads only the rows whose hash matches. */
     private final int[] pairs = new int[CAPACITY];
 
+    /** The network of each row, so that an eviction can count them without reading the rows. */
+    private final int[] vnis = new int[CAPACITY];
+
     private volatile boolean hasEvicted;
     private volatile boolean isSampled;
 
@@ -80,6 +85,7 @@ public final class RecentFlows {
         if (slot == NONE) {
             slot = vacate(pair, call);
             pairs[slot] = pair;
+            vnis[slot] = call.vni;
             rows[slot].count = 0;
             rows[slot].isAnswered = false;
             rows[slot].firstNanos = nowNanos;
@@ -165,7 +171,7 @@ public final class RecentFlows {
             // The new call does not prolong the scan: it may be a real one, long afterwards.
             sumUp(pair, weakest, rows[latestProbe == NONE ? weakest : latestProbe].firstNanos);
         }
-        return vacateInSet(pair);
+        return vacateInSet(firstSlot(pair), call.vni);
     }
 
     /** Adds a row to the pair's sum of many ports, or turns it into that sum. */
@@ -191,23 +197,28 @@ public final class RecentFlows {
         }
     }
 
-    private int vacateInSet(int pair) {
-        int unanswered = 0;
-        int weakest = NONE;
-        int weakestAnswered = NONE;
-        for (int slot = firstSlot(pair), end = slot + WAYS; slot < end; slot++) {
-            if (pairs[slot] == FREE) {
-                return slot;
+    /** Sets of rows are bit masks, whose lowest bit stands for the first slot of the set. */
+    private int vacateInSet(int first, int vni) {
+        long unanswered = 0;
+        for (int way = 0; way < WAYS; way++) {
+            if (pairs[first + way] == FREE) {
+                return first + way;
             }
-            if (rows[slot].isAnswered) {
-                weakestAnswered = weaker(weakestAnswered, slot);
-            } else {
-                unanswered++;
-                weakest = weaker(weakest, slot);
-            }
+            unanswered |= rows[first + way].isAnswered ? 0 : 1L << way;
         }
         hasEvicted = true;
-        return unanswered >= RESERVED_UNANSWERED ? weakest : weakestAnswered;
+        long candidates = FairSlots.ofNetwork(vnis, first, WAYS, vni);
+        if (Long.bitCount(candidates & unanswered) < RESERVED_UNANSWERED) {
+            candidates = FairSlots.ofLargestNetworks(vnis, first, WAYS, vni, 0);
+        }
+        if (Long.bitCount(candidates & unanswered) < RESERVED_UNANSWERED && (candidates & ~unanswered) != 0) {
+            candidates &= ~unanswered;
+        }
+        int weakest = NONE;
+        for (; candidates != 0; candidates &= candidates - 1) {
+            weakest = weaker(weakest, first + Long.numberOfTrailingZeros(candidates));
+        }
+        return weakest;
     }
 
     /** Returns the slot whose row should be given up first. */

@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.path;
 
+import io.dunlin.common.pacing.FairSlots;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.io.Pollable;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * first SYN of a new endpoint often overtakes the gossip about it, and TCP would repeat it only after a second. A copy
  * is replayed as soon as the forwarding table has its source, and then passes all checks like any retransmission.
  *
- * <p>The newest copy replaces the oldest, so a flood of forged SYNs only brings back TCP's own delay. Confined to the
- * worker's thread. Allocates only for the rate-limited reports.
+ * <p>The newest copy replaces the oldest of the network that holds the most, so a flood of SYNs only brings back TCP's own
+ * delay, and only in its network. Confined to the worker's thread. Allocates only for the rate-limited reports.
  */
 public final class EarlySyns implements Pollable {
     static final int CAPACITY = 64;
@@ -43,14 +44,13 @@ public final class EarlySyns implements Pollable {
     private final Supplier<ForwardingTable> routes;
     private final Consumer<IpAddress> senders;
     private final Memory frames = Memory.of(new byte[CAPACITY * SLOT_SIZE]);
+    private final FairSlots slots = new FairSlots(CAPACITY, CAPACITY, MAX_AGE_NANOS);
 
-    // One entry for each slot. The length of a free slot is 0.
+    // One entry for each slot.
     private final int[] length = new int[CAPACITY];
     private final long[] peerHigh = new long[CAPACITY];
     private final long[] peerLow = new long[CAPACITY];
-    private final long[] sinceNanos = new long[CAPACITY];
     private final boolean[] isDecrypted = new boolean[CAPACITY];
-    private int next;
 
     /** A table that has none of the sources, or null if there are no copies. */
     private volatile @Nullable ForwardingTable checked;
@@ -82,13 +82,12 @@ public final class EarlySyns implements Pollable {
         if (bytes > SLOT_SIZE || !isSyn(batch.memory(), frame, bytes)) {
             return;
         }
-        batch.memory().copyTo(frames, frame, next * SLOT_SIZE, bytes);
-        length[next] = bytes;
-        peerHigh[next] = batch.peerHigh(index);
-        peerLow[next] = batch.peerLow(index);
-        sinceNanos[next] = nowNanos;
-        isDecrypted[next] = batch.isOpened(index);
-        next = (next + 1) % CAPACITY;
+        int slot = slots.add(VxlanHeader.vni(batch.memory(), frame), nowNanos);
+        batch.memory().copyTo(frames, frame, slot * SLOT_SIZE, bytes);
+        length[slot] = bytes;
+        peerHigh[slot] = batch.peerHigh(index);
+        peerLow[slot] = batch.peerLow(index);
+        isDecrypted[slot] = batch.isOpened(index);
         if (checked == null) {
             checked = table;
             worker.raise(); // An application thread may be running this duty, while the worker has seen a newer table.
@@ -114,13 +113,12 @@ public final class EarlySyns implements Pollable {
                 && (TcpHeader.flags(memory, tcp) & (TcpHeader.FLAG_SYN | TcpHeader.FLAG_ACK)) == TcpHeader.FLAG_SYN;
     }
 
-    /** Moves the copies whose source the table has into an empty batch, oldest first, and discards the expired ones. */
+    /** Moves the copies whose source the table has into an empty batch, and discards the expired ones. */
     void drainTo(PacketBatch batch, ForwardingTable table, long nowNanos) {
         boolean hasCopies = false;
-        for (int i = 0; i < CAPACITY; i++) {
-            int slot = (next + i) % CAPACITY;
-            if (length[slot] == 0 || nowNanos - sinceNanos[slot] >= MAX_AGE_NANOS) {
-                length[slot] = 0;
+        for (int slot = 0; slot < CAPACITY; slot++) {
+            if (!slots.isLive(slot, nowNanos)) {
+                slots.free(slot);
             } else if (!hasSource(table, slot)) {
                 hasCopies = true;
             } else if (batch.isFull()) {
@@ -151,7 +149,7 @@ public final class EarlySyns implements Pollable {
         if (isDecrypted[slot]) {
             batch.setOpened(index);
         }
-        length[slot] = 0;
+        slots.free(slot);
     }
 
     @Override

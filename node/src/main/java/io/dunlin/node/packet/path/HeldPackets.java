@@ -1,13 +1,15 @@
 package io.dunlin.node.packet.path;
 
+import io.dunlin.common.pacing.FairPool;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.Memory;
+import io.dunlin.vxlan.wire.internal.VxlanHeader;
 
 /**
  * A queue of packets that cannot be encrypted yet, because there is no security association (SA) with their destination
  * VTEP. This happens when a node that starts or resumes receives traffic shortly before its key exchange completes. The
  * queue limits the number of packets, their total size and their age. Packets are stored in plaintext, and can be
- * dequeued only by {@link #drainTo}, for encryption.
+ * dequeued only by {@link #drainTo}, for encryption. Networks share each of the limits by the rule of {@link FairPool}.
  *
  * <p>All VTEPs share one ring buffer in arrival order, which is also expiry order. A packet removed from the middle
  * leaves a gap until all earlier packets have been removed. Separate queues per VTEP would require allocating or
@@ -48,6 +50,7 @@ public final class HeldPackets {
     private final int[] offset = new int[MAX_PACKETS];
     private final int[] length = new int[MAX_PACKETS];
     private final int[] flow = new int[MAX_PACKETS];
+    private final int[] vni = new int[MAX_PACKETS];
     private final boolean[] isRemoved = new boolean[MAX_PACKETS];
     private int first;
     private int count;
@@ -88,7 +91,8 @@ public final class HeldPackets {
      */
     boolean hold(PacketBatch batch, int index, long nowNanos) {
         int segments = batch.segments(index);
-        if (!allows(batch.peerHigh(index), batch.peerLow(index), segments, batch.totalLength(index))) {
+        int network = VxlanHeader.vni(batch.memory(), batch.isCut(index) ? batch.head(index, 0) : batch.start(index));
+        if (!allows(batch, index, network, true) || !allows(batch, index, network, false)) {
             return false;
         }
         boolean isFirst = !holds(batch.peerHigh(index), batch.peerLow(index));
@@ -103,7 +107,7 @@ public final class HeldPackets {
                 end = endBefore;
                 return false;
             }
-            add(batch, index, at, bytes, nowNanos);
+            add(batch, index, network, at, bytes, nowNanos);
             if (isSegmented) {
                 batch.memory().copyTo(memory, batch.head(index, k), at, batch.headLength(index));
                 batch.memory()
@@ -128,17 +132,31 @@ public final class HeldPackets {
         return false;
     }
 
-    private boolean allows(long high, long low, int packets, int bytes) {
-        int ofPeer = packets;
-        int bytesOfPeer = bytes;
+    /** Returns whether a packet fits its network's share of the limits of its VTEP, or of those of the worker. */
+    private boolean allows(PacketBatch batch, int index, int network, boolean isForPeer) {
+        int packets = batch.segments(index);
+        int bytes = batch.totalLength(index);
+        int otherPackets = 0;
+        int otherBytes = 0;
         for (int i = 0; i < count; i++) {
             int at = first + i & MAX_PACKETS - 1;
-            if (!isRemoved[at] && peerLow[at] == low && peerHigh[at] == high) {
-                ofPeer++;
-                bytesOfPeer += length[at];
+            // A gap still takes space in the worker's buffer.
+            if (isForPeer
+                    && (isRemoved[at]
+                            || peerLow[at] != batch.peerLow(index)
+                            || peerHigh[at] != batch.peerHigh(index))) {
+                continue;
+            }
+            if (vni[at] == network) {
+                packets++;
+                bytes += length[at];
+            } else {
+                otherPackets++;
+                otherBytes += length[at];
             }
         }
-        return ofPeer <= MAX_PACKETS_PER_PEER && bytesOfPeer <= MAX_BYTES_PER_PEER && count + packets <= MAX_PACKETS;
+        return packets <= FairPool.limit(isForPeer ? MAX_PACKETS_PER_PEER : MAX_PACKETS, otherPackets)
+                && bytes <= FairPool.limit(isForPeer ? MAX_BYTES_PER_PEER : MAX_BYTES, otherBytes);
     }
 
     /** Returns the offset of a contiguous free area of the given size, or -1 if there is none. */
@@ -156,7 +174,7 @@ public final class HeldPackets {
         return bytes <= begin ? 0 : -1;
     }
 
-    private void add(PacketBatch batch, int index, int at, int bytes, long nowNanos) {
+    private void add(PacketBatch batch, int index, int network, int at, int bytes, long nowNanos) {
         if (memory == NONE) {
             memory = Memory.allocate(MAX_BYTES);
         }
@@ -164,6 +182,7 @@ public final class HeldPackets {
         peerHigh[entry] = batch.peerHigh(index);
         peerLow[entry] = batch.peerLow(index);
         flow[entry] = batch.flow(index);
+        vni[entry] = network;
         sinceNanos[entry] = nowNanos;
         offset[entry] = at;
         length[entry] = bytes;

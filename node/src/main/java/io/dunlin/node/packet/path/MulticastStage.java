@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.path;
 
+import io.dunlin.common.pacing.FairSlots;
 import io.dunlin.node.background.Limit;
 import io.dunlin.node.background.Limits;
 import io.dunlin.node.state.multicast.GroupMember;
@@ -45,8 +46,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the worker's thread. Allocates only for membership reports.
  */
 public final class MulticastStage {
-    /** The number of rate limits that the senders on other nodes share, by a hash of their address. */
+    /** The number of rate limits for the senders on other nodes. A further sender takes over the limit of another. */
     private static final int REMOTE_LIMITS = 256;
+
+    private static final int REMOTE_LIMIT_WAYS = 4;
+
+    /** After this time without a packet, a sender's limit has recovered and is free. */
+    private static final long REMOTE_IDLE_NANOS = 1_000_000_000;
 
     private final GroupTable groups;
     private final BiConsumer<GroupMember, List<MembershipReport.Change>> reports;
@@ -56,6 +62,7 @@ public final class MulticastStage {
     private final Limit copyRate;
     private final Limit reportRate;
     private final RateLimit[] remoteLimits = new RateLimit[REMOTE_LIMITS];
+    private final FairSlots remoteSenders = new FairSlots(REMOTE_LIMITS, REMOTE_LIMIT_WAYS, REMOTE_IDLE_NANOS);
 
     /**
      * The multicast state that the workers of a node share.
@@ -245,7 +252,7 @@ public final class MulticastStage {
             return batch.dropReason(i);
         }
         // The sender's node has counted this packet once, but here it may have many receivers.
-        int limit = (Long.hashCode(PacketRoute.sourceLow(batch, i)) + 31 * vni) & REMOTE_LIMITS - 1;
+        int limit = remoteSenders.put(vni, PacketRoute.sourceLow(batch, i), now);
         return copy(batch, i, null, remoteLimits[limit], network, now);
     }
 

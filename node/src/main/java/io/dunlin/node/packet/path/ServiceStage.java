@@ -26,6 +26,9 @@ public final class ServiceStage {
     private final PolicyStage policy;
     private final FlowRecorder recorder;
 
+    /** The network of the current outbound packet, which the balancer does not name when it asks to send an error. */
+    private int outboundVni;
+
     public ServiceStage(ServiceFlows shared, Counters counters, IcmpErrorLimit icmpErrors) {
         this.networks = shared.networks();
         this.table = shared.table();
@@ -33,9 +36,8 @@ public final class ServiceStage {
         this.policy = new PolicyStage(shared.guards(), counters);
         this.recorder = new FlowRecorder(shared.recent(), shared.guards(), shared.table());
         this.clients = new ClientStage(shared.clients(), shared.table());
-        // The balancer does not name the network, so its errors have one rate, which is apart from that of path MTU
-        // discovery.
-        this.balancer = new Balancer(shared.flows(), shared.table(), counters, now -> icmpErrors.allows(0, now));
+        this.balancer =
+                new Balancer(shared.flows(), shared.table(), counters, now -> icmpErrors.allows(outboundVni, now));
     }
 
     /**
@@ -94,6 +96,7 @@ public final class ServiceStage {
 
     /** Load-balances a packet sent by a local workload. See {@link Balancer#outbound}. */
     public Verdict outbound(PacketBatch batch, int index, int vni, long nowNanos) {
+        outboundVni = vni;
         return balancer.outbound(batch, index, vni, nowNanos);
     }
 

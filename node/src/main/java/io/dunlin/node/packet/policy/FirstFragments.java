@@ -1,44 +1,43 @@
 package io.dunlin.node.packet.policy;
 
+import io.dunlin.common.pacing.FairSlots;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the verdicts on recent first fragments, so that the other fragments of each packet follow them. The table
- * has a fixed size, and a collision overwrites the older verdict. Each worker has its own table, because the flow hash
+ * has a fixed size, and evicts from the network that holds the most. Each worker has its own table, because the flow hash
  * sends all fragments of a packet to the same worker. Does not allocate.
  */
 final class FirstFragments {
     private static final int SLOTS = 256;
+    private static final int WAYS = 4;
 
-    /** Fragments are sent back to back. A short lifetime keeps a reused identification from inheriting a verdict. */
-    private static final int LIFETIME_SECONDS = 2;
+    /**
+     * Fragments are sent back to back. A short lifetime keeps a reused identification from inheriting a verdict. The clock
+     * counts whole seconds, so a verdict lasts at least two.
+     */
+    private static final int LIFETIME_SECONDS = 3;
 
     private final long seed;
 
-    /** The keyed 64-bit hashes of the packets. A false match admits only a fragment that cannot be reassembled. */
-    private final long[] keys = new long[SLOTS];
+    /** The keys are keyed 64-bit hashes of the packets. A false match admits only a fragment that cannot be reassembled. */
+    private final FairSlots slots = new FairSlots(SLOTS, WAYS, LIFETIME_SECONDS);
 
-    private final int[] seen = new int[SLOTS];
     private final @Nullable Verdict[] verdicts = new Verdict[SLOTS];
 
     FirstFragments(long seed) {
         this.seed = seed;
     }
 
-    void put(PacketFlow first, Guard receiver, Verdict verdict, int now) {
-        long key = keyOf(first, receiver);
-        int slot = (int) key & SLOTS - 1;
-        keys[slot] = key;
-        seen[slot] = now;
-        verdicts[slot] = verdict;
+    void put(PacketFlow first, int vni, Guard receiver, Verdict verdict, int now) {
+        verdicts[slots.put(vni, keyOf(first, receiver), now)] = verdict;
     }
 
     /** Returns the verdict on the packet's first fragment, or null if that fragment has not been seen. */
     @Nullable
-    Verdict get(PacketFlow later, Guard receiver, int now) {
-        long key = keyOf(later, receiver);
-        int slot = (int) key & SLOTS - 1;
-        return keys[slot] == key && now - seen[slot] <= LIFETIME_SECONDS ? verdicts[slot] : null;
+    Verdict get(PacketFlow later, int vni, Guard receiver, int now) {
+        int slot = slots.find(vni, keyOf(later, receiver), now);
+        return slot == FairSlots.NONE ? null : verdicts[slot];
     }
 
     /** The key includes the receiver, because the members of a multicast group have different rules. */

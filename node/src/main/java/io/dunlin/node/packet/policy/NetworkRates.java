@@ -11,7 +11,9 @@ import java.util.concurrent.TimeUnit;
 public final class NetworkRates {
     private static final int BUCKET_BITS = 8;
 
-    private final TokenBucket[] buckets = new TokenBucket[1 << BUCKET_BITS];
+    public static final int BUCKETS = 1 << BUCKET_BITS;
+
+    private final TokenBucket[] buckets = new TokenBucket[BUCKETS];
 
     public NetworkRates(int perSecond, int burst) {
         Arrays.setAll(buckets, _ -> new TokenBucket(perSecond, burst, TimeUnit.NANOSECONDS));
@@ -19,6 +21,11 @@ public final class NetworkRates {
 
     /** Takes one of a network's tokens. Returns false if there is none. */
     public boolean take(int vni, long nowNanos) {
-        return buckets[(vni * 0x9E37_79B9) >>> (Integer.SIZE - BUCKET_BITS)].take(nowNanos);
+        return buckets[bucketOf(vni)].take(nowNanos);
+    }
+
+    /** Returns a network's index in an array of {@link #BUCKETS} elements. */
+    public static int bucketOf(int vni) {
+        return (vni * 0x9E37_79B9) >>> (Integer.SIZE - BUCKET_BITS);
     }
 }

@@ -193,7 +193,7 @@ public final class PolicyStage {
                 }
             }
             if (packet.fragment != FragmentId.NONE) {
-                fragments.put(packet, guard, verdict, now);
+                fragments.put(packet, vni, guard, verdict, now);
             }
         }
         if (verdict == Verdict.AUDITED) {
@@ -210,7 +210,7 @@ public final class PolicyStage {
     }
 
     private Verdict checkLaterFragment(Guard guard, Guard.Rules rules, @Nullable ForwardingTable table) {
-        Verdict first = fragments.get(packet, guard, now);
+        Verdict first = fragments.get(packet, vni, guard, now);
         if (first != null) {
             return first == Verdict.ALLOWED || first == Verdict.REPLY ? first : withoutRule(rules);
         }

@@ -1,7 +1,9 @@
 package io.dunlin.node.state.multicast;
 
+import io.dunlin.common.pacing.FairPermits;
 import io.dunlin.node.background.Agent;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.vxlan.wire.Vni;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -19,6 +21,7 @@ public final class GroupSnooper {
     private final BiConsumer<GroupMember, byte[]> sender;
     private final LongSupplier nanoClock;
     private final Agent<Report> agent;
+    private final FairPermits<Vni> inbox = new FairPermits<>(Agent.INBOX_CAPACITY);
 
     private record Report(GroupMember member, List<MembershipReport.Change> changes) {}
 
@@ -48,12 +51,16 @@ public final class GroupSnooper {
         agent.repeat(TIMER_INTERVAL, this::runTimers);
     }
 
-    /** Queues a report. Does not block. */
+    /** Queues a report, unless its network has used up its share of the queue. Does not block. */
     public void submit(GroupMember member, List<MembershipReport.Change> changes) {
-        agent.submit(new Report(member, changes));
+        var report = new Report(member, changes);
+        if (inbox.tryAcquire(member.vni(), 1)) {
+            agent.submit(report);
+        }
     }
 
     private void apply(Report report) {
+        inbox.release(report.member().vni(), 1);
         directory.report(report.member(), report.changes(), nanoClock.getAsLong());
     }
 

@@ -64,6 +64,36 @@ class RecentFlowsTest {
         assertThat(node.report().warnings()).containsExactly("older flows have been evicted from the table of node n");
     }
 
+    /** Each of 20 sandboxes of another network calls each of them on as many ports as a pair has rows. */
+    private void floodFromAnotherNetwork(boolean isAnswered) {
+        for (int pair = 0; pair < 20 * 20; pair++) {
+            FlowRow call = Tables.row("box." + pair / 20 + "@n", "box." + pair % 20 + "@n");
+            call.vni = Tables.VNI + 1;
+            IntStream.rangeClosed(1, RecentFlows.MAX_ROWS_PER_PAIR).forEach(port -> node.call(call, port, isAnswered));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anotherNetworksFloodDisplacesNeitherAnsweredNorRefusedCalls(boolean isAnswered) {
+        for (int i = 0; i < 500; i++) {
+            node.call("api." + i + "@n", "db.1@n", 5432, i % 2 == 0 ? ALLOWED : DENIED);
+        }
+        floodFromAnotherNetwork(isAnswered);
+
+        assertThat(from("api")).hasSize(500);
+    }
+
+    @Test
+    void anotherNetworksScanReplacesItsOwnRowsThoughItHoldsFewer() {
+        for (int i = 0; i < 2500; i++) {
+            node.call("api." + i + "@n", "db.1@n", 5432, ALLOWED);
+        }
+        floodFromAnotherNetwork(false);
+
+        assertThat(from("api")).hasSizeGreaterThan(2480);
+    }
+
     @Test
     void aTargetThatAnswersOnAllPortsTakesAFewRowsToo() {
         FlowRow probe = Tables.row("nmap.1@n", "tarpit.1@n");
@@ -174,14 +204,17 @@ class RecentFlowsTest {
     @Test
     void tooManyDatagramFlowsAreSampledAndReported() {
         var filter = new DatagramFilter(node.table);
-        assertThat(filter.selects(-1, 0) && filter.mark(-1)).isTrue();
-        assertThat(filter.selects(-1, SECOND / 2)).isFalse();
+        assertThat(filter.selects(Tables.VNI, -1, 0) && filter.mark(-1)).isTrue();
+        assertThat(filter.selects(Tables.VNI, -1, SECOND / 2)).isFalse();
         assertThat(node.report().warnings()).isEmpty();
 
-        assertThat(IntStream.range(0, 100_000).filter(key -> filter.selects(key, 2 * SECOND)))
-                .hasSize(DatagramFilter.MAX_PER_PERIOD);
+        assertThat(IntStream.range(0, 100_000).filter(key -> filter.selects(Tables.VNI, key, 2 * SECOND)))
+                .hasSize(DatagramFilter.MAX_PER_PERIOD / 8 * 7);
+        assertThat(filter.selects(Tables.VNI + 1, 1, 2 * SECOND))
+                .as("in another network")
+                .isTrue();
         assertThat(node.report().warnings()).containsExactly("only a sample of the UDP flows was recorded on node n");
-        assertThat(filter.selects(-1, 4 * SECOND)).isTrue();
+        assertThat(filter.selects(Tables.VNI, -1, 4 * SECOND)).isTrue();
         assertThat(filter.mark(-1)).as("is new").isFalse();
     }
 }

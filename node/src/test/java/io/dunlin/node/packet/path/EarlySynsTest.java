@@ -72,7 +72,9 @@ class EarlySynsTest {
         send(ipv4(last, Transport.SYN));
 
         assertThat(reported).hasSize(2).containsOnly(IpAddress.parse(WEST));
-        assertThat(announce(WEST, NEW)).hasSize(EarlySyns.CAPACITY).last().isEqualTo(ipv4(last, Transport.SYN));
+        assertThat(announce(WEST, NEW))
+                .hasSize(EarlySyns.CAPACITY)
+                .contains(ipv4(last, Transport.SYN), ipv4(last - EarlySyns.CAPACITY + 1, Transport.SYN));
     }
 
     private static Transport tcp(int port, int flags) {

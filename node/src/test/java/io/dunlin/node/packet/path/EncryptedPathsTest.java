@@ -180,7 +180,7 @@ class EncryptedPathsTest {
     @Test
     void packetsBeyondThePerPeerLimitAreDroppedImmediately() {
         west.esp.adopt(SecurityAssociations.NONE, Associations.jdk());
-        for (int i = 0; i < HeldPackets.MAX_PACKETS_PER_PEER + 3; i++) {
+        for (int i = 0; i < HeldPackets.MAX_PACKETS_PER_PEER / 8 * 7 + 3; i++) {
             west.send("web", VNI, packet(10));
         }
         assertThat(west.counters.drops()).isEqualTo(Map.of(DropReason.NO_SECURITY_ASSOCIATION, 3L));

@@ -3,12 +3,19 @@ package io.dunlin.node.packet.path;
 import static io.dunlin.testkit.Frames.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.testkit.Frames;
+import io.dunlin.vxlan.wire.internal.VxlanHeader;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the size and age limits of held packets. */
 class HeldPacketsTest {
+    /** What one network may hold. */
+    private static final int PACKETS_PER_PEER = HeldPackets.MAX_PACKETS_PER_PEER / 8 * 7;
+
     private final HeldPacketsFixture holding = new HeldPacketsFixture();
 
     @AfterEach
@@ -18,18 +25,18 @@ class HeldPacketsTest {
 
     @Test
     void eachPeerHasItsShareAndNoMore() {
-        for (int i = 0; i < HeldPackets.MAX_PACKETS_PER_PEER; i++) {
+        for (int i = 0; i < PACKETS_PER_PEER; i++) {
             assertThat(holding.hold(1, payload(100), 0)).isTrue();
         }
         assertThat(holding.hold(1, payload(100), 0)).as("one too many").isFalse();
         assertThat(holding.hold(2, payload(100), 0)).as("of another").isTrue();
-        assertThat(holding.take(1)).hasSize(HeldPackets.MAX_PACKETS_PER_PEER);
+        assertThat(holding.take(1)).hasSize(PACKETS_PER_PEER);
         assertThat(holding.hold(1, payload(100), 0)).as("there is room again").isTrue();
     }
 
     @Test
     void aPeersBytesAreBoundedToo() {
-        int large = HeldPackets.MAX_BYTES_PER_PEER / HeldPacketsFixture.LARGEST;
+        int large = HeldPackets.MAX_BYTES_PER_PEER / 8 * 7 / HeldPacketsFixture.LARGEST;
         for (int i = 0; i < large; i++) {
             assertThat(holding.hold(1, payload(HeldPacketsFixture.LARGEST), 0)).isTrue();
         }
@@ -41,11 +48,23 @@ class HeldPacketsTest {
     void allPeersTogetherAreBounded() {
         int taken = 0;
         for (int peer = 1; peer < 20; peer++) {
-            for (int i = 0; i < HeldPackets.MAX_PACKETS_PER_PEER; i++) {
+            for (int i = 0; i < PACKETS_PER_PEER; i++) {
                 taken += holding.hold(peer, payload(64), 0) ? 1 : 0;
             }
         }
-        assertThat(taken).isEqualTo(HeldPackets.MAX_PACKETS);
+        assertThat(taken).isEqualTo(HeldPackets.MAX_PACKETS / 8 * 7);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 64", "1, 4096", "20, 64", "20, 4096"})
+    void aNetworkThatFloodsLeavesRoomForAnother(int peers, int bytes) {
+        for (int i = 0; i < 2 * HeldPackets.MAX_PACKETS; i++) {
+            holding.hold(1 + i % peers, Frames.vxlan(8, payload(bytes - VxlanHeader.LENGTH)), 0);
+        }
+        byte[] quiet = Frames.vxlan(7, payload(1400));
+
+        assertThat(holding.hold(1, quiet, 0)).isTrue();
+        assertThat(holding.take(1)).last().isEqualTo(quiet);
     }
 
     @Test
