@@ -211,7 +211,8 @@ class ExplainTest {
         nodes.service(ServiceSpec.named("idle"));
         nodes.service(ServiceSpec.named("ring").dnsRoundRobin());
 
-        assertFails(explain("idle:80"), Stage.BACKENDS, "service idle has no backends", "service scale idle=1");
+        assertFails(
+                explain("idle:80"), Stage.BACKENDS, "service idle has no backends", "service scale idle=1 --network ");
         assertFails(explain("ring:80"), Stage.BACKENDS, "service ring has no backends", "service scale ring=1");
     }
 

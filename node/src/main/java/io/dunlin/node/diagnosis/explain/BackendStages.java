@@ -45,7 +45,8 @@ record BackendStages(NodeView node, Flow flow, Reply<BackendAnswer> reply, boole
             report.unchecked(Stage.RULE, why);
             String where = rules().hasOwnRules(flow.backend())
                     ? "the rules with which " + flow.backend().endpoint() + " was started"
-                    : "\"overlay-node service inspect " + service() + "\"";
+                    : "\"overlay-node service inspect " + service()
+                            + flow.source().networkOption() + "\"";
             report.doubt(why, "compare the client's address with " + where);
         } else {
             fail(report, Stage.RULE, denial(), grant());
@@ -88,7 +89,8 @@ record BackendStages(NodeView node, Flow flow, Reply<BackendAnswer> reply, boole
             return "restart " + flow.backend().endpoint() + ", which enforces its own rules, with the further rule "
                     + source + ":" + flow.port();
         }
-        return "overlay-node service update " + service() + " --allow-from-add " + source + ":" + flow.port();
+        return "overlay-node service update " + service() + " --allow-from-add " + source + ":" + flow.port()
+                + flow.source().networkOption();
     }
 
     private String service() {

@@ -40,4 +40,9 @@ public record LocalEndpoint(
     boolean hasNamespace() {
         return !(spec.place() instanceof EndpointSpec.Place.InMemory);
     }
+
+    /** Returns what a suggested command needs if other networks have a service of the same name. */
+    String networkOption() {
+        return " --network " + network().name();
+    }
 }

@@ -112,14 +112,17 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
     /** Reports a service that has no backend for the port. The reason is often at a backend's listener. */
     private void addUnserved(ServiceState service, IpAddress like, Port port) throws InterruptedException {
         String name = service.name();
+        String network = source.networkOption();
         List<Backend> all = service.service().backends();
         String cause = service.whyUnserved(port);
         if (all.isEmpty()) {
             report.fail(
                     Stage.BACKENDS,
                     cause,
-                    "\"overlay-node service ps " + name + "\" shows why tasks do not run. To add a backend, run"
-                            + " \"overlay-node service scale " + name + "=1\", or attach an endpoint with --service "
+                    "\"overlay-node service ps " + name + network
+                            + "\" shows why tasks do not run. To add a backend, run"
+                            + " \"overlay-node service scale " + name + "=1" + network
+                            + "\", or attach an endpoint with --service "
                             + name);
             return;
         }
@@ -145,7 +148,7 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
                     cause,
                     "on node " + live.getFirst().node()
                             + ", \"status\" shows whether the application is ready. If an operator has drained it, run there: overlay-node service drain "
-                            + name + " " + live.getFirst().name() + " --resume");
+                            + name + " " + live.getFirst().name() + " --resume" + network);
             return;
         }
         report.add(Stage.BACKENDS, Status.FAILED, cause);
@@ -163,8 +166,9 @@ record ServiceCheck(NodeView node, LocalEndpoint source, Report report) {
         report.conclude(
                 Verdict.UNREACHABLE,
                 cause,
-                "\"status\" on node " + sample.node() + " or, in a swarm, \"overlay-node service ps " + name
-                        + "\" and \"overlay-node service logs " + name + "\" show why the backends are not ready");
+                "\"status\" on node " + sample.node() + " or, in a swarm, \"overlay-node service ps " + name + network
+                        + "\" and \"overlay-node service logs " + name + network
+                        + "\" show why the backends are not ready");
     }
 
     private boolean isDown(String peer) {

@@ -53,7 +53,7 @@ final class ServiceProblems {
             String network =
                     state.network(service.network()).map(NetworkEntry::name).orElse(service.network());
             String subject = "service " + network + "/" + service.name();
-            String hint = "see \"overlay-node service ps " + service.name() + "\"";
+            String hint = "see \"overlay-node service ps " + service.name() + " --network " + network + "\"";
             Optional<String> cause = Optional.ofNullable(unplaced.get(service.id()));
             List<TaskEntry> own = tasks.getOrDefault(service.id(), List.of());
             DesiredTasks desired;
