@@ -849,7 +849,8 @@ components:
         port: {type: integer, description: "The backend's port, or the virtual IP's if it is not offered. 0 stands for many ports"}
         verdict: {type: string, enum: [allowed, sent, audited, denied, no-backend, port-not-offered, dropped]}
         dropReason: {type: string, description: "The counter of a refused flow, as in stats; otherwise empty"}
-        count: {type: integer}
+        count: {type: integer, description: The calls that went to this target first}
+        redispatched: {type: integer, description: Further calls that came to it because another backend had failed them}
         answered: {type: boolean, description: Whether the target has ever responded}
         scan: {type: boolean, description: Whether only a port scan made these calls}
         first: {type: string, format: date-time}
@@ -876,7 +877,7 @@ components:
         name: {type: string}
         rules: {type: array, items: {type: string}}
         mode: {type: string, enum: [open, enforce, audit]}
-        state: {type: string, enum: [idle, serving, refusing-some, refusing-all]}
+        state: {type: string, enum: [idle, serving, refusing-some, refusing-all, incomplete], description: "incomplete if a node of its backends has not reported, and no refusal is known"}
         command: {type: string, description: "The command that makes the rules admit the calls seen, or empty"}
         notes: {type: array, items: {type: string}, description: What to know before running the command}
     MappedCall:
@@ -887,16 +888,20 @@ components:
         protocol: {type: string, enum: [tcp, udp, sctp]}
         port: {type: integer, description: 0 for a scan}
         verdict: {type: string, description: "That of the latest call, or no-answer if nothing accepted its TCP connection"}
-        refused: {type: boolean, description: Whether the latest call was refused}
+        refused: {type: boolean, description: Whether the latest call was refused. One that found no backend was not}
         passedCalls: {type: integer}
         refusedCalls: {type: integer}
+        unansweredCalls: {type: integer, description: "The calls that found no backend, and the TCP connections that nothing accepted"}
         last: {type: string, format: date-time}
+        networks: {type: array, items: {type: string}, description: The networks in which the calls were made}
+        nodes: {type: array, items: {type: string}, description: The nodes of the calling and the called endpoints}
     MappedParty:
       type: object
       properties:
         network: {type: string}
         kind: {type: string, enum: [service, endpoint, outside, unknown]}
         name: {type: string}
+        removed: {type: boolean, description: Whether it is a service that no longer exists}
     Explanation:
       type: object
       properties:

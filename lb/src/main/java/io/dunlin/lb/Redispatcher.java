@@ -33,6 +33,13 @@ public final class Redispatcher {
      */
     public static final int FINAL_REFUSAL = 13;
 
+    /**
+     * The urgent pointer of each copy of a SYN. It lets the nodes of several backends count the connection once.
+     *
+     * @since 0.8.0
+     */
+    public static final int COPIED_SYN = 14;
+
     /** How long answers are awaited after the last SYN, unless the client still waits and the table has room. */
     private static final long LIFETIME_NANOS = 5_000_000_000L;
 

@@ -67,7 +67,7 @@ final class TcpSegments {
         return index;
     }
 
-    /** Like {@link #appendReset}, for a segment without data whose header is a copy of the given one. */
+    /** Like {@link #appendReset}, for a SYN without data whose header is a marked copy of the given one. */
     static int appendCopy(PacketBatch batch, FiveTuple tuple, byte[] header, int length) {
         Memory memory = batch.memory();
         int ip = batch.nextStart();
@@ -75,6 +75,7 @@ final class TcpSegments {
         memory.put(tcp, header, 0, length);
         memory.u16(tcp, tuple.sourcePort);
         memory.u16(tcp + TcpHeader.DESTINATION_PORT, tuple.destinationPort);
+        memory.u16(tcp + TcpHeader.URGENT_POINTER, Redispatcher.COPIED_SYN);
         writeChecksum(memory, ip, tcp, length);
         int index = batch.append(tcp + length - ip);
         batch.setTransport(index, IpProtocol.TCP, tcp);

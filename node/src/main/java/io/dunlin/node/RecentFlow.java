@@ -59,8 +59,19 @@ public interface RecentFlow {
     /** Returns the reason under which refused packets are counted in {@link NodeStats}. */
     Optional<DropReason> dropReason();
 
-    /** Returns the number of calls. A retransmitted SYN counts again, and the number of UDP flows is approximate. */
+    /**
+     * Returns the number of calls that went to this target first. A retransmitted SYN counts again, and the number of UDP
+     * flows is approximate.
+     */
     long count();
+
+    /**
+     * Returns the number of further calls that came to this target because another backend had failed them. They are in
+     * the {@link #count} of that backend.
+     *
+     * @since 0.8.0
+     */
+    long redispatched();
 
     /** Returns whether the target has ever accepted one of the connections, or replied to one of the datagrams. */
     boolean isAnswered();

@@ -27,7 +27,7 @@ public final class FlowText {
                     name(flow.target()),
                     (flow.port() == 0 ? "many" : String.valueOf(flow.port())) + "/" + flow.protocol(),
                     verdict(flow),
-                    String.valueOf(flow.count()),
+                    flow.count() + (flow.redispatched() == 0 ? "" : " (+" + flow.redispatched() + " redispatched)"),
                     ago(flow.last(), now),
                     flow.node());
         }

@@ -29,6 +29,7 @@ public record FlowsReply(List<Flow> flows, Map<String, String> missingNodes, Lis
             String verdict,
             String dropReason,
             long count,
+            long redispatched,
             boolean answered,
             boolean scan,
             String first,
@@ -47,6 +48,7 @@ public record FlowsReply(List<Flow> flows, Map<String, String> missingNodes, Lis
                                     reason.name().toLowerCase(Locale.ROOT).replace('_', '-'))
                             .orElse(""),
                     flow.count(),
+                    flow.redispatched(),
                     flow.isAnswered(),
                     flow.isScan(),
                     flow.first().toString(),

@@ -16,7 +16,8 @@ public record ServiceMapReply(
      * A service and its access rules.
      *
      * @param mode {@code open}, {@code enforce} or {@code audit}
-     * @param state {@code idle}, {@code serving}, {@code refusing-some} or {@code refusing-all}
+     * @param state {@code idle}, {@code serving}, {@code refusing-some}, {@code refusing-all}, or
+     *     {@code incomplete} if a node of its backends has not reported and no refusal is known
      * @param command the command that makes the rules admit the calls seen, or an empty string if none is needed
      * @param notes what to know before running the command
      */
@@ -33,15 +34,19 @@ public record ServiceMapReply(
      * One side of a call.
      *
      * @param kind {@code service}, {@code endpoint}, {@code outside}, or {@code unknown} for unassigned addresses
+     * @param removed whether it is a service that no longer exists
      */
-    public record Party(String network, String kind, String name) {}
+    public record Party(String network, String kind, String name, boolean removed) {}
 
     /**
-     * The calls between two parties on one port.
+     * The calls between two parties on one port. Each counts once, however many backends it has tried.
      *
      * @param port the port, or 0 for a scan
      * @param verdict the verdict of the latest call, or {@code no-answer} if nothing accepted its TCP connection
-     * @param refused whether the latest call was refused
+     * @param refused whether the latest call was refused. A call that found no backend was not
+     * @param unansweredCalls the calls that found no backend, and the TCP connections that nothing accepted
+     * @param networks the networks in which the calls were made
+     * @param nodes the nodes of the calling and the called endpoints
      */
     public record Call(
             Party from,
@@ -52,5 +57,8 @@ public record ServiceMapReply(
             boolean refused,
             long passedCalls,
             long refusedCalls,
-            String last) {}
+            long unansweredCalls,
+            String last,
+            List<String> networks,
+            List<String> nodes) {}
 }

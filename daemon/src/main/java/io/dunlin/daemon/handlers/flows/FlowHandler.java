@@ -1,18 +1,23 @@
 package io.dunlin.daemon.handlers.flows;
 
 import io.dunlin.daemon.api.reply.FlowsReply;
+import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.ServiceMapReply;
 import io.dunlin.daemon.api.request.FlowRequests.ListFlows;
 import io.dunlin.daemon.api.spec.FlowSelection;
 import io.dunlin.daemon.handlers.plane.ControlPlane;
+import io.dunlin.daemon.handlers.plane.SwarmControlPlane;
 import io.dunlin.node.FlowFilter;
 import io.dunlin.node.FlowReport;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PeerStatus;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Handles the control API requests for recent flows. */
 public record FlowHandler(OverlayNode node, ControlPlane plane) {
@@ -30,11 +35,18 @@ public record FlowHandler(OverlayNode node, ControlPlane plane) {
     }
 
     public ServiceMapReply map() throws IOException, InterruptedException {
-        return ServiceMap.of(
-                node.flows().cluster(TIMEOUT),
+        FlowReport report = node.flows().cluster(TIMEOUT);
+        Set<String> peers = node.peers().all().stream().map(PeerStatus::name).collect(Collectors.toSet());
+        boolean isWorker =
+                plane instanceof SwarmControlPlane swarm && !swarm.control().isManager();
+        var view = new ServiceMap.View(
                 plane.services(),
+                plane.networks(null).networks().stream()
+                        .map(NetworksReply.Network::name)
+                        .collect(Collectors.toSet()),
                 plane.taskNodes(),
-                node.peers().all().size() + 1,
-                Instant.now());
+                isWorker ? peers : Set.of(),
+                peers.size() + 1);
+        return ServiceMap.of(report, view, Instant.now());
     }
 }

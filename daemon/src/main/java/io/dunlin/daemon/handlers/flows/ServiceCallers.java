@@ -76,6 +76,14 @@ final class ServiceCallers {
      * @param silent the nodes whose flows are missing
      */
     ServiceMapReply.Service describe(boolean isComplete, Set<String> silent, Instant now) {
+        var notes = new ArrayList<String>();
+        note(
+                notes,
+                "Calls are unknown, because these nodes of its backends have not reported: ",
+                hosts.stream().filter(silent::contains));
+        if (!notes.isEmpty()) {
+            return described(isRefusing(now) ? "refusing-some" : "incomplete", "", notes);
+        }
         List<RecentFlow> calls = latest(flow -> isFromHost(flow) && needsRule(flow));
         List<RecentFlow> unadmitted = calls.stream()
                 .filter(flow -> !isAdmitted(flow) && !isTemporary(flow))
@@ -86,11 +94,6 @@ final class ServiceCallers {
                 .distinct()
                 .sorted()
                 .toList();
-        var notes = new ArrayList<String>();
-        note(
-                notes,
-                "Calls are unknown, because these nodes of its backends have not reported: ",
-                hosts.stream().filter(silent::contains));
         String command = "";
         if (rules.size() + missing.size() > AccessPolicy.MAX_RULES) {
             notes.add("The calls seen need more than " + AccessPolicy.MAX_RULES + " rules: use labels or port ranges.");
@@ -101,12 +104,16 @@ final class ServiceCallers {
             addCautions(notes, unadmitted, isComplete);
         }
         addOmissions(notes, calls, unadmitted);
+        return described(state(now), command, notes);
+    }
+
+    private ServiceMapReply.Service described(String state, String command, List<String> notes) {
         return new ServiceMapReply.Service(
                 service.network(),
                 service.name(),
                 rules.stream().map(AccessRule::toString).toList(),
                 mode,
-                state(now),
+                state,
                 command,
                 notes);
     }
@@ -205,7 +212,7 @@ final class ServiceCallers {
     }
 
     /** Some UDP protocols never answer, but a TCP port that does not is closed. */
-    private static boolean hasSucceeded(RecentFlow flow) {
+    static boolean hasSucceeded(RecentFlow flow) {
         return !flow.verdict().isRefused() && (flow.isAnswered() || flow.protocol() != IpProtocol.TCP);
     }
 
@@ -238,24 +245,24 @@ final class ServiceCallers {
     }
 
     private String state(Instant now) {
-        // Only the caller's node sees a call that reaches no backend.
-        List<RecentFlow> latest =
-                latest(flow -> isFromHost(flow) || flow.verdict().isRefused() && flow.verdict() != FlowVerdict.DENIED);
-        boolean isServing = false;
-        var withoutBackend = new HashSet<Integer>();
-        for (RecentFlow flow : latest) {
-            if (flow.verdict() == FlowVerdict.NO_BACKEND) {
-                withoutBackend.add(flow.port()); // The earlier calls of other callers prove nothing then.
-            }
-            isServing |= hasSucceeded(flow) && !wouldBeDenied(flow) && !withoutBackend.contains(flow.port());
+        boolean hasServed = outcomes().anyMatch(flow -> hasSucceeded(flow) && !wouldBeDenied(flow));
+        if (isRefusing(now)) {
+            return hasServed ? "refusing-some" : "refusing-all";
         }
-        boolean isRefusing = latest.stream()
-                .filter(flow -> flow.verdict().isRefused() && flow.last().isAfter(now.minus(RECENT)))
-                .anyMatch(flow -> flow.verdict() != FlowVerdict.DENIED || wouldBeDenied(flow));
-        if (isRefusing) {
-            return isServing ? "refusing-some" : "refusing-all";
-        }
-        return isServing ? "serving" : "idle";
+        return hasServed && flows.getFirst().verdict() != FlowVerdict.NO_BACKEND ? "serving" : "idle";
+    }
+
+    /** A service refuses through its rules and its list of ports. Having no backend, or a lost packet, is no refusal. */
+    private boolean isRefusing(Instant now) {
+        return outcomes()
+                .filter(flow -> flow.last().isAfter(now.minus(RECENT)))
+                .anyMatch(flow -> flow.verdict() == FlowVerdict.PORT_NOT_OFFERED
+                        || flow.verdict() == FlowVerdict.DENIED && wouldBeDenied(flow));
+    }
+
+    /** Returns the latest call of each caller. Only the caller's node sees one to a port that is not offered. */
+    private Stream<RecentFlow> outcomes() {
+        return latest(flow -> flow.verdict() == FlowVerdict.PORT_NOT_OFFERED || isFromHost(flow)).stream();
     }
 
     private boolean wouldBeDenied(RecentFlow flow) {

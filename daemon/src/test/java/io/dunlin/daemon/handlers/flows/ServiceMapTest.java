@@ -41,6 +41,8 @@ class ServiceMapTest {
     private List<PublishedPort> published = List.of();
     private Map<String, Set<String>> taskNodes = Map.of();
     private Map<String, String> missing = Map.of();
+    private Set<String> withholding = Set.of();
+    private Set<String> networks = Set.of("shop");
     private Instant now = START;
 
     private record Side(String endpoint, String node, List<String> services, IpAddress address, boolean isNameTrusted)
@@ -63,6 +65,7 @@ class ServiceMapTest {
             FlowVerdict verdict,
             Optional<DropReason> dropReason,
             long count,
+            long redispatched,
             boolean isAnswered,
             boolean isScan,
             Instant first,
@@ -76,7 +79,8 @@ class ServiceMapTest {
 
     /**
      * Adds a call, which is written as its rule. The marks are "silent", "scan", "untrusted", "scoped", "ops", "second"
-     * for another replica of the caller, "by-x" for a report of node x, and "on-x" for a target on that node.
+     * for another replica of the caller, "by-x" for a report of node x, "on-x" for a target on that node, and "copy"
+     * for a redispatched call.
      */
     private void call(String text, FlowVerdict verdict, String... marks) {
         AccessRule rule = AccessRule.parse(text);
@@ -96,7 +100,8 @@ class ServiceMapTest {
                 rule.firstPort(),
                 verdict,
                 Optional.empty(),
-                1,
+                marked.contains("copy") ? 0 : 1,
+                marked.contains("copy") ? 1 : 0,
                 !verdict.isRefused() && !marked.contains("silent"),
                 marked.contains("scan"),
                 now,
@@ -123,7 +128,8 @@ class ServiceMapTest {
                 Map.of(),
                 List.of(new ServicesReply.Network("ops", List.of(), List.of())),
                 rules.length == 0 ? null : new ServiceAccess(List.of(rules), "enforce", 0, 0));
-        return ServiceMap.of(new Report(flows, missing, warnings, START), List.of(db), taskNodes, 1, now);
+        var view = new ServiceMap.View(List.of(db), networks, taskNodes, withholding, 1);
+        return ServiceMap.of(new Report(flows, missing, warnings, START), view, now);
     }
 
     private ServiceMapReply.Service db(String... rules) {
@@ -153,7 +159,7 @@ class ServiceMapTest {
                         "guest:5432 allowed1",
                         "nmap:0 allowed1",
                         "api:80 port-not-offered0",
-                        "api:5433 no-answer1",
+                        "api:5433 no-answer0",
                         "stats:8125 allowed1",
                         "api:5432 allowed2");
     }
@@ -259,11 +265,68 @@ class ServiceMapTest {
     }
 
     @Test
-    void aNoteNamesTheNodesOfBackendsWhoseFlowsAreMissing() {
+    void aServiceWhoseNodeHasNotReportedIsOnlyIncomplete() {
+        call("api:5432/tcp", ALLOWED);
+        call("api:5432/tcp", NO_BACKEND, "by-x");
         missing = Map.of("n", "no answer in time", "x", "no answer in time");
 
+        assertThat(db().state()).isEqualTo("incomplete");
+        assertThat(db().command()).isEmpty();
         assertThat(db().notes())
                 .containsExactly("Calls are unknown, because these nodes of its backends have not reported: n.");
+    }
+
+    @Test
+    void aWorkerCannotTellThatAllCallersAreRefused() {
+        call("web:5432/tcp", DENIED);
+        withholding = Set.of("n");
+
+        assertThat(db("api").state()).isEqualTo("refusing-some");
+    }
+
+    @Test
+    void havingNoBackendIsNoRefusal() {
+        call("api:5432/tcp", ALLOWED);
+        call("api:5432/tcp", NO_BACKEND, "by-x");
+
+        assertThat(db("api").state()).isEqualTo("idle");
+        assertThat(map().calls().getFirst().refused()).isFalse();
+        assertThat(counts()).containsExactly("no-backend: 1 passed, 0 refused, 1 unanswered");
+    }
+
+    @Test
+    void aCallThatTriesSeveralBackendsCountsOnce() {
+        call("api:5432/tcp", ALLOWED, "silent");
+        call("api:5432/tcp", ALLOWED, "silent", "copy");
+        assertThat(counts()).containsExactly("no-answer: 0 passed, 0 refused, 1 unanswered");
+
+        call("api:5432/tcp", ALLOWED, "copy");
+        call("api:5432/tcp", ALLOWED, "silent", "copy");
+        assertThat(counts()).containsExactly("allowed: 1 passed, 0 refused, 0 unanswered");
+    }
+
+    @Test
+    void aCallCountsEvenIfItsFirstBackendHasNotReported() {
+        call("api:5432/tcp", DENIED, "copy");
+
+        assertThat(counts()).containsExactly("denied: 0 passed, 1 refused, 0 unanswered");
+    }
+
+    private List<String> counts() {
+        return map().calls().stream()
+                .map(call -> "%s: %d passed, %d refused, %d unanswered"
+                        .formatted(call.verdict(), call.passedCalls(), call.refusedCalls(), call.unansweredCalls()))
+                .toList();
+    }
+
+    @Test
+    void anUnknownServiceIsRemovedOnlyIfAllServicesOfItsNetworkAreKnown() {
+        call("api:5432/tcp", ALLOWED);
+        assertThat(map().calls().getFirst().from().removed()).isTrue();
+        assertThat(map().calls().getFirst().to().removed()).isFalse();
+
+        networks = Set.of();
+        assertThat(map().calls().getFirst().from().removed()).isFalse();
     }
 
     @Test
@@ -285,7 +348,7 @@ class ServiceMapTest {
         assertThat(db("api", "web").state()).isEqualTo("serving");
         now = now.plusSeconds(301);
         assertThat(db("api").state()).isEqualTo("serving");
-        call("api:5432/tcp", NO_BACKEND, "second", "by-x");
-        assertThat(db("api").state()).isEqualTo("refusing-all");
+        call("api:80/tcp", PORT_NOT_OFFERED, "by-x");
+        assertThat(db("api").state()).isEqualTo("refusing-some");
     }
 }

@@ -19,6 +19,7 @@ record Flow(
         FlowVerdict verdict,
         Optional<DropReason> dropReason,
         long count,
+        long redispatched,
         boolean isAnswered,
         boolean isScan,
         Instant first,
@@ -45,7 +46,7 @@ record Flow(
 
     /** Returns this flow as part of a scan. Ports that did not answer are of no interest, so they lose their number. */
     Flow asScan() {
-        return with(isAnswered ? port : MANY_PORTS, count, true, first, last);
+        return with(isAnswered ? port : MANY_PORTS, count, redispatched, true, first, last);
     }
 
     /** Returns this flow with the calls of another one added. */
@@ -53,12 +54,17 @@ record Flow(
         return with(
                 port,
                 count + other.count,
+                redispatched + other.redispatched,
                 isScan,
                 first.isBefore(other.first) ? first : other.first,
                 last.isAfter(other.last) ? last : other.last);
     }
 
-    private Flow with(int newPort, long calls, boolean scan, Instant from, Instant to) {
+    Flow withRedispatched(long calls) {
+        return with(port, count, calls, isScan, first, last);
+    }
+
+    private Flow with(int newPort, long calls, long copies, boolean scan, Instant from, Instant to) {
         return new Flow(
                 node,
                 network,
@@ -69,6 +75,7 @@ record Flow(
                 verdict,
                 dropReason,
                 calls,
+                copies,
                 isAnswered,
                 scan,
                 from,

@@ -22,13 +22,14 @@ import java.util.Set;
 /**
  * The wire format of a node's table.
  * <pre>
- * answer: gaps (1) │ age of the table (5) │ count (2) │ flows
+ * answer: gaps (1) │ age of the table (5) │ count (2) │ flows │ unless there are none: count (2), copies
  * flow:   network │ caller │ target │ protocol (1) │ port (2) │ verdict (1) │ drop reason + 1 (1) │ answered (1)
  *         │ calls (5) │ age of the first call (5) │ age of the latest call (5)
  * party:  index (2) │ if the index is new: endpoint │ node │ count (1), services │ address │ trust (1)
+ * copies: index of a flow (2) │ its redispatched calls (5)
  * </pre>
  *
- * <p>Ages are in milliseconds, so the nodes' clocks need not agree. A reader skips what follows the flows.
+ * <p>Ages are in milliseconds, so the nodes' clocks need not agree. A reader skips what follows the fields that it knows.
  */
 final class FlowAnswer {
     static final int HEADER_BYTES = 8;
@@ -52,16 +53,28 @@ final class FlowAnswer {
     static Bytes encode(TableSnapshot table, int maxBytes, Instant now) {
         var parties = new HashMap<FlowParty, Integer>();
         var body = new RecordWriter();
+        var copies = new RecordWriter();
         int size = HEADER_BYTES;
         int count = 0;
+        int copied = 0;
         for (Flow flow : table.flows().stream().sorted(BY_VALUE).toList()) {
             Bytes next = encode(flow, parties, now);
             size += next.array().length;
+            if (flow.redispatched() > 0) {
+                size += (copied == 0 ? 2 : 0) + 2 + NUMBER_BYTES;
+            }
             if (size > maxBytes) {
                 break;
             }
             body.raw(next);
+            if (flow.redispatched() > 0) {
+                copies.number(count, 2).number(Math.min(flow.redispatched(), MAX_NUMBER), NUMBER_BYTES);
+                copied++;
+            }
             count++;
+        }
+        if (copied > 0) {
+            body.number(copied, 2).raw(copies.bytes());
         }
         Set<Gap> gaps = count < table.flows().size() ? table.with(Gap.TRUNCATED).gaps() : table.gaps();
         return new RecordWriter()
@@ -127,9 +140,21 @@ final class FlowAnswer {
         while (flows.size() < count && !in.isMalformed()) {
             flows.add(readFlow(in, node, parties, now));
         }
+        readCopies(in, flows);
         return in.isMalformed()
                 ? Optional.empty()
                 : Optional.of(new TableSnapshot(node, flows, since, gaps).only(FlowAnswer::involvesItsNode));
+    }
+
+    private static void readCopies(RecordReader in, List<Flow> flows) {
+        for (long left = in.isAtEnd() ? 0 : in.number(2); left > 0 && !in.isMalformed(); left--) {
+            int index = (int) in.number(2);
+            if (index < flows.size()) {
+                flows.set(index, flows.get(index).withRedispatched(in.number(NUMBER_BYTES)));
+            } else {
+                in.markMalformed();
+            }
+        }
     }
 
     private static boolean involvesItsNode(Flow flow) {
@@ -159,7 +184,20 @@ final class FlowAnswer {
         Instant first = now.minusMillis(in.number(NUMBER_BYTES));
         Instant last = now.minusMillis(in.number(NUMBER_BYTES));
         return new Flow(
-                node, network, caller, target, protocol, port, verdict, reason, calls, isAnswered, false, first, last);
+                node,
+                network,
+                caller,
+                target,
+                protocol,
+                port,
+                verdict,
+                reason,
+                calls,
+                0,
+                isAnswered,
+                false,
+                first,
+                last);
     }
 
     private static FlowParty readParty(RecordReader in, List<FlowParty> known) {

@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.flows;
 
+import io.dunlin.lb.Redispatcher;
 import io.dunlin.lb.Service;
 import io.dunlin.lb.ServicePort;
 import io.dunlin.lb.ServiceTable;
@@ -116,6 +117,8 @@ public final class FlowRecorder {
         call.reason = null;
         sourcePort = hasPorts ? UdpHeader.sourcePort(memory, batch.transport(index)) : 0;
         flags = hasPorts && call.protocol == IpProtocol.TCP ? TcpHeader.flags(memory, batch.transport(index)) : 0;
+        call.isRedispatched = isInitialSyn()
+                && memory.u16(batch.transport(index) + TcpHeader.URGENT_POINTER) == Redispatcher.COPIED_SYN;
         checked = Verdict.UNCHECKED;
         isRedirected = false;
         isFromGateway = false;

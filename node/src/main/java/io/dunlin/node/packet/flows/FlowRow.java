@@ -40,7 +40,11 @@ final class FlowRow {
     long targetHigh;
     long targetLow;
 
+    /** Whether the call that is about to be recorded has been to another backend. */
+    boolean isRedispatched;
+
     long count;
+    long redispatched;
     boolean isAnswered;
     long firstNanos;
     long lastNanos;
@@ -84,7 +88,7 @@ final class FlowRow {
         return isSame;
     }
 
-    /** Copies everything but the count, the times and whether the target has answered. */
+    /** Copies everything but the counts, the times and whether the target has answered. */
     void describe(FlowRow call) {
         vni = call.vni;
         caller = call.caller;

@@ -87,12 +87,17 @@ public final class RecentFlows {
             pairs[slot] = pair;
             vnis[slot] = call.vni;
             rows[slot].count = 0;
+            rows[slot].redispatched = 0;
             rows[slot].isAnswered = false;
             rows[slot].firstNanos = nowNanos;
         }
         FlowRow row = rows[slot];
         row.describe(call);
-        row.count += isNew || row.count == 0 ? 1 : 0;
+        if (call.isRedispatched) {
+            row.redispatched++;
+        } else if (isNew || row.count == 0) {
+            row.count++;
+        }
         row.lastNanos = nowNanos;
     }
 
@@ -192,6 +197,7 @@ public final class RecentFlows {
                 rows[sum].firstNanos = start; // The calls between two scans are real.
             }
             rows[sum].count += row.count;
+            rows[sum].redispatched += row.redispatched;
             rows[sum].lastNanos += Math.max(0, probeNanos - rows[sum].lastNanos);
             pairs[slot] = FREE;
         }
@@ -278,6 +284,7 @@ public final class RecentFlows {
                         row.verdict,
                         Optional.ofNullable(row.reason),
                         row.count,
+                        row.redispatched,
                         row.isAnswered,
                         false,
                         before(now, nowNanos - row.firstNanos),
@@ -299,6 +306,7 @@ public final class RecentFlows {
         FlowRow row = rows[slot];
         into.describe(row);
         into.count = row.count;
+        into.redispatched = row.redispatched;
         into.isAnswered = row.isAnswered;
         into.firstNanos = row.firstNanos;
         into.lastNanos = row.lastNanos;

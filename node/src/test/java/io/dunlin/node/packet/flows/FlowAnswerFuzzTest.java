@@ -60,6 +60,24 @@ class FlowAnswerFuzzTest {
     }
 
     @Test
+    void redispatchedCallsAreCountedApartAndStayWithinTheSize() {
+        FlowRow copy = Tables.row("api.1@m", "db.2@n");
+        copy.isRedispatched = true;
+        TableSnapshot table = new Tables("n")
+                .call(copy, 80, false)
+                .call("api.1@m", "db.1@n", 80, ALLOWED)
+                .snapshot();
+        Bytes answer = FlowAnswer.encode(table, 1000, START);
+
+        assertThat(FlowAnswer.decode("n", answer, START).orElseThrow().flows())
+                .extracting(flow -> flow.target().endpoint() + " " + flow.count() + "+" + flow.redispatched())
+                .containsExactlyInAnyOrder("db.1 1+0", "db.2 0+1");
+        for (int size = FlowAnswer.HEADER_BYTES; size <= answer.array().length; size++) {
+            assertThat(FlowAnswer.encode(table, size, START).array()).hasSizeLessThanOrEqualTo(size);
+        }
+    }
+
+    @Test
     void aNodeCannotReportTheCallsOfOthers() {
         assertThat(FlowAnswer.decode("liar", Bytes.wrap(ANSWER), START)
                         .orElseThrow()
