@@ -1,133 +1,196 @@
 package io.dunlin.cli;
 
+import static io.dunlin.testkit.Await.await;
+
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.testkit.NamespaceLab;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Assumptions;
 
 /**
- * Headless Chromium in a network namespace, from which it can reach only the test's own programs. It is controlled
- * through the DevTools protocol on its standard input and output, where each message ends with a zero byte. Not
- * thread-safe.
+ * Headless Chromium on the page of a host's node, driven by ChromeDriver through the W3C WebDriver protocol. Both run in
+ * the host's namespace, so they can reach only the test's own programs, and {@code curl} carries the requests there. The
+ * lab stops them. With {@code -Ddunlin.screenshots=DIR}, screenshots are saved there. Not thread-safe.
  */
 final class Browser {
-    /** The error that Chromium returns while it navigates between pages. */
-    private static final String NO_PAGE = "Cannot find default execution context";
+    // WebDriver's codes of keys. Control stays pressed until the end of the text.
+    static final String TAB = "\uE004";
+    static final String ENTER = "\uE007";
+    static final String CONTROL = "\uE009";
+    static final String ESCAPE = "\uE00C";
 
-    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final String PAGE = "http://127.0.0.1:8642/";
+    private static final String DRIVER = "http://127.0.0.1:9515";
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final InputStream answers;
-    private final OutputStream commands;
+    /** Functions that the expressions of tests can use. A row is its cells, joined by a bar. */
+    private static final String PRELUDE = """
+            const one = selector => document.querySelector(selector);
+            const all = selector => [...document.querySelectorAll(selector)];
+            const text = selector => all(selector).map(it => it.textContent).join('\\n');
+            const rows = () => all('.rows [role=row]').map(row => [...row.children].map(it => it.textContent).join('|'));
+            const names = () => all('.rows [role=cell]:first-child').map(it => it.textContent);
+            """;
+
+    private static final JsonMapper JSON =
+            JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+
+    private final NamespaceLab lab;
+    private final String host;
     private final String session;
-    private int number;
 
-    /**
-     * Starts the browser and opens a page.
-     *
-     * @param profile the directory for the browser's profile
-     */
-    Browser(NamespaceLab lab, String host, Path profile, int width, int height, String url) {
-        Process process = lab.start(
-                host,
-                "sh",
-                "-c",
-                "mkdir " + profile + "; TMPDIR=" + profile
-                        + " exec chromium --headless --no-sandbox --disable-gpu --disable-dev-shm-usage --no-first-run --disable-sync"
-                        + " --disable-background-networking --disable-component-update --remote-debugging-pipe"
-                        + " --hide-scrollbars"
-                        + " --user-data-dir=" + profile + " --window-size=" + width + "," + height
-                        + " 3<&0 4>&1 >/dev/null 2>&1");
-        this.answers = process.getInputStream();
-        this.commands = process.getOutputStream();
-        String target = call("", "Target.createTarget", JSON.createObjectNode().put("url", url))
-                .path("targetId")
-                .asText();
-        this.session = call(
-                        "",
-                        "Target.attachToTarget",
-                        JSON.createObjectNode().put("targetId", target).put("flatten", true))
-                .path("sessionId")
-                .asText();
+    /** Starts the browser, with its files in a new directory below the given one. */
+    Browser(NamespaceLab lab, String host, Path directory) throws IOException {
+        this.lab = lab;
+        this.host = host;
+        Path home = Files.createDirectory(directory.resolve("browser-" + host));
+        lab.start(host, "env", "TMPDIR=" + home, "chromedriver", "--port=9515", "--silent");
+        await(() -> lab.run(host, "curl", "-s", "--noproxy", "*", DRIVER + "/status")
+                        .status()
+                == 0);
+        // Namespaces need root, and as root Chromium starts only without its sandbox.
+        String flags =
+                "--headless --no-sandbox --no-proxy-server --disable-gpu --disable-dev-shm-usage --hide-scrollbars"
+                        + " --disable-component-update --user-data-dir=" + home;
+        Map<String, ?> capabilities = Map.of(
+                "goog:chromeOptions", Map.of("args", flags.split(" ", -1)),
+                "timeouts", Map.of("script", 2 * TIMEOUT.toMillis()));
+        this.session = "/session/"
+                + post("/session", Map.of("capabilities", Map.of("alwaysMatch", capabilities)))
+                        .path("sessionId")
+                        .asText();
+        resize(1400, 900);
     }
 
-    /**
-     * Evaluates an expression in the page, awaiting it if it is a promise. Returns the value as text, or an empty
-     * string if the page has not loaded yet.
-     */
+    /** Skips the calling test if it cannot run here. */
+    static void assumeAvailable() {
+        Optional<String> obstacle = NamespaceLab.obstacle("chromium", "chromedriver", "curl", "busybox");
+        Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
+    }
+
+    /** Loads the page, once the node serves it, with a query such as {@code ?node=h1}. */
+    Browser open(String query) {
+        await(() -> lab.run(host, "curl", "-sf", "--noproxy", "*", PAGE).status() == 0);
+        post(session + "/url", Map.of("url", PAGE + query));
+        return this;
+    }
+
+    /** Returns the value of an expression or a promise as text. */
     String evaluate(String expression) {
-        JsonNode answer = call(
-                session,
-                "Runtime.evaluate",
-                JSON.createObjectNode()
-                        .put("expression", "Promise.resolve(" + expression + ").then(String)")
-                        .put("awaitPromise", true));
-        return answer.path("result").path("value").asText();
+        return execute("return Promise.resolve(" + expression + ").then(String)");
+    }
+
+    /** Waits until an expression is true. */
+    void awaitTrue(String expression) {
+        String failure = execute("""
+                const end = Date.now() + %d;
+                return (async () => {
+                  while (!(%s)) {
+                    if (Date.now() > end) return 'the page shows:\\n' + document.body.innerText;
+                    await new Promise(resolve => setTimeout(resolve, 50));
+                  }
+                  return '';
+                })()""".formatted(TIMEOUT.toMillis(), expression));
+        if (!failure.isEmpty()) {
+            throw new AssertionError("still false: " + expression + "; " + failure);
+        }
+    }
+
+    /** Waits until the elements that match a selector contain all parts at once. */
+    void awaitText(String selector, String... parts) {
+        awaitTrue(JSON.valueToTree(parts) + ".every(part => text(" + JSON.valueToTree(selector) + ").includes(part))");
+    }
+
+    /** Clicks with the mouse, which fails if the element is hidden or covered. */
+    void click(String selector) {
+        String element = element(selector);
+        evaluate("one(" + JSON.valueToTree(selector) + ").scrollIntoView({block: 'center'})"); // The header is sticky.
+        post(element + "/click", Map.of());
+    }
+
+    /** Presses keys on the element that has the focus. */
+    void press(String keys) {
+        var actions = new ArrayList<Map<String, String>>();
+        for (String key : keys.split("", 0)) {
+            actions.add(Map.of("type", "keyDown", "value", key));
+            if (!key.equals(CONTROL)) {
+                actions.add(Map.of("type", "keyUp", "value", key));
+            }
+        }
+        if (keys.contains(CONTROL)) {
+            actions.add(Map.of("type", "keyUp", "value", CONTROL));
+        }
+        post(
+                session + "/actions",
+                Map.of("actions", List.of(Map.of("type", "key", "id", "keyboard", "actions", actions))));
     }
 
     /** Changes the size of the page, which unlike that of the window can be as small as a phone's. */
     void resize(int width, int height) {
-        ObjectNode size = JSON.createObjectNode().put("width", width).put("height", height);
-        call(
-                session,
+        devTools(
                 "Emulation.setDeviceMetricsOverride",
-                size.put("deviceScaleFactor", 1).put("mobile", false));
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+        awaitTrue("innerWidth === " + width);
     }
 
-    /** Saves a PNG image of an element. */
-    void screenshot(String selector, Path file) throws IOException {
-        String box =
-                evaluate("(({x, y, width, height}) => JSON.stringify({x, y: y + scrollY, width, height, scale: 1}))"
-                        + "(document.querySelector('" + selector + "').getBoundingClientRect())");
-        ObjectNode options = JSON.createObjectNode().put("captureBeyondViewport", true);
-        options.set("clip", JSON.readTree(box));
-        Files.write(
-                file,
-                call(session, "Page.captureScreenshot", options).path("data").binaryValue());
+    /** Makes the page's requests for these URL patterns fail, and lets all others pass. */
+    void block(String... patterns) {
+        devTools("Network.enable", Map.of());
+        devTools("Network.setBlockedURLs", Map.of("urls", patterns));
     }
 
-    private JsonNode call(String session, String method, ObjectNode parameters) {
-        number++;
-        ObjectNode command = JSON.createObjectNode().put("id", number).put("method", method);
-        command.set("params", parameters);
-        if (!session.isEmpty()) {
-            command.put("sessionId", session);
+    /** Saves a PNG image of an element, if screenshots are wanted. */
+    void screenshot(String selector, String name) throws IOException {
+        String target = System.getProperty("dunlin.screenshots");
+        if (target != null) {
+            String box = evaluate("(scrollTo(0, 0), JSON.stringify({...one('" + selector
+                    + "').getBoundingClientRect().toJSON(), scale: 1}))");
+            JsonNode image = devTools(
+                    "Page.captureScreenshot", Map.of("captureBeyondViewport", true, "clip", JSON.readTree(box)));
+            Files.write(Path.of(target, name + ".png"), image.path("data").binaryValue());
         }
+    }
+
+    private String element(String selector) {
+        awaitTrue("one(" + JSON.valueToTree(selector) + ")?.checkVisibility()");
+        JsonNode found = post(session + "/element", Map.of("using", "css selector", "value", selector));
+        return session + "/element/" + found.elements().next().asText();
+    }
+
+    private String execute(String script) {
+        return post(session + "/execute/sync", Map.of("script", PRELUDE + script, "args", List.of()))
+                .asText();
+    }
+
+    private JsonNode devTools(String command, Map<String, ?> parameters) {
+        return post(session + "/goog/cdp/execute", Map.of("cmd", command, "params", parameters));
+    }
+
+    private JsonNode post(String path, Map<String, ?> body) {
         try {
-            commands.write((command + "\0").getBytes(StandardCharsets.UTF_8));
-            commands.flush();
-            while (true) {
-                JsonNode answer = JSON.readTree(read());
-                if (answer.path("id").asInt() == number) {
-                    if (answer.path("error").path("message").asText().contains(NO_PAGE)) {
-                        return answer.path("result");
-                    }
-                    if (answer.has("error")) {
-                        throw new AssertionError(method + ": " + answer.path("error"));
-                    }
-                    return answer.path("result");
-                }
+            String[] curl = {"curl", "-sS", "--noproxy", "*", "--json", JSON.writeValueAsString(body), DRIVER + path};
+            String output =
+                    lab.run(host, TIMEOUT.multipliedBy(2), curl).orFail().output();
+            JsonNode value =
+                    JSON.readTree(output.getBytes(StandardCharsets.ISO_8859_1)).path("value");
+            if (value.has("error")) {
+                throw new AssertionError(
+                        path + " " + body + ": " + value.path("message").asText());
             }
+            return value;
         } catch (IOException e) {
-            throw new UncheckedIOException(method, e);
+            throw new UncheckedIOException(path, e);
         }
-    }
-
-    private String read() throws IOException {
-        var message = new ByteArrayOutputStream();
-        for (int next = answers.read(); next != 0; next = answers.read()) {
-            if (next < 0) {
-                throw new IOException("the browser has ended");
-            }
-            message.write(next);
-        }
-        return message.toString(StandardCharsets.UTF_8);
     }
 }

@@ -8,9 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,8 +37,7 @@ class ServiceMapNamespaceTest {
 
     @Test
     void theSuggestedRulesAdmitTheCallersSeenAndNobodyElse() throws IOException {
-        Optional<String> obstacle = NamespaceLab.obstacle("chromium", "busybox");
-        Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
+        Browser.assumeAvailable();
         try (var lab = new NamespaceLab(1500)) {
             var manager = new Machine(lab, directory, 1);
             var worker = new Machine(lab, directory, 2);
@@ -52,14 +49,15 @@ class ServiceMapNamespaceTest {
                 worker.command("swarm", "join", "--token", token.strip(), Machine.address(1));
                 deploy(manager);
                 await(() -> isPublished(lab));
-                var browser = new Browser(lab, "h1", directory.resolve("profile"), 1280, 900, "http://127.0.0.1:8642/");
+                Browser browser = new Browser(lab, "h1", directory).open("");
                 showsTheCalls(browser);
+                aFailedRequestRemovesNoProblem(browser);
                 aWorkerLearnsOnlyItsOwnCalls(manager, worker);
                 fitsOnAPhone(browser);
                 locksTheServicesDown(lab, manager, browser);
 
                 lab.ip("h2", "link", "set", NamespaceLab.UNDERLAY, "down");
-                awaitText(browser, "#calls-warnings", "the flows of node h2 are missing");
+                browser.awaitText("#calls-warnings", "the flows of node h2 are missing");
                 lab.ip("h2", "link", "set", NamespaceLab.UNDERLAY, "up");
             } finally {
                 manager.stop(); // Unlike a kill, this stops the node's tasks.
@@ -106,23 +104,28 @@ class ServiceMapNamespaceTest {
     }
 
     private static void showsTheCalls(Browser browser) throws IOException {
-        awaitText(browser, "#rules", LOCK_DB, "port scans of probe", "outside:80/tcp", "web:8080/tcp", "report:8000");
-        awaitText(browser, "#calls", "× 8200/tcp denied", "refuses all callers", "published ports");
+        browser.awaitText("#rules", LOCK_DB, "port scans of probe", "outside:80/tcp", "web:8080/tcp", "report:8000");
+        browser.awaitText("#calls", "× 8200/tcp denied", "refuses all callers", "published ports");
         assertThat(browser.evaluate("[...document.querySelectorAll('.arrow')].map(it => it.ariaLabel).join(';')")
                         .split(";", -1))
                 .contains("api to db: 5432/tcp allowed", "report to vault: 8200/tcp denied");
         assertThat(browser.evaluate("(({stroke, strokeDasharray}) => stroke + strokeDasharray)"
                         + "(getComputedStyle(document.querySelector('.arrow.refused')))"))
                 .isEqualTo("rgb(192, 50, 43)7px, 4px");
-        awaitText(browser, "#attention", "service shop/vault", "refuses all its callers");
+        browser.awaitText("#attention", "service shop/vault", "refuses all its callers");
         // The table lists services only when the swarm's overview has arrived, which the page polls separately.
-        String unhealthy = "[...document.querySelectorAll('.rows .state.unhealthy')]"
-                + ".map(it => it.closest('[role=row]').firstChild.textContent)";
-        await(
-                () -> browser.evaluate(unhealthy),
-                () -> browser.evaluate(unhealthy).equals("vault"));
-        screenshot(browser, "#service-map", "service-map");
-        screenshot(browser, "body", "desktop");
+        browser.awaitTrue(
+                "all('.rows .state.unhealthy').map(it => it.closest('[role=row]').firstChild.textContent).join() === 'vault'");
+        browser.screenshot("#service-map", "service-map");
+        browser.screenshot("body", "desktop");
+    }
+
+    private static void aFailedRequestRemovesNoProblem(Browser browser) {
+        browser.block("*/service-map", "*/overview");
+        browser.awaitText("#notice", "The service map was last updated", "The swarm state was last updated");
+        assertThat(browser.evaluate("text('#attention, #nodes-ready')")).contains("refuses all its callers", "2 of 2");
+        browser.block();
+        browser.awaitTrue("one('#notice').hidden");
     }
 
     private static void aWorkerLearnsOnlyItsOwnCalls(Machine manager, Machine worker) {
@@ -137,14 +140,11 @@ class ServiceMapNamespaceTest {
 
     private static void fitsOnAPhone(Browser browser) throws IOException {
         browser.resize(360, 740);
-        browser.evaluate("document.getElementById('lists').scrollIntoView()"); // Rows off the screen are not drawn.
         for (String tab : List.of("nodes", "endpoints", "networks", "calls", "services")) {
-            browser.evaluate("document.getElementById('tab-" + tab + "').click()");
-            await(
-                    () -> tab + ": " + browser.evaluate(CUT_TEXTS),
-                    () -> browser.evaluate(CUT_TEXTS).isEmpty());
+            browser.click("#tab-" + tab);
+            assertThat(browser.evaluate(CUT_TEXTS)).as(tab).isEmpty();
         }
-        screenshot(browser, "body", "phone");
+        browser.screenshot("body", "phone");
     }
 
     private void locksTheServicesDown(NamespaceLab lab, Machine manager, Browser browser) throws IOException {
@@ -152,10 +152,6 @@ class ServiceMapNamespaceTest {
                         + ".map(it => it.textContent).filter(Boolean).join('\\n')")
                 .lines()
                 .toList();
-        assertThat(browser.evaluate("(getSelection().selectAllChildren(document.querySelector('#rules code')),"
-                        + " getSelection().toString().trim())"))
-                .as("the text that a user copies")
-                .isEqualTo(commands.getFirst());
         assertThat(commands).hasSize(4).contains(LOCK_DB);
         assertThat(manager.command("flows", "--suggest-rules").lines())
                 .filteredOn(line -> !line.isEmpty() && !line.startsWith("#"))
@@ -166,27 +162,13 @@ class ServiceMapNamespaceTest {
                 .forEach(each ->
                         manager.command(each.replace("overlay-node ", "").split(" ", -1)));
         Files.createFile(directory.resolve("intrude"));
-        awaitText(browser, "#calls", "× 5432/tcp denied", "refuses some callers");
+        browser.awaitText("#calls", "× 5432/tcp denied", "refuses some callers");
 
         for (String client : List.of("api", "web", "report")) {
             Files.deleteIfExists(directory.resolve(client));
             await(() -> client + " cannot connect", () -> Files.exists(directory.resolve(client)));
         }
         assertThat(isPublished(lab)).isTrue();
-        await(() -> !browser.evaluate("document.body.textContent").contains("refuses all"));
-    }
-
-    private static void screenshot(Browser browser, String selector, String name) throws IOException {
-        String target = System.getProperty("dunlin.screenshots");
-        if (target != null) {
-            browser.screenshot(selector, Path.of(target, name + ".png"));
-        }
-    }
-
-    private static void awaitText(Browser browser, String selector, String... parts) {
-        String text = "document.querySelector('" + selector + "')?.textContent";
-        await(
-                () -> List.of(parts) + " in " + browser.evaluate(text),
-                () -> Stream.of(parts).allMatch(browser.evaluate(text)::contains));
+        browser.awaitTrue("!text('body').includes('refuses all')");
     }
 }

@@ -78,6 +78,15 @@ public final class ControlSocket implements AutoCloseable {
      * @throws BadInput if no node is currently available; the message gives the reason
      */
     public <R> R query(Request<R> request) throws IOException {
+        return runningServer().query(request);
+    }
+
+    /** Fails as {@link #query} does if no node is currently available. */
+    public void requireNode() {
+        var _ = runningServer();
+    }
+
+    private ControlServer runningServer() {
         ControlServer current;
         synchronized (this) {
             current = server;
@@ -85,7 +94,7 @@ public final class ControlSocket implements AutoCloseable {
         if (current == null) {
             throw new BadInput("the node is starting: try again in a moment");
         }
-        return current.query(request);
+        return current;
     }
 
     /** Returns one message for each internal error that has recently been recurring. */

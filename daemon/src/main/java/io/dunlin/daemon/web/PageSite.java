@@ -15,6 +15,7 @@ import io.dunlin.gossip.transport.HostPort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,10 @@ public final class PageSite implements WebServer.Site {
             "icon.svg",
             "main.js",
             "model.js",
+            "sources.js",
+            "health.js",
+            "filter.js",
+            "command.js",
             "swarm.js",
             "map.js",
             "services.js",
@@ -137,7 +142,10 @@ public final class PageSite implements WebServer.Site {
     }
 
     private SharedResponse.Fresh overview() throws IOException {
-        SwarmOverview current = swarm.get().map(SwarmOverview::of).orElse(SwarmOverview.NONE);
+        controlSocket.requireNode(); // A node that is starting has no swarm yet, but may belong to one.
+        SwarmOverview current = swarm.get()
+                .map(control -> SwarmOverview.of(control, Instant.now()))
+                .orElse(SwarmOverview.NONE);
         return new SharedResponse.Fresh(json(current), OVERVIEW_LIFETIME);
     }
 

@@ -45,25 +45,10 @@ export function write(element, text) {
  */
 export function reconcile(parent, items, key, make, update) {
   const known = parent.known ??= new Map();
-  const wanted = new Set();
-  let place = parent.firstChild;
+  const wanted = new Map();
   for (const item of items) {
     const id = key(item);
-    if (wanted.has(id)) {
-      continue;
-    }
-    wanted.add(id);
-    let element = known.get(id);
-    if (!element) {
-      element = make(item);
-      known.set(id, element);
-    }
-    update(element, item);
-    if (element === place) {
-      place = place.nextSibling;
-    } else {
-      parent.insertBefore(element, place);
-    }
+    wanted.set(id, wanted.get(id) ?? item);
   }
   for (const [id, element] of known) {
     if (!wanted.has(id)) {
@@ -71,4 +56,31 @@ export function reconcile(parent, items, key, make, update) {
       known.delete(id);
     }
   }
+  const focused = document.activeElement;
+  let place = parent.firstChild;
+  for (const [id, item] of wanted) {
+    const element = known.get(id) ?? make(item);
+    known.set(id, element);
+    update(element, item);
+    if (element === place) {
+      place = place.nextSibling;
+    } else {
+      parent.insertBefore(element, place);
+    }
+  }
+  if (focused !== document.activeElement && parent.contains(focused)) { // Moving an element takes its focus.
+    focused.focus({preventScroll: true});
+  }
+}
+
+/** Makes an element that is no button act like one. */
+export function onActivate(element, action) {
+  element.addEventListener('click', action);
+  element.addEventListener('keydown', event => {
+    if (event.key === 'Enter' || event.key === ' ') {
+      event.preventDefault();
+      action();
+    }
+  });
+  return element;
 }

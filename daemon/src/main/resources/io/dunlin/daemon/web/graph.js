@@ -2,7 +2,7 @@
 
 import {compare} from './text.js';
 
-export const BOX = {width: 136, height: 44};
+export const BOX = {width: 156, height: 58};
 const MARGIN = 8;
 const COLUMN_GAP = {min: 130, max: 210};
 const ROW_GAP = 92;
@@ -69,7 +69,7 @@ function mean(values) {
 }
 
 function placeColumns(layers, width) {
-  const height = Math.max(3, ...layers.map(layer => layer.length)) * (BOX.height + 56);
+  const height = Math.max(3, ...layers.map(layer => layer.length)) * (BOX.height + 44);
   const step = Math.min(BOX.width + COLUMN_GAP.max, (width - 2 * MARGIN - BOX.width) / Math.max(1, layers.length - 1));
   layers.forEach((layer, column) => layer.forEach((box, i) => {
     box.x = Math.round(width / 2 + (column - (layers.length - 1) / 2) * step);

@@ -1,106 +1,110 @@
 // Shows the data of the map as sortable tables, which are also accessible by keyboard and screen reader.
 
 import {html, reconcile, set, write} from './dom.js';
-import {matches, NO_SWARM} from './model.js';
-import {accessText, ago, bits, compare, counted, integer, milliseconds, pathText, portText, shortImage, verdictText} from './text.js';
+import {filter, isShown, openList} from './filter.js';
+import {NO_SWARM} from './model.js';
+import {accessText, ago, bits, compare, counted, integer, milliseconds, partyText, pathText, portText, shortImage, verdictText} from './text.js';
 
 /** The maximum number of rows in a table. More make a page that is redrawn every second slow to use. */
 const MAX_ROWS = 500;
 
+/** Values that stay on one line, such as "no rules" and "*:8080->80/tcp". */
+const SHORT = /^(.{0,8}|\S{0,16})$/;
+
 /**
- * Defines a column by its title, CSS width and cell text. "by" is the sort key and "full" the unabbreviated text, both by
+ * Defines a column by its title and cell text. "by" is the sort key and "full" the unabbreviated text, both by
  * default the cell text; "state" selects the status color; "when" tells from the node's swarm whether to show the column.
  */
-const column = (title, width, text, {by = text, full = text, state = null, isNumber = false, color = null, when = () => true} = {}) => ({title, width, text, by, full, state, isNumber, color, when});
+const column = (title, text, {by = text, full = text, state = null, isNumber = false, color = null, when = () => true} = {}) => ({title, text, by, full, state, isNumber, color, when});
 
 const inSwarm = swarm => swarm.role !== 'none';
 const onManager = swarm => swarm.role === 'manager';
-
-const NETWORK = column('Network', '1fr', row => row.network, {color: row => row.color});
 
 const LISTS = [
   {
     id: 'services', title: 'Services', items: now => now.services, key: row => row.key,
     keywords: row => row.backends?.map(backend => backend.name) ?? [],
     columns: [
-      column('Name', '1.1fr', row => row.name),
-      column('Image or program', '1.7fr', row => shortImage(row.image), {full: row => row.image, when: inSwarm}),
-      column('Replicas', '1.1fr', row => replicasText(row.replicas), {by: row => row.replicas ? reached(row.replicas) - row.replicas.desired : 0, state: row => replicasState(row.replicas), when: onManager}),
-      column('Update', '1.1fr', row => row.updateText, {state: row => row.update?.state ?? '', when: onManager}),
-      column('Published', '1.4fr', row => row.published, {when: inSwarm}),
-      NETWORK,
-      column('Address', '1fr', row => row.vips.join(', ') || row.mode),
-      column('Ports', '1fr', row => row.ports.join(', ') || 'all', {when: swarm => !onManager(swarm)}),
-      column('Backends', '1.4fr', row => row.backends ? `${row.healthy} of ${row.backends.length} healthy` : '', {by: row => row.healthy, state: row => serviceState(row)}),
-      column('Access', '2.1fr', row => row.callers ? accessText(row.callers) : '', {state: row => row.callers?.state ?? ''}),
-      column('Connections', '90px', row => row.backends ? integer(row.connections) : '', {by: row => row.connections, isNumber: true}),
+      column('Name', row => row.name),
+      column('Image or program', row => shortImage(row.image), {full: row => row.image, when: inSwarm}),
+      column('Replicas', row => replicasText(row.replicas), {by: row => row.replicas ? reached(row.replicas) - row.replicas.desired : 0, state: row => replicasState(row.replicas), when: onManager}),
+      column('Update', row => row.updateText, {state: row => row.update?.state ?? '', when: onManager}),
+      column('Published', row => row.published, {when: inSwarm}),
+      column('Network', row => row.networks.join(', '), {color: row => row.color}),
+      column('Address', row => row.vips.join(', ') || row.mode),
+      column('Ports', row => row.ports.join(', ') || 'all', {when: swarm => !onManager(swarm)}),
+      column('Backends', row => row.backends ? `${row.healthy} of ${row.backends.length} healthy` : '', {by: row => row.healthy, state: row => serviceState(row)}),
+      column('Access', row => row.callers ? accessText(row.callers) : '', {state: row => row.callers?.state ?? ''}),
+      column('Connections', row => row.backends ? integer(row.connections) : '', {by: row => row.connections, isNumber: true}),
     ],
   },
   {
     id: 'calls', title: 'Calls', items: now => now.calls, key: row => JSON.stringify([row.from, row.to, row.protocol, row.port]),
     columns: [
-      column('Caller', '1.3fr', row => row.from.name),
-      column('Target', '1.3fr', row => row.to.name),
-      column('Network', '1fr', row => row.to.network),
-      column('Port', '1fr', portText),
-      column('Latest verdict', '1.2fr', verdictText, {state: row => row.level}),
-      column('Latest call', '1fr', row => ago(row.last), {by: row => -Date.parse(row.last)}),
-      column('Passed', '90px', row => integer(row.passedCalls), {by: row => row.passedCalls, isNumber: true}),
-      column('Refused', '90px', row => integer(row.refusedCalls), {by: row => row.refusedCalls, isNumber: true}),
+      column('Caller', row => partyText(row.from)),
+      column('Target', row => partyText(row.to)),
+      column('Network', row => row.networks.join(', ')),
+      column('Port', portText),
+      column('Latest verdict', verdictText, {state: row => row.level}),
+      column('Latest call', row => ago(row.last), {by: row => -Date.parse(row.last)}),
+      column('Passed', row => integer(row.passedCalls), {by: row => row.passedCalls, isNumber: true}),
+      column('Unanswered', row => integer(row.unansweredCalls), {by: row => row.unansweredCalls, isNumber: true}),
+      column('Refused', row => integer(row.refusedCalls), {by: row => row.refusedCalls, isNumber: true}),
     ],
   },
   {
-    id: 'errors', title: 'Task errors', items: now => now.swarm.errors, key: row => row.id, when: onManager,
-    note: ({swarm}) => swarm.unexamined ? `The tasks of ${counted(swarm.unexamined, 'more service')} are not shown: use overlay-node service ps.` : '',
+    id: 'errors', title: 'Task errors', items: now => now.errors, key: row => row.id, when: onManager,
+    note: ({swarm}) => swarm.omittedErrors ? `${counted(swarm.omittedErrors, 'older error')}: use overlay-node service ps.` : '',
     columns: [
-      column('Task', '1fr', row => row.name),
-      column('Node', '1fr', row => row.node),
-      column('State', '1fr', row => row.state, {state: row => row.state}),
-      column('Since', '1fr', row => ago(row.since), {by: row => -Date.parse(row.since)}),
-      column('Failures', '70px', row => integer(row.failures), {by: row => row.failures, isNumber: true}),
-      column('Error', '5fr', row => row.why),
+      column('Task', row => row.name),
+      column('Network', row => row.network),
+      column('Node', row => row.node),
+      column('State', row => row.state, {state: row => row.state}),
+      column('Since', row => ago(row.since), {by: row => -Date.parse(row.since)}),
+      column('Failures', row => integer(row.failures), {by: row => row.failures, isNumber: true}),
+      column('Error', row => row.why || 'restarted after a failure'),
     ],
   },
   {
     id: 'nodes', title: 'Nodes', items: now => now.hosts, key: row => row.name,
     columns: [
-      column('Name', '1.3fr', row => row.name),
-      column('State', '1fr', row => row.isSelf ? 'this node' : row.state, {state: row => row.state}),
-      column('Role', '1.5fr', row => roleText(row.member), {when: onManager}),
-      column('Availability', '1fr', row => row.member?.availability ?? '', {when: onManager}),
-      column('Platform', '1.2fr', row => row.member?.platform ?? '', {when: onManager}),
-      column('Packets', '1fr', row => row.isSelf || row.state === 'failed' ? '' : row.packets, {state: row => row.packets}),
-      column('Path', '1.6fr', row => pathText(row.path), {full: row => [pathText(row.path), row.path?.address].filter(Boolean).join(' at '), state: row => row.path?.kind ?? ''}),
-      column('Round trip', '90px', row => milliseconds(row.path?.roundTripMillis), {by: row => row.path?.roundTripMillis ?? -1, isNumber: true}),
-      column('Data path', '1.8fr', row => row.address),
-      column('Keys', '70px', row => row.keys ?? ''),
-      column('Last contact', '1fr', row => row.lastContact ? ago(row.lastContact) : ''),
-      column('Endpoints', '90px', row => integer(row.endpoints.length), {by: row => row.endpoints.length, isNumber: true}),
+      column('Name', row => row.name),
+      column('State', row => row.isSelf ? 'this node' : row.state, {state: row => row.state}),
+      column('Role', row => roleText(row.member), {when: onManager}),
+      column('Availability', row => row.member?.availability ?? '', {when: onManager}),
+      column('Platform', row => row.member?.platform ?? '', {when: onManager}),
+      column('Packets', row => row.isSelf || row.state === 'failed' ? '' : row.packets, {state: row => row.packets}),
+      column('Path', row => pathText(row.path), {full: row => [pathText(row.path), row.path?.address].filter(Boolean).join(' at '), state: row => row.path?.kind ?? ''}),
+      column('Round trip', row => milliseconds(row.path?.roundTripMillis), {by: row => row.path?.roundTripMillis ?? -1, isNumber: true}),
+      column('Data path', row => row.address),
+      column('Keys', row => row.keys ?? ''),
+      column('Last contact', row => row.lastContact ? ago(row.lastContact) : ''),
+      column('Endpoints', row => integer(row.endpoints.length), {by: row => row.endpoints.length, isNumber: true}),
     ],
   },
   {
     id: 'endpoints', title: 'Endpoints', items: now => now.endpoints, key: row => row.key,
     columns: [
-      column('Name', '1.3fr', row => row.name),
-      NETWORK,
-      column('Node', '1fr', row => row.host),
-      column('Addresses', '1.5fr', row => row.addresses.join(', ')),
-      column('Service', '1.3fr', row => row.service ? row.service + ' · ' + row.state : '', {state: row => row.state}),
-      column('Sent', '88px', row => row.isHere ? bits(row.sent) : '', {by: row => row.sent, isNumber: true}),
-      column('Received', '88px', row => row.isHere ? bits(row.received) : '', {by: row => row.received, isNumber: true}),
-      column('Device', '1.5fr', row => row.isHere ? row.where : ''),
+      column('Name', row => row.name),
+      column('Network', row => row.network, {color: row => row.color}),
+      column('Node', row => row.host),
+      column('Addresses', row => row.addresses.join(', ')),
+      column('Service', row => [row.service, row.state].filter(Boolean).join(' · '), {state: row => row.state}),
+      column('Sent', row => row.isHere ? bits(row.sent) : '', {by: row => row.sent, isNumber: true}),
+      column('Received', row => row.isHere ? bits(row.received) : '', {by: row => row.received, isNumber: true}),
+      column('Device', row => row.isHere ? row.where : ''),
     ],
   },
   {
     id: 'networks', title: 'Networks', items: now => now.networks, key: row => row.name,
     columns: [
-      column('Name', '1.3fr', row => row.name, {color: row => row.color}),
-      column('VNI', '80px', row => String(row.vni), {by: row => row.vni, isNumber: true}),
-      column('Subnets', '1.6fr', row => row.subnets.join(', ')),
-      column('Kind', '1.2fr', row => [row.encrypted ? 'encrypted' : 'unencrypted', row.internal ? 'internal' : ''].filter(Boolean).join(', ')),
-      column('Endpoints', '90px', row => integer(row.endpoints.length), {by: row => row.endpoints.length, isNumber: true}),
-      column('Sent', '100px', row => bits(row.sent), {by: row => row.sent, isNumber: true}),
-      column('Received', '100px', row => bits(row.received), {by: row => row.received, isNumber: true}),
+      column('Name', row => row.name, {color: row => row.color}),
+      column('VNI', row => String(row.vni), {by: row => row.vni, isNumber: true}),
+      column('Subnets', row => row.subnets.join(', ')),
+      column('Kind', row => [row.encrypted ? 'encrypted' : 'unencrypted', row.internal ? 'internal' : ''].filter(Boolean).join(', ')),
+      column('Endpoints', row => integer(row.endpoints.length), {by: row => row.endpoints.length, isNumber: true}),
+      column('Sent', row => row.isJoined ? bits(row.sent) : '', {by: row => row.sent, isNumber: true}),
+      column('Received', row => row.isJoined ? bits(row.received) : '', {by: row => row.received, isNumber: true}),
     ],
   },
 ];
@@ -141,18 +145,20 @@ const nothing = html('p', {class: 'quiet nothing'});
 panel.append(table, nothing);
 
 const listed = id => LISTS.find(list => list.id === id);
-let shown = listed('endpoints');
-let isChosen = false;
+let shown = null;
 let swarm = NO_SWARM;
 let columns = [];
 let sortedBy = 0;
 let isDescending = false;
 let redraw = () => {};
 
+/** The width in pixels that the open list has needed as a table. In less, each row becomes a block of labeled values. */
+let neededWidth = 0;
+
 for (const list of LISTS) {
   list.count = html('span', {class: 'number'});
   list.tab = html('button', {type: 'button', role: 'tab', id: 'tab-' + list.id, 'aria-controls': 'panel'}, list.title + ' ', list.count);
-  list.tab.addEventListener('click', () => show(list));
+  list.tab.addEventListener('click', () => openList(list.id));
   tabs.append(list.tab);
 }
 tabs.addEventListener('keydown', event => {
@@ -160,24 +166,16 @@ tabs.addEventListener('keydown', event => {
   if (step) {
     const visible = LISTS.filter(list => !list.tab.hidden);
     const next = visible[(visible.indexOf(shown) + step + visible.length) % visible.length];
-    show(next);
+    openList(next.id);
     next.tab.focus();
   }
 });
-showHead();
-
-function show(list) {
-  shown = list;
-  isChosen = true;
-  showHead();
-  redraw();
-}
 
 function showHead() {
   columns = columnsOf(shown);
   sortedBy = 0;
   isDescending = false;
-  table.style.setProperty('--columns', columns.map(each => each.width).join(' '));
+  neededWidth = 0;
   for (const list of LISTS) {
     list.tab.hidden = !(list.when?.(swarm) ?? true);
     set(list.tab, 'aria-selected', String(list === shown));
@@ -211,29 +209,37 @@ function markSorted() {
   [...head.children].forEach((cell, i) => set(cell, 'aria-sort', i === sortedBy ? (isDescending ? 'descending' : 'ascending') : null));
 }
 
-/** Redraws the tables with the rows that match the search. */
-export function drawLists(now, search) {
-  redraw = () => drawLists(now, search);
-  const hasNewRole = now.swarm.role !== swarm.role;
-  swarm = now.swarm;
-  if (hasNewRole) {
-    if (!isChosen || shown.when) {
-      shown = listed(inSwarm(swarm) ? 'services' : 'endpoints');
-    }
+/** Redraws the tables with the rows that the filter selects. */
+export function drawLists(now) {
+  redraw = () => drawLists(now);
+  const chosen = listed(filter.list);
+  const open = chosen && (chosen.when?.(now.swarm) ?? true) ? chosen : listed(inSwarm(now.swarm) ? 'services' : 'endpoints');
+  const hasNewHead = open !== shown || now.swarm.role !== swarm.role;
+  [shown, swarm] = [open, now.swarm];
+  if (hasNewHead) {
     showHead();
   }
   for (const list of LISTS) {
-    const searched = columnsOf(list);
-    list.found = list.items(now).filter(row => !search || matches(search, searched.map(each => each.full(row)), list.keywords?.(row) ?? []));
+    const searched = filter.search ? columnsOf(list) : [];
+    list.found = list.items(now).filter(row => isShown(row, searched.map(each => each.full(row)), list.keywords?.(row) ?? []));
     write(list.count, integer(list.found.length));
   }
   const {by} = columns[sortedBy];
   const order = (one, other) => typeof by(one) === 'number' ? by(one) - by(other) : compare(by(one), by(other));
-  const sorted = shown.found.sort((one, other) => isDescending ? order(other, one) : order(one, other));
+  const sorted = shown.found.sort((one, other) => (isDescending ? order(other, one) : order(one, other)) || compare(shown.key(one), shown.key(other)));
   reconcile(rows, sorted.slice(0, MAX_ROWS), shown.key, makeRow, drawRow);
   const note = sorted.length > MAX_ROWS ? `${counted(sorted.length - MAX_ROWS, 'more row')}: search or sort to see them.` : shown.note?.(now) ?? '';
-  write(nothing, sorted.length || note ? note : search ? `Nothing here matches “${search}”.` : 'No entries.');
+  write(nothing, sorted.length || note ? note : filter.search || filter.selected ? 'Nothing here matches the filter.' : 'No entries.');
   nothing.hidden = !nothing.textContent;
+  fit();
+}
+
+function fit() {
+  const isStacked = table.classList.toggle('stacked', neededWidth > panel.clientWidth);
+  if (!isStacked && table.offsetWidth > panel.clientWidth) {
+    neededWidth = table.offsetWidth;
+    table.classList.add('stacked');
+  }
 }
 
 function makeRow() {
@@ -245,7 +251,8 @@ function drawRow(element, row) {
     const text = element.children[i].firstChild;
     write(text, each.text(row));
     const full = each.full(row);
-    set(text, 'title', full.length > 16 ? full : null); // the cell may be too narrow for it
+    element.children[i].classList.toggle('short', SHORT.test(text.textContent));
+    set(text, 'title', full === text.textContent ? null : full);
     if (each.state) {
       set(text, 'class', 'state ' + each.state(row).replace(' ', '-'));
     }

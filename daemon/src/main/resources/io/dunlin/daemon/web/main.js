@@ -2,108 +2,64 @@
 
 import {drawTraffic} from './chart.js';
 import {html, reconcile, set, write} from './dom.js';
+import {choose, filter, onFilter} from './filter.js';
+import {drawHealth} from './health.js';
 import {drawLists} from './lists.js';
 import {drawMap} from './map.js';
 import {model, NO_CALLS, NO_SWARM} from './model.js';
 import {drawServiceMap} from './services.js';
+import {calls, node, swarm} from './sources.js';
 import {drawSwarm} from './swarm.js';
-import {counted, perSecond, kebabCase, integer, reachabilityText} from './text.js';
+import {perSecond, kebabCase, integer, partialText, reachabilityText} from './text.js';
 
-const POLL_INTERVAL = 1000;
-
-/** The request timeout in milliseconds, which detects a dead tunnel. The node uses the same timeout for its responses. */
-const REQUEST_TIMEOUT = 10_000;
+/** How often the age of the data is checked, in milliseconds. A request may hang for much longer. */
+const AGE_INTERVAL = 1000;
 const MAX_DROP_REASONS = 8;
 
-/** The number of problems that are listed until the user asks for all. */
-const MAX_PROBLEMS = 10;
-
 const at = id => document.getElementById(id);
-const search = at('search');
 let now = null;
-let overview = NO_SWARM;
-let serviceMap = NO_CALLS;
-let showsAllProblems = false;
 
-async function get(resource) {
-  const response = await fetch('v1/' + resource, {signal: AbortSignal.timeout(REQUEST_TIMEOUT)});
-  if (!response.ok) {
-    throw new Error((await response.text()).trim());
+/** The two latest responses of the node, from which rates are computed. */
+let [earlier, latest] = [null, null];
+
+function rebuild() {
+  const hasNewSample = node.data !== latest;
+  if (hasNewSample) {
+    [earlier, latest] = [latest, node.data];
   }
-  return response.json();
-}
-
-async function refresh() {
-  try {
-    const [status, stats] = await Promise.all([get('status'), get('stats')]);
-    now = model(status, stats, overview, serviceMap, now, performance.now());
+  now = latest && model(latest, earlier, swarm.data ?? NO_SWARM, calls.data ?? NO_CALLS);
+  if (hasNewSample) {
     drawTraffic(now.rates);
-    draw();
-  } catch (error) {
-    const isUnreachable = error instanceof TypeError || error.name === 'TimeoutError'; // otherwise the daemon is up but its node has not started
-    set(at('health'), 'class', 'health ' + (isUnreachable ? 'bad' : 'waits'));
-    write(at('health'), isUnreachable ? 'The node is not responding' : error.message);
   }
-}
-
-/** Polled on its own, because a manager without a quorum is slow to answer, and the rest of the page must stay current. */
-async function refreshOverview() {
-  try {
-    overview = await get('overview');
-  } catch (error) {
-    overview = {...NO_SWARM, role: overview.role, error: error.name === 'TimeoutError' ? 'the managers are not responding' : error.message};
-  }
-}
-
-/** Polled on its own too, because it waits for the other nodes. */
-async function refreshServiceMap() {
-  try {
-    serviceMap = await get('service-map');
-  } catch (error) {
-    serviceMap = {...NO_CALLS, warnings: [`the calls are unavailable (${error.message})`]};
-  }
+  draw();
 }
 
 function draw() {
+  drawHealth(now);
   if (!now) {
     return;
   }
   document.title = `${now.node} · Dunlin`;
   write(at('node'), now.node);
+  write(at('partial'), partialText(now));
   write(at('reachability'), reachabilityText(now.reachability));
-  drawHealth();
   drawSwarm(now);
   drawLegend();
   drawDrops();
-  drawMap(now, search.value, choose);
-  drawServiceMap(now, search.value, choose);
-  drawLists(now, search.value);
+  drawMap(now);
+  drawServiceMap(now);
+  drawLists(now);
   write(at('about'), 'Data path: ' + now.socket);
-}
-
-function drawHealth() {
-  const {problems} = now;
-  const isBad = problems.some(problem => problem.level === 'bad');
-  set(at('health'), 'class', 'health ' + (isBad ? 'bad' : problems.length ? 'poor' : 'good'));
-  write(at('health'), problems.length ? counted(problems.length, 'problem needs', 'problems need') + ' attention' : 'Healthy');
-  const items = problems.length ? problems : [{level: 'good', what: 'No problems', why: `${counted(now.hosts.length, 'node')} and ${counted(now.endpoints.length, 'endpoint')} are up`}];
-  at('all-problems').hidden = showsAllProblems || items.length <= MAX_PROBLEMS;
-  write(at('all-problems'), `Show all ${integer(items.length)} problems`);
-  reconcile(at('attention'), showsAllProblems ? items : items.slice(0, MAX_PROBLEMS), item => item.what + item.why, () => html('li', {}, html('strong'), html('span')), (element, item) => {
-    set(element, 'class', item.level);
-    write(element.children[0], item.what);
-    write(element.children[1], item.why);
-  });
 }
 
 function drawLegend() {
   reconcile(at('legend'), now.networks, network => network.name, network => {
     const button = html('button', {type: 'button'}, network.name);
-    button.addEventListener('click', () => choose(network.name));
+    button.addEventListener('click', () => choose('network=' + network.name));
     return button;
   }, (button, network) => {
     set(button, 'class', 'network c' + network.color);
-    set(button, 'aria-pressed', String(search.value === network.name));
+    set(button, 'aria-pressed', String(filter.selected === 'network=' + network.name));
   });
 }
 
@@ -120,28 +76,6 @@ function drawDrops() {
     write(element.children[2], integer(item.count));
   });
 }
-
-/** Filters by a name, or clears the filter if that name is already selected. */
-function choose(name) {
-  search.value = search.value === name ? '' : name;
-  draw();
-}
-
-search.addEventListener('input', draw);
-window.addEventListener('resize', draw);
-at('all-problems').addEventListener('click', () => {
-  showsAllProblems = true;
-  draw();
-});
-document.addEventListener('keydown', event => {
-  if (event.key === '/' && document.activeElement !== search) {
-    event.preventDefault();
-    search.focus();
-  } else if (event.key === 'Escape' && search.value) {
-    search.value = '';
-    draw();
-  }
-});
 
 /** Returns the saved theme, or null for the system theme. localStorage throws if the browser has storage disabled. */
 function savedTheme() {
@@ -172,12 +106,9 @@ at('theme').addEventListener('click', () => {
   applyTheme(theme);
 });
 
-async function poll(action) {
-  if (!document.hidden) {
-    await action();
-  }
-  setTimeout(poll, POLL_INTERVAL, action);
+onFilter(draw);
+window.addEventListener('resize', draw);
+setInterval(() => drawHealth(now), AGE_INTERVAL);
+for (const source of [node, swarm, calls]) {
+  source.poll(() => document.hidden || rebuild());
 }
-poll(refreshOverview);
-poll(refreshServiceMap);
-poll(refresh);

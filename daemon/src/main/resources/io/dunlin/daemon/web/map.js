@@ -1,15 +1,16 @@
 // Draws the map: each node with its endpoints as dots around it, and the paths from this node to its peers.
 
-import {reconcile, set, svg, write} from './dom.js';
+import {onActivate, reconcile, set, svg, write} from './dom.js';
+import {choose, filter, isShown} from './filter.js';
 import {dotPosition, layOut, layOutGrid} from './layout.js';
-import {matches} from './model.js';
-import {bits, counted, milliseconds, pathText} from './text.js';
+import {bits, counted, milliseconds, pathText, shortName} from './text.js';
 
 /** The maximum number of endpoints drawn per host. More would overlap on most screens. */
 const MAX_DOTS = 1200;
 
 /** The number of hosts above which they form a grid, without labels and paths. */
 const CROWD = 40;
+const MAX_NAME_LENGTH = 15;
 
 const drawing = document.getElementById('map');
 const paths = svg('g', {class: 'paths'});
@@ -23,13 +24,8 @@ let layout;
 let zoom = 1;
 let shape = '';
 
-/**
- * Redraws the map.
- *
- * @param search the search text; items that do not match are dimmed
- * @param choose called with the name of a host when it is clicked
- */
-export function drawMap(now, search, choose) {
+/** Redraws the map. What the filter does not select is dimmed. */
+export function drawMap(now) {
   const {clientWidth: width, clientHeight: height} = drawing;
   const isCrowded = now.hosts.length > CROWD;
   const next = width + ':' + height + now.hosts.map(host => host.name + ':' + Math.ceil(Math.sqrt(host.endpoints.length + 1))).join();
@@ -41,7 +37,7 @@ export function drawMap(now, search, choose) {
     set(drawing, 'viewBox', box.join(' '));
     drawing.style.setProperty('--zoom', zoom.toFixed(2));
   }
-  set(drawing, 'class', [search ? 'searched' : '', isCrowded ? 'crowded' : ''].join(' '));
+  set(drawing, 'class', [filter.search || filter.selected ? 'searched' : '', isCrowded ? 'crowded' : ''].join(' '));
   const self = layout.byName.get(now.node);
   reconcile(paths, now.hosts.filter(host => !host.isSelf), host => host.name, () => svg('line'), (line, host) => {
     const place = layout.byName.get(host.name);
@@ -51,7 +47,8 @@ export function drawMap(now, search, choose) {
     set(line, 'x2', Math.round(place.x));
     set(line, 'y2', Math.round(place.y));
   });
-  reconcile(hosts, now.hosts, host => host.name, host => makeHost(host, choose), (element, host) => drawHost(element, host, search));
+  const names = isCrowded ? [] : now.hosts.map(host => host.name);
+  reconcile(hosts, now.hosts, host => host.name, makeHost, (element, host) => drawHost(element, host, names));
 }
 
 /** Returns a view box that contains all hosts. Its minimum size keeps a small cluster from filling the screen. */
@@ -61,32 +58,26 @@ function view({left, top, width, height}, availableWidth) {
   return [left - wider / 2, top - higher / 2, width + wider, height + higher].map(Math.round);
 }
 
-function makeHost(host, choose) {
+function makeHost(host) {
   const element = svg('g', {role: 'button', tabindex: 0},
     svg('circle', {class: 'ground'}), svg('g', {class: 'dots'}), svg('circle', {class: 'hub', r: 9}), svg('text', {class: 'name'}), svg('text', {class: 'count'}));
-  element.addEventListener('click', () => choose(host.name));
-  element.addEventListener('keydown', event => {
-    if (event.key === 'Enter' || event.key === ' ') {
-      event.preventDefault();
-      choose(host.name);
-    }
-  });
-  return element;
+  return onActivate(element, () => choose('node=' + host.name));
 }
 
-function drawHost(element, host, search) {
+function drawHost(element, host, names) {
   const place = layout.byName.get(host.name);
-  const isFound = matches(search, host.name, host.address, host.state, pathText(host.path)) || host.endpoints.some(endpoint => isFoundIn(endpoint, search));
+  const isFound = isShown(host, host.name, host.address, host.state, pathText(host.path)) || host.endpoints.some(isFoundEndpoint);
   const [ground, dots, , name, count] = element.children;
   set(element, 'transform', `translate(${Math.round(place.x)} ${Math.round(place.y)})`);
   const role = {leader: 'leader', reachable: 'manager', unreachable: 'manager'}[host.member?.managerStatus];
   const isWell = host.state === 'alive' && host.packets !== 'blocked';
   set(element, 'class', ['host', host.isSelf && 'self', role && 'manager', host.state.replace(' ', '-'), host.packets, !isFound && 'dim'].filter(Boolean).join(' '));
   set(element, 'aria-label', `${host.name}, ${host.isSelf ? 'this node' : host.state}, ${counted(host.endpoints.length, 'endpoint')}: show it in the lists`);
+  set(element, 'aria-pressed', String(filter.selected === 'node=' + host.name));
   set(ground, 'r', Math.round(place.radius));
   set(name, 'y', Math.round(place.radius + 3 + 12 * zoom));
   set(count, 'y', Math.round(place.radius + 3 + 24 * zoom));
-  write(name, host.name);
+  write(name, shortName(host.name, names, MAX_NAME_LENGTH));
   const state = host.isSelf ? 'this node' : isWell ? counted(host.endpoints.length, 'endpoint') : host.state === 'alive' ? 'packets blocked' : host.state;
   write(count, role && isWell && !host.isSelf ? role : state);
   element.summary = [host.name, role, state, pathText(host.path), milliseconds(host.path?.roundTripMillis)].filter(Boolean).join(' · ');
@@ -97,12 +88,12 @@ function drawHost(element, host, search) {
     set(dot, 'cx', at.x.toFixed(1));
     set(dot, 'cy', at.y.toFixed(1));
     set(dot, 'r', (2.9 + Math.min(2.4, busy * 0.5)).toFixed(1));
-    set(dot, 'class', `dot c${endpoint.color} ${endpoint.state}${isFoundIn(endpoint, search) ? '' : ' dim'}`);
+    set(dot, 'class', `dot c${endpoint.color} ${endpoint.state}${isFoundEndpoint(endpoint) ? '' : ' dim'}`);
   });
 }
 
-function isFoundIn(endpoint, search) {
-  return matches(search, endpoint.name, endpoint.addresses, endpoint.network, endpoint.host, endpoint.service, endpoint.state);
+function isFoundEndpoint(endpoint) {
+  return isShown(endpoint, endpoint.name, endpoint.addresses, endpoint.network, endpoint.host, endpoint.service, endpoint.state);
 }
 
 function describe(endpoint) {

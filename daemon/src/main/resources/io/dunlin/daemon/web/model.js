@@ -1,9 +1,14 @@
 // Builds the view model from the "status", "stats", "overview" and "service-map" responses. This module does not touch the DOM.
 
+import {compare} from './text.js';
+
 const COLORS = 8;
 
+/** The key of the traffic of all networks. */
+const TOTAL = Symbol('total');
+
 /** The "overview" response of a node that is not in a swarm. */
-export const NO_SWARM = {role: 'none', error: '', nodes: [], services: [], errors: [], unexamined: 0};
+export const NO_SWARM = {role: 'none', error: '', nodes: [], networks: [], services: [], errors: [], omittedErrors: 0};
 
 /** The "service-map" response until one has arrived. */
 export const NO_CALLS = {services: [], calls: [], warnings: [], since: ''};
@@ -14,70 +19,83 @@ const UPDATE_TEXT = {
 };
 
 /**
- * Returns the view model: hosts, endpoints, networks, services, traffic rates and problems.
+ * Returns the view model: hosts, endpoints, networks, services, calls, traffic rates and problems.
  *
- * @param status the "status" response
- * @param stats the "stats" response
+ * @param latest the "status" and "stats" responses, and their monotonic time in milliseconds
+ * @param earlier the same from the poll before, or null
  * @param overview the "overview" response, which describes the swarm
  * @param serviceMap the "service-map" response
- * @param before the previous result of this function, or null on the first call
- * @param now the monotonic time, in milliseconds
  */
-export function model(status, stats, overview, serviceMap, before, now) {
+export function model(latest, earlier, overview, serviceMap) {
+  const {status, stats} = latest;
+  const rate = rates(latest, earlier);
+  const networks = allNetworks(status, overview).map((network, i) => ({...network, color: i % COLORS, ...rate.of(network.name)}));
+  const services = allServices(status, overview, serviceMap, networks);
+  const byName = new Map(services.flatMap(service => service.networks.map(network => [network + '/' + service.name, service])));
   const backends = backendStates(status.services);
-  const traffic = workloads(stats);
-  const networks = status.networks.map((network, i) => ({
-    ...network,
-    color: i % COLORS,
-    traffic: stats.networks.find(each => each.name === network.name)?.traffic ?? {sentBytes: 0, receivedBytes: 0},
-  }));
   const endpoints = networks.flatMap(network => network.endpoints.map(endpoint => {
     const key = [network.name, endpoint.node, endpoint.name].join('/');
+    const own = backends.get(key) ?? (endpoint.service ? [{service: endpoint.service, state: ''}] : []);
     const isHere = endpoint.node === status.node;
     return {
       ...endpoint,
+      ...rate.of(isHere && network.name + '/' + endpoint.name),
       key,
       network: network.name,
       color: network.color,
       host: endpoint.node || endpoint.where,
       isHere,
-      service: backends.get(key)?.service ?? '',
-      state: backends.get(key)?.state ?? '',
-      total: isHere ? traffic.get(network.name + '/' + endpoint.name) : undefined,
+      service: own.map(each => each.service).join(', '),
+      state: own[0]?.state ?? '',
+      services: own.flatMap(each => byName.get(network.name + '/' + each.service) ?? []),
     };
   }));
   const result = {
-    at: now,
     node: status.node,
     reachability: status.reachability,
     networks,
     endpoints,
     swarm: {...overview, isComplete: overview.nodes.length > 0},
     hosts: hosts(status, endpoints, overview.nodes),
-    services: services(status, overview, serviceMap, networks),
+    services,
+    errors: overview.errors.map(error => ({...error, owner: byName.get(error.network + '/' + error.service)})),
     serviceMap,
     calls: serviceMap.calls.map(call => ({...call, level: callLevel(call)})),
     drops: stats.drops,
-    totals: totals(networks, stats),
+    rates: {...rate.of(TOTAL), dropped: rate.dropped},
     socket: stats.socket,
   };
-  result.rates = rates(result, before);
-  result.problems = problems(status, serviceMap);
+  relate(result);
+  result.problems = problems(status, result);
   return result;
 }
 
-/** Merges the services in this node's networks with those that the swarm reports. Either side may lack a service. */
-function services(status, overview, serviceMap, networks) {
-  const callers = new Map(serviceMap.services.map(service => [service.network + '/' + service.name, service]));
-  const all = new Map();
-  for (const service of [...status.services, ...overview.services]) {
-    const key = service.network + '/' + service.name;
-    all.set(key, {...all.get(key), ...service, key});
-  }
-  return [...all.values()].map(service => ({
+/** A node has the details of the networks that it has joined. A manager knows the others from the cluster state. */
+function allNetworks(status, overview) {
+  const joined = status.networks.map(network => ({...network, isJoined: true}));
+  return [...new Map([...overview.networks, ...joined].map(network => [network.name, network])).values()]
+    .sort((one, other) => compare(one.name, other.name));
+}
+
+/**
+ * Merges the services in this node's networks with those that the swarm reports. Either side may lack a service. One that
+ * is in several networks appears once.
+ */
+function allServices(status, overview, serviceMap, networks) {
+  const keyOf = service => service.network + '/' + service.name;
+  const callers = new Map(serviceMap.services.map(service => [keyOf(service), service]));
+  const local = new Map(status.services.map(service => [keyOf(service), {...service, networks: [service.network], nodes: []}]));
+  const managed = overview.services.map(service => {
+    const keys = service.networks.map(network => network + '/' + service.name);
+    const details = keys.map(key => local.get(key)).find(Boolean);
+    keys.forEach(key => local.delete(key));
+    return {...details, ...service};
+  });
+  return [...managed, ...local.values()].map(service => ({
     backends: null, ports: [], mode: '', image: '', published: '', replicas: null, update: null,
     ...service,
-    callers: callers.get(service.key),
+    key: keyOf(service),
+    callers: callers.get(keyOf(service)),
     color: networks.find(network => network.name === service.network)?.color ?? 'none',
     healthy: service.backends?.filter(backend => backend.state === 'healthy').length ?? 0,
     connections: service.backends?.reduce((sum, backend) => sum + backend.flows, 0) ?? 0,
@@ -86,23 +104,48 @@ function services(status, overview, serviceMap, networks) {
   }));
 }
 
+/** Returns the relation that selects a caller or a target. */
+export function relationOf({kind, network, name}) {
+  return kind === 'service' || kind === 'endpoint' ? `${kind}=${network}/${name}` : `${kind}=${network}`;
+}
+
+/** Gives each item the relations by which filter.js selects it. An endpoint relates its node, network and services to each other. */
+function relate({hosts, networks, services, endpoints, calls, errors}) {
+  const of = (kind, names) => names.map(name => `${kind}=${name}`);
+  const ofService = service => service ? ['service=' + service.key, ...of('network', service.networks)] : [];
+  const hostsByName = new Map(hosts.map(host => [host.name, host]));
+  const networksByName = new Map(networks.map(network => [network.name, network]));
+  hosts.forEach(host => host.relations = new Set(['node=' + host.name]));
+  networks.forEach(network => network.relations = new Set(['network=' + network.name]));
+  for (const service of services) {
+    service.relations = new Set([...ofService(service), ...of('node', service.nodes)]);
+    service.networks.forEach(name => networksByName.get(name)?.relations.add('service=' + service.key));
+    service.nodes.forEach(name => hostsByName.get(name)?.relations.add('service=' + service.key));
+  }
+  for (const endpoint of endpoints) {
+    const {host, network, name} = endpoint;
+    endpoint.relations = new Set(['node=' + host, 'network=' + network, `endpoint=${network}/${name}`, ...endpoint.services.map(service => 'service=' + service.key)]);
+    for (const item of [hostsByName.get(host), networksByName.get(network), ...endpoint.services]) {
+      endpoint.relations.forEach(relation => item.relations.add(relation));
+    }
+  }
+  calls.forEach(call => call.relations = new Set([relationOf(call.from), relationOf(call.to), ...of('network', call.networks), ...of('node', call.nodes)]));
+  errors.forEach(error => error.relations = new Set([...ofService(error.owner), 'node=' + error.node]));
+}
+
 function callLevel({refused, verdict, port}) {
-  return refused ? 'refused' : port === 0 || verdict === 'audited' || verdict === 'no-answer' ? 'doubtful' : 'passed';
+  return refused ? 'refused' : port === 0 || ['audited', 'no-answer', 'no-backend'].includes(verdict) ? 'doubtful' : 'passed';
 }
 
 function backendStates(services) {
   const states = new Map();
   for (const service of services) {
     for (const backend of service.backends) {
-      states.set([service.network, backend.node, backend.name].join('/'), {service: service.name, state: backend.state});
+      const key = [service.network, backend.node, backend.name].join('/');
+      states.set(key, [...states.get(key) ?? [], {service: service.name, state: backend.state}]);
     }
   }
   return states;
-}
-
-function workloads(stats) {
-  return new Map(stats.networks.flatMap(network =>
-    (network.workloads ?? []).map(each => [network.name + '/' + each.endpoint, each.traffic])));
 }
 
 function hosts(status, endpoints, members) {
@@ -129,53 +172,51 @@ function hosts(status, endpoints, members) {
   return [...all.values()];
 }
 
-function totals(networks, stats) {
+/** Returns the traffic counters by "network", by "network/endpoint", and in total. */
+function counters({networks}) {
+  const sum = field => networks.reduce((total, network) => total + network.traffic[field], 0);
+  return new Map([
+    [TOTAL, {sentBytes: sum('sentBytes'), receivedBytes: sum('receivedBytes')}],
+    ...networks.map(network => [network.name, network.traffic]),
+    ...networks.flatMap(network => (network.workloads ?? []).map(each => [network.name + '/' + each.endpoint, each.traffic])),
+  ]);
+}
+
+/** Computes per-second rates between two responses. A counter that decreased means the node restarted, and gives 0. */
+function rates(latest, earlier) {
+  const before = earlier ?? latest;
+  const rate = (to, from) => to > from ? (to - from) * 1000 / (latest.at - before.at) : 0;
+  const [to, from] = [counters(latest.stats), counters(before.stats)];
+  const drops = ({stats}) => Object.values(stats.drops).reduce((sum, count) => sum + count, 0);
   return {
-    sent: networks.reduce((sum, network) => sum + network.traffic.sentBytes, 0),
-    received: networks.reduce((sum, network) => sum + network.traffic.receivedBytes, 0),
-    dropped: Object.values(stats.drops).reduce((sum, count) => sum + count, 0),
+    of: key => ({sent: rate(to.get(key)?.sentBytes, from.get(key)?.sentBytes), received: rate(to.get(key)?.receivedBytes, from.get(key)?.receivedBytes)}),
+    dropped: rate(drops(latest), drops(before)),
   };
 }
 
-/** Computes per-second rates since the previous response. A counter that decreased means the node restarted, and gives 0. */
-function rates(now, before) {
-  const seconds = before ? (now.at - before.at) / 1000 : 0;
-  const rate = (to, from) => seconds > 0 && to >= from ? (to - from) / seconds : 0;
-  const earlier = new Map((before?.endpoints ?? []).map(endpoint => [endpoint.key, endpoint.total]));
-  for (const endpoint of now.endpoints) {
-    const last = earlier.get(endpoint.key);
-    endpoint.sent = endpoint.total && last ? rate(endpoint.total.sentBytes, last.sentBytes) : 0;
-    endpoint.received = endpoint.total && last ? rate(endpoint.total.receivedBytes, last.receivedBytes) : 0;
-  }
-  const networks = new Map((before?.networks ?? []).map(network => [network.name, network.traffic]));
-  for (const network of now.networks) {
-    const last = networks.get(network.name);
-    network.sent = last ? rate(network.traffic.sentBytes, last.sentBytes) : 0;
-    network.received = last ? rate(network.traffic.receivedBytes, last.receivedBytes) : 0;
-  }
-  return {
-    sent: rate(now.totals.sent, before?.totals.sent ?? 0),
-    received: rate(now.totals.received, before?.totals.received ?? 0),
-    dropped: rate(now.totals.dropped, before?.totals.dropped ?? 0),
-  };
+/** Returns the problems that the node reports, and those that only the swarm's tasks and the service map show. */
+function problems(status, {services, errors, swarm}) {
+  const subject = service => 'service ' + service.key;
+  const bySubject = new Map(services.map(service => [subject(service), service]));
+  const reported = status.problems.map(({kind, subject: what, detail}) => {
+    // A detail can quote a user's text, so a command is never taken from it.
+    const command = bySubject.has(what) ? tasksCommand(bySubject.get(what)) : '';
+    const hint = `: see "${command}"`;
+    const level = kind === 'waiting' ? 'poor' : 'bad';
+    return detail.endsWith(hint) ? {level, kind, what, why: detail.slice(0, -hint.length), command} : {level, kind, what, why: detail};
+  });
+  const failed = [...new Set(errors.filter(error => error.recent && error.owner).map(error => error.owner))]
+    .filter(service => !reported.some(problem => problem.what === subject(service)))
+    .map(service => ({level: 'poor', kind: 'service', what: subject(service), why: 'a task has failed in the last five minutes', command: tasksCommand(service)}));
+  const refusing = services.filter(service => service.callers?.state === 'refusing-all')
+    .map(service => ({level: 'bad', what: subject(service), why: 'it refuses all its callers: see the service map'}));
+  // A worker never learns all calls, and says so elsewhere.
+  const incomplete = swarm.role !== 'worker' && services.some(service => service.callers?.state === 'incomplete')
+    ? [{level: 'poor', what: 'service map', why: 'incomplete: a node with backends has not reported its calls'}] : [];
+  return [...reported, ...failed, ...refusing, ...incomplete];
 }
 
-/** Returns the problems that the node reports, and the services that refuse all their callers, most severe first. */
-function problems(status, serviceMap) {
-  const refusing = serviceMap.services.filter(service => service.state === 'refusing-all')
-    .map(service => ({level: 'bad', what: `service ${service.network}/${service.name}`, why: 'it refuses all its callers: see the service map'}));
-  return status.problems
-    .map(problem => ({level: problem.kind === 'waiting' ? 'poor' : 'bad', what: problem.subject, why: problem.detail}))
-    .concat(refusing)
-    .sort((one, other) => (one.level === 'bad' ? 0 : 1) - (other.level === 'bad' ? 0 : 1));
-}
-
-/** Returns whether every word of the search occurs in one of the texts. */
-export function matches(search, ...texts) {
-  const words = search.toLowerCase().split(/\s+/).filter(Boolean);
-  if (words.length === 0) {
-    return true;
-  }
-  const all = texts.flat().join(' ').toLowerCase();
-  return words.every(word => all.includes(word));
+/** Returns the command that lists a service's tasks, or an empty string if a shell would interpret a name. */
+function tasksCommand({name, network}) {
+  return [name, network].every(each => /^\w[\w.-]*$/.test(each)) ? `overlay-node service ps ${name} --network ${network}` : '';
 }

@@ -1,21 +1,23 @@
 // Draws the service map: who calls whom, and each service's rules with the command that would admit the calls seen.
 
-import {html, reconcile, set, svg, write} from './dom.js';
+import {drawCommand, makeCommand} from './command.js';
+import {html, onActivate, reconcile, set, svg, write} from './dom.js';
+import {choose, filter, isShown} from './filter.js';
 import {BOX, layOutGraph} from './graph.js';
-import {matches} from './model.js';
-import {accessText, ago, compare, counted, portText, verdictText} from './text.js';
+import {relationOf} from './model.js';
+import {accessText, ago, compare, counted, portText, shortName, verdictText} from './text.js';
 
 /** More arrows or services than this are unreadable. The search narrows them down. */
 const MAX_ARROWS = 60;
 const MAX_SERVICES = 20;
-const MAX_NAME_LENGTH = 15;
+const MAX_NAME_LENGTH = 17;
 const MAX_LABEL_PORTS = 2;
 
 /** The age in milliseconds at which an arrow fades. */
 const OLD = 5 * 60_000;
 
 /** The order in which services are listed. */
-const STATES = ['refusing-all', 'refusing-some', 'serving', 'idle'];
+const STATES = ['refusing-all', 'refusing-some', 'incomplete', 'serving', 'idle'];
 
 const KIND_TEXT = {endpoint: 'endpoint', outside: 'published ports', unknown: 'unassigned address', service: 'service'};
 
@@ -28,18 +30,16 @@ drawing.append(svg('defs', {}, ...['passed', 'doubtful', 'refused'].map(level =>
   svg('marker', {id: 'head-' + level, class: level, viewBox: '0 0 10 10', refX: 9, refY: 5, markerWidth: 10, markerHeight: 10, markerUnits: 'userSpaceOnUse', orient: 'auto'},
     svg('path', {d: 'M0 0L10 5L0 10z'})))), arrowLayer, boxLayer, labelLayer);
 
-/**
- * Redraws the card, or hides it if there is nothing to show.
- *
- * @param choose called with the name of a box when it is clicked
- */
-export function drawServiceMap(now, search, choose) {
+/** Redraws the card, or hides it if there is nothing to show. */
+export function drawServiceMap(now) {
   const map = now.serviceMap;
   at('service-map').hidden = map.services.length + map.calls.length + map.warnings.length === 0;
   write(at('calls-since'), map.since ? 'recording started ' + ago(map.since) : '');
-  const all = arrowsOf(now.calls.filter(call => matches(search, call.from.name, call.to.name, call.to.network, portText(call), verdictText(call))), map.services);
+  const all = arrowsOf(now.calls.filter(call => isShown(call, call.from.name, call.to.name, call.networks, portText(call), verdictText(call))), map.services);
   const arrows = all.slice(0, MAX_ARROWS);
-  const services = map.services.filter(service => matches(search, service.name, service.network, service.rules, accessText(service)))
+  const services = now.services.filter(({callers}) => callers)
+    .filter(service => isShown(service, service.name, service.networks, service.callers.rules, accessText(service.callers)))
+    .map(service => service.callers)
     .sort((one, other) => STATES.indexOf(one.state) - STATES.indexOf(other.state) || compare(one.name, other.name));
   const warnings = [
     ...map.warnings.map(warning => 'Incomplete: ' + warning),
@@ -48,7 +48,7 @@ export function drawServiceMap(now, search, choose) {
   ];
   drawTexts(at('calls-warnings'), warnings.filter(Boolean));
   at('no-calls').hidden = arrows.length > 0;
-  drawGraph(arrows, choose);
+  drawGraph(arrows);
   reconcile(at('rules'), services.slice(0, MAX_SERVICES), service => service.network + '/' + service.name, makeService, drawService);
 }
 
@@ -56,7 +56,7 @@ export function drawServiceMap(now, search, choose) {
 function arrowsOf(calls, services) {
   const boxes = new Map();
   const boxOf = party => {
-    const key = [party.name, party.network, party.kind].join('/');
+    const key = relationOf(party);
     if (!boxes.has(key)) {
       boxes.set(key, {...party, key, service: party.kind === 'service' && services.find(each => each.name === party.name && each.network === party.network)});
     }
@@ -81,7 +81,7 @@ function labelOf({ports, level, verdict}) {
   return level === 'passed' ? text : `${level === 'refused' ? '×' : '?'} ${text} ${verdict}`.trimEnd();
 }
 
-function drawGraph(all, choose) {
+function drawGraph(all) {
   const boxes = [...new Set(all.flatMap(arrow => [arrow.from, arrow.to]))];
   const arrows = all.filter(arrow => arrow.from !== arrow.to);
   all.forEach(arrow => arrow.label = labelOf(arrow));
@@ -99,35 +99,32 @@ function drawGraph(all, choose) {
     set(text, 'y', arrow.at.y + 4);
     write(text, arrow.label);
   });
-  reconcile(boxLayer, boxes, box => box.key, box => makeBox(box, choose), (element, box) => {
-    const [title, , name, detail] = element.children;
+  const names = boxes.flatMap(box => [box.name, box.network]);
+  reconcile(boxLayer, boxes, box => box.key, makeBox, (element, box) => {
+    const [title, , name, network, detail] = element.children;
     const own = all.filter(arrow => arrow.from === box && arrow.to === box);
-    set(element, 'class', ['box', box.kind, box.service?.state].join(' '));
+    set(element, 'class', ['box', box.removed ? 'removed' : box.kind, box.service?.state].join(' '));
     set(element, 'transform', `translate(${box.x} ${box.y})`);
+    set(element, 'aria-pressed', String(filter.selected === box.key));
     write(title, [`${box.name} in network ${box.network}`, ...own.map(arrow => 'calls itself: ' + arrow.label)].join('\n'));
-    write(name, (box.name.length > MAX_NAME_LENGTH ? box.name.slice(0, MAX_NAME_LENGTH - 1) + '…' : box.name) + (own.length ? ' ↻' : ''));
-    write(detail, box.service ? accessText(box.service) : KIND_TEXT[box.kind]);
+    write(name, shortName(box.name, names, MAX_NAME_LENGTH) + (own.length ? ' ↻' : ''));
+    write(network, 'in ' + shortName(box.network, names, MAX_NAME_LENGTH));
+    write(detail, box.removed ? 'removed' : box.service ? accessText(box.service) : KIND_TEXT[box.kind]);
   });
 }
 
-function makeBox(box, choose) {
+function makeBox(box) {
   const element = svg('g', {role: 'button', tabindex: 0},
-    svg('title'), svg('rect', {x: -BOX.width / 2, y: -BOX.height / 2, ...BOX, rx: 10}), svg('text', {class: 'name', y: -3}), svg('text', {class: 'detail', y: 13}));
-  element.addEventListener('click', () => choose(box.name));
-  element.addEventListener('keydown', event => {
-    if (event.key === 'Enter' || event.key === ' ') {
-      event.preventDefault();
-      choose(box.name);
-    }
-  });
-  return element;
+    svg('title'), svg('rect', {x: -BOX.width / 2, y: -BOX.height / 2, ...BOX, rx: 10}),
+    svg('text', {class: 'name', y: -10}), svg('text', {class: 'place', y: 5}), svg('text', {class: 'detail', y: 20}));
+  return onActivate(element, () => choose(box.key));
 }
 
 function makeService() {
   return html('li', {},
     html('div', {class: 'title'}, html('strong'), html('span')),
     html('p', {class: 'allowed'}),
-    html('div', {class: 'suggestion'}, html('span', {class: 'quiet'}, 'To admit the calls seen:'), html('code')),
+    html('div', {class: 'suggestion'}, html('span', {class: 'quiet'}, 'To admit the calls seen:'), makeCommand()),
     html('ul', {class: 'notes quiet'}));
 }
 
@@ -138,10 +135,7 @@ function drawService(element, service) {
   set(title.children[1], 'class', 'state ' + service.state);
   write(allowed, `In ${service.network}, allows ${service.rules.length ? service.rules.join(', ') : 'everyone'}`);
   suggestion.hidden = !service.command;
-  const code = suggestion.children[1];
-  if (code.textContent !== service.command) { // Each word gets an element, so that no line breaks inside a flag.
-    code.replaceChildren(...service.command.split(/( )/).map(word => word.trim() ? html('span', {}, word) : word));
-  }
+  drawCommand(suggestion.children[1], service.command);
   drawTexts(notes, service.notes);
 }
 

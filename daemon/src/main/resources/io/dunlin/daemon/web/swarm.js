@@ -7,12 +7,11 @@ const at = id => document.getElementById(id);
 
 /** Redraws the card, or hides it if the node is not in a swarm. */
 export function drawSwarm(now) {
-  const {role, isComplete, error} = now.swarm;
+  const {role, isComplete} = now.swarm;
   at('swarm').hidden = role === 'none';
   write(at('role'), 'this node is a ' + role);
   at('swarm-note').hidden = isComplete;
-  write(at('swarm-note'), role === 'manager' ? 'The cluster state is unavailable: ' + error
-    : 'Only managers know the roles of nodes, replica counts, task errors and updates. Open this page on a manager to see them.');
+  write(at('swarm-note'), 'Only managers know the roles of nodes, replica counts, task errors and updates. Open this page on a manager to see them.');
   at('totals').hidden = !isComplete;
   drawTotals(now);
   drawManagers(now.hosts.filter(host => host.member?.managerStatus));
@@ -48,11 +47,10 @@ function drawUpdates(services) {
     const [name, progress, state, detail] = element.children;
     write(name, service.name);
     set(progress, 'max', Math.max(1, replicas.desired));
-    set(progress, 'value', update.upToDate ?? 0);
+    set(progress, 'value', update.upToDate);
     set(progress, 'aria-label', 'Updated tasks of ' + service.name);
     write(state, service.updateText);
     set(state, 'class', 'state ' + update.state);
-    const counts = update.upToDate === null ? '' : `${integer(update.upToDate)} of ${integer(replicas.desired)} tasks, `;
-    write(detail, `${counts}${shortImage(service.image)}, started ${ago(update.started)}`);
+    write(detail, `${integer(update.upToDate)} of ${integer(replicas.desired)} tasks in ${service.network}, ${shortImage(service.image)}, started ${ago(update.started)}`);
   });
 }

@@ -65,15 +65,49 @@ export function shortImage(name) {
   return name.length <= 24 ? name : name.includes('/') ? '…/' + last : last;
 }
 
+/** Shortens a name to a length. It keeps the start and the end, or else the place where it differs from a similar name. */
+export function shortName(name, allNames, length) {
+  const side = Math.floor((length - 1) / 2);
+  const ends = text => text.length <= length ? text : text.slice(0, side) + '…' + text.slice(-side);
+  if (name.length <= length) {
+    return name;
+  }
+  const differences = allNames.filter(other => other !== name && ends(other) === ends(name)).map(other => commonPrefix(name, other));
+  if (differences.length === 0) {
+    return ends(name);
+  }
+  const start = Math.max(0, Math.max(...differences) - side);
+  return '…' + name.slice(start, start + length - 2) + (start + length - 2 < name.length ? '…' : '');
+}
+
+function commonPrefix(one, other) {
+  let length = 0;
+  while (length < one.length && one[length] === other[length]) {
+    length++;
+  }
+  return length;
+}
+
+/** Says what the page cannot show, or returns an empty string if it shows the whole cluster. */
+export function partialText({swarm, hosts}) {
+  const text = 'Partial view: only the networks that this node has joined.';
+  return swarm.isComplete || swarm.role === 'none' && hosts.length === 1 ? '' : text + (swarm.role === 'worker' ? ' A manager shows the whole swarm.' : '');
+}
+
 /** Formats the approximate time elapsed since a timestamp. */
 export function ago(time, now = Date.now()) {
-  const seconds = Math.max(0, Math.round((now - Date.parse(time)) / 1000));
+  const seconds = Math.max(0, Math.round((now - new Date(time)) / 1000));
   return seconds < 90 ? seconds + ' s ago' : seconds < 5400 ? Math.round(seconds / 60) + ' min ago' : Math.round(seconds / 3600) + ' h ago';
 }
 
 /** Describes the port of a call on the service map. */
 export function portText({port, protocol}) {
   return port === 0 ? 'port scan' : `${port}/${protocol}`;
+}
+
+/** Returns the name of a caller or target. */
+export function partyText({name, removed}) {
+  return removed ? name + ' (removed)' : name;
 }
 
 /** Returns the verdict of a call in words, such as "no backend". */
@@ -84,5 +118,5 @@ export function verdictText({verdict}) {
 /** Describes whether a service of the service map refuses callers, or else its rules. */
 export function accessText({state, mode, rules}) {
   const ruleText = rules.length ? counted(rules.length, 'rule') + (mode === 'audit' ? ', audit' : '') : 'no rules';
-  return {'refusing-all': 'refuses all callers', 'refusing-some': 'refuses some callers'}[state] ?? ruleText;
+  return {'refusing-all': 'refuses all callers', 'refusing-some': 'refuses some callers', incomplete: 'incomplete'}[state] ?? ruleText;
 }

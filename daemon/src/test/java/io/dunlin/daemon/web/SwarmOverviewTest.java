@@ -11,26 +11,29 @@ import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.TaskSpec;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SwarmOverviewTest {
     @Test
-    void omitsWhatMayHoldPasswordsAndReadsTheTasksOfFewServices() throws IOException {
+    void omitsWhatMayHoldPasswords() throws IOException {
         try (var memory = MemorySwarm.start()) {
             Swarm swarm = memory.manager("host1").swarm();
             swarm.setLabels("host1", Map.of("word", "turnstone"));
-            for (int i = 0; i < SwarmOverview.MAX_EXAMINED + 2; i++) {
+            for (int i = 0; i < 2; i++) {
                 swarm.createService(ServiceDefinition.of(ServiceSpec.named("api" + i))
                         .labels(Map.of("word", "turnstone"))
                         .tasks(TaskSpec.program("/bin/api", "turnstone").environment("WORD", "turnstone"))
                         .replicas(Replicas.of(3)));
             }
 
-            SwarmOverview overview = SwarmOverview.of(new SwarmControl(swarm, () -> true));
+            SwarmOverview overview = SwarmOverview.of(new SwarmControl(swarm, () -> true), Instant.EPOCH);
 
-            assertThat(overview.unexamined()).isEqualTo(2);
-            assertThat(overview.services()).hasSize(SwarmOverview.MAX_EXAMINED + 2);
+            assertThat(overview.services()).hasSize(2);
+            assertThat(overview.networks())
+                    .extracting(SwarmOverview.Network::name)
+                    .contains(overview.services().getFirst().network());
             assertThat(JsonMapper.builder().build().writeValueAsString(overview))
                     .contains("\"image\":\"/bin/api\"", "\"desired\":3,\"running\":0", "\"managerStatus\":\"leader\"")
                     .doesNotContain("turnstone");
