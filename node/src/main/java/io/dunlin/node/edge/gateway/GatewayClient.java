@@ -137,6 +137,10 @@ final class GatewayClient {
         return isFirst;
     }
 
+    NetworkShares shares() {
+        return shares;
+    }
+
     DatagramFlows flows() {
         return flows;
     }

@@ -63,7 +63,7 @@ public final class NetworkGateway {
         String network = limits.shares.network();
         this.policy = policy;
         this.sockets = sockets;
-        this.lane = sockets.newLane();
+        this.lane = sockets.laneOf(limits.shares);
         this.budget = limits.shares.buffers();
         this.limits = limits;
         this.dialer = dialer;

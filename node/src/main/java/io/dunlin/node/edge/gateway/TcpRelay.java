@@ -5,6 +5,7 @@ import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.Evictions;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.node.edge.host.TaskLane;
+import io.dunlin.node.edge.host.WatchedSocket;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpRequest;
@@ -66,7 +67,7 @@ final class TcpRelay implements EventLoop.Handler {
     private boolean isProbing;
 
     private @Nullable SocketChannel externalChannel;
-    private @Nullable SelectionKey key;
+    private @Nullable WatchedSocket watched;
 
     /** The TCP connection to the workload, or null until the external host has accepted the outgoing connection. */
     private volatile @Nullable TcpConnection workloadConnection;
@@ -149,7 +150,7 @@ final class TcpRelay implements EventLoop.Handler {
         if (receiveBuffer > 0) {
             channel.setOption(StandardSocketOptions.SO_RCVBUF, receiveBuffer);
         }
-        key = sockets.register(channel, SelectionKey.OP_CONNECT, this);
+        watched = sockets.register(channel, SelectionKey.OP_CONNECT, lane, this);
         if (channel.connect(new InetSocketAddress(flow.target().toInetAddress(), flow.targetPort()))) {
             connected(channel);
         }
@@ -295,8 +296,8 @@ final class TcpRelay implements EventLoop.Handler {
             if (currentRelay.isOver()) {
                 channel.close(); // both directions are finished; only the workload's final ACK is still outstanding
                 finishIfClosed(workload);
-            } else if (key != null) {
-                key.interestOps(currentRelay.operations());
+            } else if (watched != null) {
+                watched.watch(currentRelay.operations());
                 Objects.requireNonNull(mirror).onEvent(isFromOutside);
             }
             if (hasMore) {

@@ -122,7 +122,7 @@ final class UdpFlow implements DatagramFlows.Entry {
             // for path MTU discovery.
             Dialer.disable(channel, "IP_DONTFRAGMENT");
             var _ = channel.connect(new InetSocketAddress(flow.target().toInetAddress(), flow.targetPort()));
-            var _ = sockets.register(channel, SelectionKey.OP_READ, opened);
+            var _ = sockets.register(channel, SelectionKey.OP_READ, sockets.laneOf(client.shares()), opened);
             if (!budget.tryReserveFlow(MEMORY)) {
                 throw new IOException("cannot open another UDP flow: memory limit reached");
             }

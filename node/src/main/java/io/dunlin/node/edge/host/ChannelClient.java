@@ -4,8 +4,6 @@ import io.dunlin.tcp.sockets.internal.RelayedSocket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
-import java.nio.channels.ClosedChannelException;
-import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -13,13 +11,15 @@ import org.jspecify.annotations.Nullable;
 /** The portable {@link ClientSocket}: a JDK channel on the {@link HostSockets} thread. */
 final class ChannelClient implements ClientSocket, EventLoop.Handler {
     private final HostSockets sockets;
+    private final TaskLane lane;
     private final SocketChannel channel;
-    private @Nullable SelectionKey key;
+    private @Nullable WatchedSocket watched;
     private EventLoop.@Nullable Handler handler;
     private boolean isKeptAlive;
 
-    ChannelClient(HostSockets sockets, SocketChannel channel) {
+    ChannelClient(HostSockets sockets, TaskLane lane, SocketChannel channel) {
         this.sockets = sockets;
+        this.lane = lane;
         this.channel = channel;
     }
 
@@ -41,13 +41,11 @@ final class ChannelClient implements ClientSocket, EventLoop.Handler {
     @Override
     public void watch(int operations, EventLoop.Handler next) throws IOException {
         handler = next;
-        if (key == null) {
+        if (watched == null) {
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-            key = sockets.register(channel, operations, this);
-        } else if (!key.isValid()) {
-            throw new ClosedChannelException();
-        } else if (key.interestOps() != operations) {
-            key.interestOps(operations);
+            watched = sockets.register(channel, operations, lane, this);
+        } else {
+            watched.watch(operations);
         }
     }
 

@@ -11,15 +11,18 @@ import org.jspecify.annotations.Nullable;
 final class ChannelListener implements ListeningSocket {
     private final HostSockets sockets;
     private final ServerSocketChannel channel;
-    private final SelectionKey key;
+    private final WatchedSocket watched;
+    private final TaskLane lane;
 
-    ChannelListener(HostSockets sockets, InetSocketAddress address, int backlog, EventLoop.Handler handler)
+    ChannelListener(
+            HostSockets sockets, InetSocketAddress address, int backlog, TaskLane lane, EventLoop.Handler handler)
             throws IOException {
         this.sockets = sockets;
+        this.lane = lane;
         this.channel = ServerSocketChannel.open();
         try {
             channel.bind(address, backlog);
-            this.key = sockets.register(channel, SelectionKey.OP_ACCEPT, handler);
+            this.watched = sockets.register(channel, SelectionKey.OP_ACCEPT, lane, handler);
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
@@ -34,12 +37,12 @@ final class ChannelListener implements ListeningSocket {
     @Override
     public @Nullable ClientSocket accept() throws IOException {
         SocketChannel accepted = channel.accept();
-        return accepted == null ? null : new ChannelClient(sockets, accepted);
+        return accepted == null ? null : new ChannelClient(sockets, lane, accepted);
     }
 
     @Override
-    public void setAccepting(boolean isAccepting) {
-        key.interestOps(isAccepting ? SelectionKey.OP_ACCEPT : 0);
+    public void setAccepting(boolean isAccepting) throws IOException {
+        watched.watch(isAccepting ? SelectionKey.OP_ACCEPT : 0);
     }
 
     @Override

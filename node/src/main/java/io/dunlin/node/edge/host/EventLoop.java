@@ -1,6 +1,7 @@
 package io.dunlin.node.edge.host;
 
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.edge.shares.NetworkShares;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -39,8 +40,21 @@ public interface EventLoop extends AutoCloseable {
     /** Schedules a task to run after a delay. Must be called on the event loop's thread. */
     void schedule(Duration time, Runnable task);
 
-    /** Opens a listening TCP socket, and starts watching it for connections. Must be called on the event loop's thread. */
-    ListeningSocket listen(InetSocketAddress address, int backlog, Handler handler) throws IOException;
+    /** Returns the lane in which a network's sockets and tasks take turns with those of the others. Thread-safe. */
+    TaskLane laneOf(NetworkShares network);
+
+    /** Returns whether the caller is on the event loop's thread. Thread-safe. */
+    boolean isCurrentThread();
+
+    /** Runs a task at once and logs any failure, so that one connection cannot break the others. */
+    void runSafely(Runnable task);
+
+    /**
+     * Opens a listening TCP socket, and starts watching it for connections. Must be called on the event loop's thread.
+     *
+     * @param lane the lane of the socket and of its connections
+     */
+    ListeningSocket listen(InetSocketAddress address, int backlog, TaskLane lane, Handler handler) throws IOException;
 
     /**
      * Returns whether a thread that has a short response for a {@link ClientSocket} should write it itself, instead of

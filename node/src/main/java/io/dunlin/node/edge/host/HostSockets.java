@@ -1,11 +1,11 @@
 package io.dunlin.node.edge.host;
 
 import io.dunlin.common.host.DirectBuffers;
-import io.dunlin.common.pacing.FairPool;
 import io.dunlin.common.threads.Loop;
 import io.dunlin.common.threads.Uninterruptibly;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.edge.firewall.FilteredSockets;
+import io.dunlin.node.edge.shares.NetworkShares;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import io.dunlin.vxlan.io.linux.internal.SocketGroup;
@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -43,15 +44,12 @@ public final class HostSockets implements EventLoop {
 
     private static final long ADDRESS_CACHE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** The maximum number of bytes of queued datagrams. Further datagrams are dropped. */
-    private static final int MAX_QUEUED_BYTES = 4 << 20;
-
     private final Selector selector;
     private final LongSupplier nanoClock;
     private final ErrorLog errors;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isWakeupPending = new AtomicBoolean();
-    private final FairPool queuedBytes = new FairPool(MAX_QUEUED_BYTES);
+    private final TaskLanes lanes;
     private volatile FilteredSockets filtered = new FilteredSockets();
     private volatile boolean isClosed;
     private volatile boolean isAsleep;
@@ -71,6 +69,28 @@ public final class HostSockets implements EventLoop {
     private long nextSweepNanos;
 
     private record TimerTask(long nanos, Runnable task) {}
+
+    private static final class WatchedChannel extends WatchedSocket {
+        private final SelectionKey key;
+
+        WatchedChannel(SelectionKey key, TaskLane lane, Handler handler) {
+            super(lane, handler);
+            this.key = key;
+        }
+
+        @Override
+        void poll(int next) throws ClosedChannelException {
+            if (!key.isValid()) {
+                throw new ClosedChannelException();
+            }
+            key.interestOps(next);
+        }
+
+        @Override
+        boolean isOpen() {
+            return key.isValid();
+        }
+    }
 
     /**
      * Runs code in the node's own network namespace. Threads that the code starts, and their sockets, inherit that
@@ -98,6 +118,7 @@ public final class HostSockets implements EventLoop {
         this.selector = Selector.open();
         this.nanoClock = nanoClock;
         this.errors = errors;
+        this.lanes = new TaskLanes(this, nanoClock);
     }
 
     public static HostSockets start(String node, NamespaceRunner namespace, LongSupplier nanoClock, ErrorLog errors)
@@ -128,14 +149,19 @@ public final class HostSockets implements EventLoop {
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
-        if (!Thread.currentThread().equals(thread) && isWakeupPending.compareAndSet(false, true)) {
+        if (!isCurrentThread() && isWakeupPending.compareAndSet(false, true)) {
             selector.wakeup();
         }
     }
 
-    /** Returns a queue for the tasks of one network. Thread-safe. */
-    public TaskLane newLane() {
-        return new TaskLane(this, queuedBytes.newShare());
+    @Override
+    public TaskLane laneOf(NetworkShares network) {
+        return lanes.of(network);
+    }
+
+    @Override
+    public boolean isCurrentThread() {
+        return Thread.currentThread().equals(thread);
     }
 
     @Override
@@ -166,8 +192,9 @@ public final class HostSockets implements EventLoop {
     }
 
     @Override
-    public ListeningSocket listen(InetSocketAddress address, int backlog, Handler handler) throws IOException {
-        return new ChannelListener(this, address, backlog, handler);
+    public ListeningSocket listen(InetSocketAddress address, int backlog, TaskLane lane, Handler handler)
+            throws IOException {
+        return new ChannelListener(this, address, backlog, lane, handler);
     }
 
     /** Sets what the host's firewall knows about the node's sockets. Thread-safe. */
@@ -181,9 +208,13 @@ public final class HostSockets implements EventLoop {
     }
 
     /** Registers a channel. Must be called on the event loop's thread. */
-    public SelectionKey register(SelectableChannel channel, int operations, Handler handler) throws IOException {
+    public WatchedSocket register(SelectableChannel channel, int operations, TaskLane lane, Handler handler)
+            throws IOException {
         channel.configureBlocking(false);
-        return channel.register(selector, operations, handler);
+        var watched = new WatchedChannel(channel.register(selector, 0), lane, handler);
+        watched.key.attach(watched);
+        watched.watch(operations);
+        return watched;
     }
 
     /**
@@ -289,7 +320,11 @@ public final class HostSockets implements EventLoop {
 
     private void ready(SelectionKey key) {
         isAsleep = false;
-        runSafely(((Handler) key.attachment())::ready);
+        try {
+            var _ = ((WatchedSocket) key.attachment()).onReady();
+        } catch (IOException | RuntimeException | Error e) {
+            errors.record("host sockets", e);
+        }
     }
 
     private void sweep() {
@@ -301,13 +336,15 @@ public final class HostSockets implements EventLoop {
     private List<Handler> handlers() {
         DescriptorWatch watch = descriptors;
         return Stream.concat(
-                        selector.keys().stream().filter(SelectionKey::isValid).map(key -> (Handler) key.attachment()),
+                        selector.keys().stream()
+                                .filter(key -> key.isValid() && key.attachment() != null)
+                                .map(key -> ((WatchedSocket) key.attachment()).handler()),
                         watch == null ? Stream.empty() : watch.handlers().stream())
                 .toList();
     }
 
-    /** Runs a task and logs any failure, so that one connection cannot break the others. */
-    void runSafely(Runnable task) {
+    @Override
+    public void runSafely(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {

@@ -27,8 +27,8 @@ public final class NativeSockets {
     private final Memory memory = Memory.allocate(EventLoop.BUFFER_SIZE);
     private final ByteBuffer buffer = memory.segment().asByteBuffer();
 
-    /** The handlers, indexed by file descriptor. The kernel assigns the lowest free number, so the table is dense. */
-    private EventLoop.@Nullable Handler[] handlers = new EventLoop.Handler[0];
+    /** The watched sockets, indexed by file descriptor. The kernel assigns the lowest free number, so the table is dense. */
+    private @Nullable WatchedSocket[] watchedSockets = new WatchedSocket[0];
 
     public NativeSockets(TcpDescriptors descriptors, ErrorLog errors) {
         this.descriptors = descriptors;
@@ -36,9 +36,9 @@ public final class NativeSockets {
     }
 
     /** Implements {@link EventLoop#listen}. */
-    public ListeningSocket listen(InetSocketAddress address, int backlog, EventLoop.Handler handler)
+    public ListeningSocket listen(InetSocketAddress address, int backlog, TaskLane lane, EventLoop.Handler handler)
             throws IOException {
-        var listener = new Listener(descriptors.listen(address, backlog), handler);
+        var listener = new Listener(descriptors.listen(address, backlog), lane, handler);
         try {
             listener.setAccepting(true);
             return listener;
@@ -61,22 +61,36 @@ public final class NativeSockets {
         return memory;
     }
 
-    /** Returns the handler of a descriptor that has been watched, or null if its socket has been closed. */
-    public EventLoop.@Nullable Handler handlerOf(int descriptor) {
-        return handlers[descriptor];
+    /** Queues the handlers of the sockets that one poll finds ready. Returns whether another poll may find others. */
+    public boolean queueReady() throws IOException {
+        boolean hasMore = false;
+        for (int i = 0, count = descriptors.poll(); i < count; i++) {
+            WatchedSocket socket = watchedSockets[descriptors.ready(i)];
+            try {
+                hasMore |= socket != null && socket.onReady();
+            } catch (IOException e) {
+                errors.record("host sockets", e); // One connection must not fail all published ports.
+            }
+        }
+        return hasMore;
     }
 
     /** Returns a snapshot of the handlers of all open sockets. */
     public List<EventLoop.Handler> handlers() {
-        return Arrays.stream(handlers).filter(Objects::nonNull).toList();
+        return Arrays.stream(watchedSockets)
+                .filter(Objects::nonNull)
+                .map(WatchedSocket::handler)
+                .toList();
     }
 
     /** Owns a descriptor, and never uses its number after closing it, because the kernel reuses the number. */
     private class Socket implements Closeable {
+        final TaskLane lane;
         private int descriptor;
-        private int watched;
+        private @Nullable Registration registration;
 
-        Socket(int descriptor) {
+        Socket(int descriptor, TaskLane lane) {
+            this.lane = lane;
             this.descriptor = descriptor;
         }
 
@@ -93,20 +107,23 @@ public final class NativeSockets {
 
         final void register(int operations, EventLoop.Handler handler) throws IOException {
             int open = descriptor();
-            if (open >= handlers.length) {
-                handlers = Arrays.copyOf(handlers, 2 * (open + 1));
+            if (registration == null) {
+                if (open >= watchedSockets.length) {
+                    watchedSockets = Arrays.copyOf(watchedSockets, 2 * (open + 1));
+                }
+                registration = new Registration(this, handler);
+                watchedSockets[open] = registration;
             }
-            handlers[open] = handler;
-            descriptors.watch(open, watched, operations);
-            watched = operations;
+            registration.setHandler(handler);
+            registration.watch(operations);
         }
 
         /** Removes the handler, and returns the descriptor for the caller to close. */
         final int release() {
             int released = descriptor;
             descriptor = CLOSED;
-            if (released < handlers.length) {
-                handlers[released] = null;
+            if (released < watchedSockets.length) {
+                watchedSockets[released] = null;
             }
             return released;
         }
@@ -119,11 +136,32 @@ public final class NativeSockets {
         }
     }
 
+    private final class Registration extends WatchedSocket {
+        private final Socket socket;
+        private int polled;
+
+        Registration(Socket socket, EventLoop.Handler handler) {
+            super(socket.lane, handler);
+            this.socket = socket;
+        }
+
+        @Override
+        void poll(int next) throws IOException {
+            descriptors.watch(socket.descriptor(), polled, next);
+            polled = next;
+        }
+
+        @Override
+        boolean isOpen() {
+            return !socket.isClosed();
+        }
+    }
+
     private final class Listener extends Socket implements ListeningSocket {
         private final EventLoop.Handler handler;
 
-        Listener(int descriptor, EventLoop.Handler handler) {
-            super(descriptor);
+        Listener(int descriptor, TaskLane lane, EventLoop.Handler handler) {
+            super(descriptor, lane);
             this.handler = handler;
         }
 
@@ -135,7 +173,7 @@ public final class NativeSockets {
         @Override
         public @Nullable ClientSocket accept() throws IOException {
             var accepted = descriptors.accept(descriptor());
-            return accepted == null ? null : new Client(accepted.socket(), accepted.peer());
+            return accepted == null ? null : new Client(accepted.socket(), lane, accepted.peer());
         }
 
         @Override
@@ -147,8 +185,8 @@ public final class NativeSockets {
     private final class Client extends Socket implements ClientSocket, RelayedSocket {
         private final InetSocketAddress peer;
 
-        Client(int descriptor, InetSocketAddress peer) {
-            super(descriptor);
+        Client(int descriptor, TaskLane lane, InetSocketAddress peer) {
+            super(descriptor, lane);
             this.peer = peer;
         }
 

@@ -1,36 +1,55 @@
 package io.dunlin.node.edge.host;
 
 import io.dunlin.common.pacing.FairPool;
+import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 
 /**
- * One network's tasks for the {@link HostSockets} thread. The lanes take turns, so a network's task waits for a few tasks of
- * each other network, however many those have queued. Thread-safe.
+ * One network's tasks and {@linkplain WatchedSocket ready sockets} in an {@link EventLoop}. The lanes take turns, so a network
+ * waits for one short turn of each other network, however much work those have. Thread-safe.
  */
 public final class TaskLane {
     private static final int TASKS_PER_TURN = 64;
 
+    /** The time after which no further task of a turn starts, in nanoseconds. */
+    private static final long TURN_NANOS = 250_000;
+
     /** The per-datagram overhead that counts toward the queue's byte limit, in bytes. */
     private static final int DATAGRAM_OVERHEAD = 64;
 
-    private final HostSockets loop;
+    private final EventLoop loop;
+    private final LongSupplier nanoClock;
     private final FairPool.Share queuedBytes;
-    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+
+    /** The tasks of other threads. */
+    private final Queue<Runnable> submitted = new ConcurrentLinkedQueue<>();
+
+    /** Confined to the loop's thread. Adding a task to this queue does not allocate. */
+    private final Queue<Runnable> local = new ArrayDeque<>();
+
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final Runnable turn = this::runTurn;
+    private boolean prefersLocal; // confined to the loop's thread
 
-    TaskLane(HostSockets loop, FairPool.Share queuedBytes) {
+    TaskLane(EventLoop loop, LongSupplier nanoClock, FairPool.Share queuedBytes) {
         this.loop = loop;
+        this.nanoClock = nanoClock;
         this.queuedBytes = queuedBytes;
     }
 
     /** Submits a task. The queue is unbounded, so the caller must limit its pending tasks. */
     public void execute(Runnable task) {
-        tasks.add(task);
+        (loop.isCurrentThread() ? local : submitted).add(task);
         schedule();
+    }
+
+    /** Returns how many tasks of the loop's own thread are waiting. Must be called on that thread. */
+    int length() {
+        return local.size();
     }
 
     /**
@@ -46,7 +65,7 @@ public final class TaskLane {
         if (held + cost > FairPool.limit(queuedBytes.limit(), queuedBytes.held() - held)) {
             return false;
         }
-        tasks.add(() -> {
+        submitted.add(() -> {
             queuedBytes.release(cost);
             ofSender.addAndGet(-cost);
             task.run();
@@ -69,15 +88,18 @@ public final class TaskLane {
     }
 
     private void runTurn() {
-        for (int i = 0; i < TASKS_PER_TURN; i++) {
-            Runnable task = tasks.poll();
+        long began = nanoClock.getAsLong();
+        for (int i = 0; i == 0 || (i < TASKS_PER_TURN && nanoClock.getAsLong() - began < TURN_NANOS); i++) {
+            // The queues alternate, so that neither starves the other.
+            Runnable task = ((prefersLocal && !local.isEmpty()) || submitted.isEmpty() ? local : submitted).poll();
+            prefersLocal = !prefersLocal;
             if (task == null) {
                 break;
             }
             loop.runSafely(task);
         }
         isScheduled.set(false); // Clear the flag first, so that a task submitted meanwhile is not missed.
-        if (!tasks.isEmpty()) {
+        if (!local.isEmpty() || !submitted.isEmpty()) {
             schedule();
         }
     }

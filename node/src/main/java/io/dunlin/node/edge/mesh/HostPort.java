@@ -5,6 +5,7 @@ import io.dunlin.node.background.Limit;
 import io.dunlin.node.edge.firewall.FilteredSockets;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.node.edge.host.TaskLane;
 import io.dunlin.vxlan.errors.SocketError;
 import java.io.IOException;
 import java.net.BindException;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract sealed class HostPort permits TcpPort, UdpPort {
     final EventLoop loop;
+    final TaskLane lane;
     final IngressEndpoint ingress;
     final PublishedPort port;
     private volatile FilteredSockets.@Nullable Gate gate;
@@ -64,6 +66,7 @@ public abstract sealed class HostPort permits TcpPort, UdpPort {
     /** Creates a port that is not yet open. */
     HostPort(EventLoop loop, IngressEndpoint ingress, PublishedPort port) {
         this.loop = loop;
+        this.lane = loop.laneOf(ingress.limits().shares);
         this.ingress = ingress;
         this.port = port;
         this.number = port.published();

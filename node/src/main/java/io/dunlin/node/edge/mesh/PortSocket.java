@@ -2,6 +2,7 @@ package io.dunlin.node.edge.mesh;
 
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.node.edge.host.TaskLane;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.net.BindException;
@@ -22,11 +23,16 @@ interface PortSocket {
      * @throws BindException if another process has bound the port, or binding it requires root
      */
     static @Nullable PortSocket open(
-            HostSockets sockets, int protocol, InetAddress address, int number, EventLoop.Handler handler)
+            HostSockets sockets,
+            TaskLane lane,
+            int protocol,
+            InetAddress address,
+            int number,
+            EventLoop.Handler handler)
             throws IOException {
         return protocol == IpProtocol.SCTP
                 ? SctpPortSocket.open(sockets, address, number, handler)
-                : UdpPortSocket.open(sockets, address, number, handler);
+                : UdpPortSocket.open(sockets, lane, address, number, handler);
     }
 
     int number();

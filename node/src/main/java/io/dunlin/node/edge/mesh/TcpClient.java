@@ -166,7 +166,7 @@ final class TcpClient implements EventLoop.Handler {
 
     private void schedule() {
         if (!isScheduled.getAndSet(true)) {
-            context.loop().execute(relayTask);
+            context.lane().execute(relayTask);
         }
     }
 

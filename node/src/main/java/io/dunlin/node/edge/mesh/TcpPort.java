@@ -71,7 +71,7 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
 
     TcpPort(EventLoop loop, IngressEndpoint ingress, PublishedPort port) {
         super(loop, ingress, port);
-        this.context = new RelayContext(loop, ingress.overlay());
+        this.context = new RelayContext(loop, lane, ingress.overlay());
     }
 
     @Override
@@ -83,7 +83,7 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
         var bindAddress = address == null
                 ? new InetSocketAddress(number())
                 : new InetSocketAddress(address.toInetAddress(), number());
-        listener = loop.listen(bindAddress, BACKLOG, this);
+        listener = loop.listen(bindAddress, BACKLOG, lane, this);
         number(listener.port());
     }
 

@@ -96,7 +96,7 @@ final class UdpClient {
     /** Schedules the delivery of replies that have arrived. Thread-safe. */
     private void schedule() {
         if (isScheduled.compareAndSet(false, true)) {
-            port.sockets.execute(this::sendReplies);
+            port.lane.execute(this::sendReplies);
         }
     }
 

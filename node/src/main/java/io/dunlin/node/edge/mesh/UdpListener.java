@@ -60,7 +60,8 @@ final class UdpListener implements EventLoop.Handler {
      */
     static @Nullable UdpListener open(UdpPort port, InetAddress address) throws IOException {
         var opened = new UdpListener(port);
-        PortSocket socket = PortSocket.open(port.sockets, port.port.protocol(), address, port.number(), opened);
+        PortSocket socket =
+                PortSocket.open(port.sockets, port.lane, port.port.protocol(), address, port.number(), opened);
         if (socket == null) {
             return null;
         }

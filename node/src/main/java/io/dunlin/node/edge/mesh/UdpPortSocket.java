@@ -3,6 +3,7 @@ package io.dunlin.node.edge.mesh;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.node.edge.host.ReceiveBuffers;
+import io.dunlin.node.edge.host.TaskLane;
 import io.dunlin.vxlan.errors.SocketError;
 import java.io.IOException;
 import java.net.BindException;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link PortSocket} backed by a kernel UDP socket. */
 record UdpPortSocket(DatagramChannel channel, int number) implements PortSocket {
-    static @Nullable UdpPortSocket open(HostSockets sockets, InetAddress address, int number, EventLoop.Handler owner)
+    static @Nullable UdpPortSocket open(
+            HostSockets sockets, TaskLane lane, InetAddress address, int number, EventLoop.Handler owner)
             throws IOException {
         DatagramChannel channel = DatagramChannel.open(
                 address instanceof Inet4Address ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
@@ -25,7 +27,7 @@ record UdpPortSocket(DatagramChannel channel, int number) implements PortSocket 
             channel.bind(new InetSocketAddress(address, number));
             ReceiveBuffers.enlarge(channel);
             int chosen = ((InetSocketAddress) channel.getLocalAddress()).getPort();
-            var _ = sockets.register(channel, SelectionKey.OP_READ, owner);
+            var _ = sockets.register(channel, SelectionKey.OP_READ, lane, owner);
             return new UdpPortSocket(channel, chosen);
         } catch (BindException e) {
             channel.close();

@@ -4,6 +4,9 @@ import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.ListeningSocket;
 import io.dunlin.node.edge.host.NativeSockets;
+import io.dunlin.node.edge.host.TaskLane;
+import io.dunlin.node.edge.host.TaskLanes;
+import io.dunlin.node.edge.shares.NetworkShares;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.Signal;
 import io.dunlin.vxlan.io.linux.internal.EpollPoller;
@@ -32,8 +35,8 @@ import java.util.function.LongSupplier;
  *   <li>This class runs the tasks, which write the responses to the clients' sockets.
  * </ol>
  *
- * <p>Sockets, tasks and timers each get a time slice per cycle, so that they cannot starve the worker's packets. The loop
- * has no periodic timer.
+ * <p>Sockets, tasks and timers each get a time slice per cycle, so that they cannot starve the worker's packets. Within it,
+ * the networks take turns in their {@link TaskLane}s. The loop has no periodic timer.
  */
 public final class WorkerLoop implements EventLoop {
     /** The time after which no further handler or task starts in the same cycle, in nanoseconds. */
@@ -47,12 +50,12 @@ public final class WorkerLoop implements EventLoop {
     private final ErrorLog errors;
     private final TcpDescriptors descriptors;
     private final NativeSockets sockets;
+    private final TaskLanes lanes;
     private final Tasks tasks = new Tasks();
     private final Timers timers = new Timers();
 
-    // The results of the last poll that are still to be handled. Confined to the worker's thread.
-    private int nextReady;
-    private int readyCount;
+    /** Counts the tasks that have run, including those of the lanes. Confined to the worker's thread. */
+    private int tasksRun;
 
     private volatile boolean isClosed;
 
@@ -61,6 +64,7 @@ public final class WorkerLoop implements EventLoop {
         this.ownsWorker = ownsWorker;
         this.nanoClock = nanoClock;
         this.errors = errors;
+        this.lanes = new TaskLanes(this, nanoClock);
         this.descriptors = new TcpDescriptors();
         this.sockets = new NativeSockets(descriptors, errors);
     }
@@ -94,42 +98,37 @@ public final class WorkerLoop implements EventLoop {
         }
     }
 
-    /**
-     * Calls the handlers of the ready sockets. If the slice ends first, the remaining sockets go first in the next cycle.
-     * They are still ready then, so the worker calls this method again.
-     */
+    /** Queues the ready sockets in their networks' lanes, and gives the lanes a turn. */
     private int serveSockets(long startNanos) throws IOException {
-        if (nextReady == readyCount) {
-            readyCount = descriptors.poll();
-            nextReady = 0;
-        }
-        int served = 0;
-        while (nextReady < readyCount && (served == 0 || hasTime(startNanos))) {
-            Handler handler = sockets.handlerOf(descriptors.ready(nextReady++));
-            served++;
-            try {
-                if (handler != null) {
-                    handler.ready();
-                }
-            } catch (RuntimeException | Error e) {
-                // All published ports are one source of the worker, which one connection must not fail.
-                errors.record(DESCRIPTION, e);
-            }
-        }
-        return served;
+        boolean hasMore;
+        do {
+            hasMore = sockets.queueReady();
+        } while (hasMore && hasTime(startNanos));
+        return tasks.run(nanoClock.getAsLong());
     }
 
     private boolean hasTime(long startNanos) {
         return nanoClock.getAsLong() - startNanos < SLICE_NANOS;
     }
 
-    /** Runs a task and logs any failure, so that one connection cannot break the others. */
-    private void runSafely(Runnable task) {
+    @Override
+    public void runSafely(Runnable task) {
+        tasksRun++;
         try {
             task.run();
         } catch (RuntimeException | Error e) {
             errors.record(DESCRIPTION, e);
         }
+    }
+
+    @Override
+    public TaskLane laneOf(NetworkShares network) {
+        return lanes.of(network);
+    }
+
+    @Override
+    public boolean isCurrentThread() {
+        return worker.isCurrentThread();
     }
 
     @Override
@@ -165,11 +164,12 @@ public final class WorkerLoop implements EventLoop {
     }
 
     @Override
-    public ListeningSocket listen(InetSocketAddress address, int backlog, Handler handler) throws IOException {
+    public ListeningSocket listen(InetSocketAddress address, int backlog, TaskLane lane, Handler handler)
+            throws IOException {
         if (isClosed) {
             throw new IOException("the node is shutting down");
         }
-        return sockets.listen(address, backlog, handler);
+        return sockets.listen(address, backlog, lane, handler);
     }
 
     /** Returns false: a task wakes no thread here, and only the worker's thread may use the sockets. */
@@ -227,12 +227,13 @@ public final class WorkerLoop implements EventLoop {
                 local.add(task);
             }
             int pending = local.size();
+            int before = tasksRun;
             int done = 0;
             while (done < pending && (done == 0 || hasTime(startNanos))) {
                 runSafely(local.remove());
                 done++;
             }
-            return done;
+            return Math.max(done, tasksRun - before - done); // A lane's turn counts as the tasks in it.
         }
 
         @Override

@@ -3,6 +3,8 @@ package io.dunlin.node.edge.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.edge.shares.SharedResources;
+import io.dunlin.tcp.BufferBudget;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -26,7 +28,7 @@ class HostSocketsTest {
         var flooded = new AtomicInteger();
         var ahead = new AtomicInteger(-1);
         try {
-            TaskLane greedy = sockets.newLane();
+            TaskLane greedy = sockets.laneOf(SharedResources.alone("", BufferBudget.ofHeap()));
             long queued = 0;
             for (int sender = 0; sender < 20; sender++) {
                 var ofSender = new AtomicInteger();
@@ -36,7 +38,8 @@ class HostSocketsTest {
             }
             assertThat(queued).isBetween(3L << 20, 7L << 19);
 
-            assertThat(sockets.newLane().execute(new AtomicInteger(), 65_000, () -> ahead.set(flooded.get())))
+            assertThat(sockets.laneOf(SharedResources.alone("", BufferBudget.ofHeap()))
+                            .execute(new AtomicInteger(), 65_000, () -> ahead.set(flooded.get())))
                     .isTrue();
         } finally {
             sockets.closeAll();
@@ -48,7 +51,7 @@ class HostSocketsTest {
     void aFloodLeavesRoomForAnotherSenderOfItsNetwork() throws IOException {
         var sockets = new HostSockets(() -> 0, new ErrorLog("test"));
         try {
-            TaskLane lane = sockets.newLane();
+            TaskLane lane = sockets.laneOf(SharedResources.alone("", BufferBudget.ofHeap()));
             var flood = new AtomicInteger();
             while (lane.execute(flood, 1000, () -> {})) {
                 assertThat(flood).hasValueLessThan(4 << 20);

@@ -11,6 +11,7 @@ import io.dunlin.node.edge.host.ClientSocket;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.node.edge.host.ListeningSocket;
+import io.dunlin.node.edge.host.TaskLane;
 import io.dunlin.node.edge.shares.SharedResources;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.TcpConnection;
@@ -90,6 +91,7 @@ class TcpClientTest {
                     return needsSourceNat;
                 },
                 new PortLimits(Limits.unreported(), SharedResources.alone("backend", BufferBudget.ofHeap())));
+        TaskLane lane = sockets.laneOf(endpoint.limits().shares);
         var listening = new AtomicReference<ListeningSocket>();
         var handler = new EventLoop.Handler() {
             @Override
@@ -99,7 +101,7 @@ class TcpClientTest {
                     TcpConnection first = endpoint.connectAs(CLIENT, new Target(BACKEND, CLOSED_PORT))
                             .orElseThrow();
                     new TcpClient(
-                                    new RelayContext(sockets, ingress),
+                                    new RelayContext(sockets, lane, ingress),
                                     accepted,
                                     new byte[0],
                                     first,
@@ -116,7 +118,7 @@ class TcpClientTest {
         };
         int port = sockets.call(() -> {
             ListeningSocket listener =
-                    sockets.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1, handler);
+                    sockets.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1, lane, handler);
             listening.set(listener);
             return listener.port();
         });

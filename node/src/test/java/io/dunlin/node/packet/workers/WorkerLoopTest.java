@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.ListeningSocket;
+import io.dunlin.node.edge.host.TaskLane;
+import io.dunlin.node.edge.shares.SharedResources;
+import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.io.linux.internal.EpollPoller;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -60,7 +63,8 @@ class WorkerLoopTest {
                 ended.incrementAndGet();
             }
         };
-        ListeningSocket listener = loop.call(() -> loop.listen(ANY_PORT, 1, handler));
+        TaskLane lane = loop.laneOf(SharedResources.alone("", BufferBudget.ofHeap()));
+        ListeningSocket listener = loop.call(() -> loop.listen(ANY_PORT, 1, lane, handler));
         new Socket(ANY_PORT.getAddress(), loop.call(listener::port)).close();
         return listener;
     }
