@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.gateway;
 
+import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.tcp.fragments.Reassembly;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
@@ -31,6 +32,8 @@ final class GatewayDevice implements PacketDevice {
     private final MemoryDevice tcp;
 
     private final NetworkGateway gateway;
+    private final HostSockets sockets;
+    private final WorkloadOutput toWorkload;
     private final EgressPolicy policy;
     private final Reassembly fragments;
     private final LongSupplier nanoClock;
@@ -48,11 +51,15 @@ final class GatewayDevice implements PacketDevice {
     GatewayDevice(
             MemoryDevice tcp,
             NetworkGateway gateway,
+            HostSockets sockets,
+            WorkloadOutput toWorkload,
             EgressPolicy policy,
             Reassembly fragments,
             LongSupplier nanoClock) {
         this.tcp = tcp;
         this.gateway = gateway;
+        this.sockets = sockets;
+        this.toWorkload = toWorkload;
         this.policy = policy;
         this.fragments = fragments;
         this.nanoClock = nanoClock;
@@ -197,7 +204,7 @@ final class GatewayDevice implements PacketDevice {
                     : DropReason.DEVICE_FULL;
         }
         byte[] quoted = memory.toArray(offset, Math.min(Unreachable.QUOTED, bytes));
-        gateway.sendToWorkload(Unreachable.PROHIBITED.error(source, target, protocol, quoted));
+        toWorkload.accept(Unreachable.PROHIBITED.error(source, target, protocol, quoted));
         return DropReason.OUTSIDE_REFUSED;
     }
 
@@ -249,7 +256,7 @@ final class GatewayDevice implements PacketDevice {
 
     @Override
     public void signalTo(Signal signal) {
-        tcp.signalTo(signal);
+        tcp.signalTo(sockets.batched(signal));
     }
 
     @Override

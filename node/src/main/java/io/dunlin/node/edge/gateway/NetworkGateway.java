@@ -14,7 +14,6 @@ import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.wire.IpAddress;
-import io.dunlin.vxlan.wire.IpPacket;
 import io.dunlin.vxlan.wire.internal.Fragmenter;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -39,8 +38,7 @@ public final class NetworkGateway {
     private final GatewayLimits limits;
     private final Dialer dialer;
     private final PublishedSenders published;
-    private final MemoryDevice queue;
-    private final Fragmenter fragmenter;
+    private final WorkloadOutput toWorkload;
     private final SocketStack host;
     private final GatewayDevice device;
 
@@ -68,11 +66,12 @@ public final class NetworkGateway {
         this.limits = limits;
         this.dialer = dialer;
         this.published = published;
-        this.queue = new MemoryDevice("gateway of " + network, mtu);
-        this.fragmenter = new Fragmenter(mtu, random.nextInt());
+        var queue = new MemoryDevice("gateway of " + network, mtu);
+        var fragmenter = new Fragmenter(mtu, random.nextInt());
         this.host = new SocketHosts(nanoClock, random, budget, sockets.errors().supervisor())
                 .open("gateway-" + network, queue, List.of(), _ -> List.of(), new Routes() {});
-        this.device = new GatewayDevice(queue, this, policy, fragments, nanoClock);
+        this.toWorkload = new WorkloadOutput(queue, fragmenter, host::isClosed);
+        this.device = new GatewayDevice(queue, this, sockets, toWorkload, policy, fragments, nanoClock);
         var _ = host.withTcp(tcp -> {
             tcp.standIn(this::onConnectionRequest);
             return true;
@@ -134,8 +133,7 @@ public final class NetworkGateway {
             request.refuse();
         } else {
             lane.execute(
-                    new TcpRelay(sockets, lane, host, budget, dialer, gatewayClient, request, this::sendToWorkload)
-                            ::connect);
+                    new TcpRelay(sockets, lane, host, budget, dialer, gatewayClient, request, toWorkload)::connect);
         }
     }
 
@@ -144,8 +142,7 @@ public final class NetworkGateway {
         return lane.execute(
                 gatewayClient.queuedBytes(),
                 data.length,
-                () -> UdpFlow.send(
-                        sockets, budget, dialer, published, gatewayClient, flow, data, this::sendToWorkload));
+                () -> UdpFlow.send(sockets, budget, dialer, published, gatewayClient, flow, data, toWorkload));
     }
 
     /** Queues a workload's echo request, which starts with its ICMP header. Returns false if the queue is full. */
@@ -155,24 +152,6 @@ public final class NetworkGateway {
                 gatewayClient.queuedBytes(),
                 request.length,
                 () -> PingFlow.send(
-                        sockets,
-                        budget,
-                        dialer,
-                        policy,
-                        gatewayClient,
-                        flow,
-                        request,
-                        mayFragment,
-                        this::sendToWorkload));
-    }
-
-    /**
-     * Sends a packet to a workload, fragmenting it if it exceeds the network's MTU. The packet is dropped if the queue
-     * is full.
-     */
-    void sendToWorkload(IpPacket packet) {
-        if (!host.isClosed()) {
-            fragmenter.cut(packet, queue::write);
-        }
+                        sockets, budget, dialer, policy, gatewayClient, flow, request, mayFragment, toWorkload));
     }
 }

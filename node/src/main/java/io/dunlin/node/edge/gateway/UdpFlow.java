@@ -7,7 +7,6 @@ import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.node.edge.host.ReceiveBuffers;
 import io.dunlin.node.edge.mesh.PublishedSenders;
 import io.dunlin.tcp.BufferBudget;
-import io.dunlin.vxlan.wire.IpPacket;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -17,7 +16,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.time.Duration;
-import java.util.function.Consumer;
 
 /**
  * Proxies a UDP flow between a workload and an external host. The host socket is connected to the target, so the kernel
@@ -35,6 +33,9 @@ final class UdpFlow implements DatagramFlows.Entry {
     /** The maximum number of datagrams to forward before yielding to other sockets. */
     private static final int MAX_BURST = 64;
 
+    /** How often in a row a ready socket is read only once, after it has had only one datagram. */
+    private static final int SINGLE_READS = 7;
+
     /**
      * The length and checksum fields of the UDP header quoted in an ICMP error, packed into one 32-bit word. The length
      * is 8 and the checksum is zero.
@@ -48,12 +49,13 @@ final class UdpFlow implements DatagramFlows.Entry {
     private final BufferBudget budget;
     private final GatewayClient client;
     private final Flow flow;
-    private final Consumer<IpPacket> toWorkload;
+    private final WorkloadOutput toWorkload;
     private final Way way;
     private final DatagramChannel channel;
     private final long opened;
     private boolean hasReply;
     private boolean hasSeenBurst;
+    private int singleReadsLeft;
     private long lastUsed;
 
     private UdpFlow(
@@ -61,7 +63,7 @@ final class UdpFlow implements DatagramFlows.Entry {
             BufferBudget budget,
             GatewayClient client,
             Flow flow,
-            Consumer<IpPacket> toWorkload,
+            WorkloadOutput toWorkload,
             Way way,
             DatagramChannel channel) {
         this.sockets = sockets;
@@ -83,7 +85,7 @@ final class UdpFlow implements DatagramFlows.Entry {
             GatewayClient client,
             Flow flow,
             byte[] data,
-            Consumer<IpPacket> toWorkload) {
+            WorkloadOutput toWorkload) {
         if (client.isDetached()) {
             return;
         }
@@ -112,7 +114,7 @@ final class UdpFlow implements DatagramFlows.Entry {
             Way way,
             GatewayClient client,
             Flow flow,
-            Consumer<IpPacket> toWorkload)
+            WorkloadOutput toWorkload)
             throws IOException {
         client.flows().makeRoom();
         DatagramChannel channel = sockets.openEgress(() -> dialer.openUdp(way, flow.target()));
@@ -141,7 +143,7 @@ final class UdpFlow implements DatagramFlows.Entry {
             return;
         }
         try {
-            var _ = channel.write(ByteBuffer.wrap(data)); // dropped if the socket buffer is full
+            var _ = channel.write(sockets.buffer().put(data).flip()); // dropped if the socket buffer is full
         } catch (PortUnreachableException e) {
             sendPortUnreachable(); // The ICMP "port unreachable" error was caused by an earlier datagram.
         }
@@ -149,7 +151,8 @@ final class UdpFlow implements DatagramFlows.Entry {
 
     /** A connected channel sends nothing for an empty buffer. It keeps its port while it is disconnected. */
     private void sendEmpty() throws IOException {
-        ready(); // Connecting discards the datagrams that have arrived, including those of other senders.
+        // Connecting discards the datagrams that have arrived, including those of other senders.
+        var _ = receive(MAX_BURST);
         SocketAddress target = channel.getRemoteAddress();
         try {
             var _ = channel.disconnect().send(ByteBuffer.allocate(0), target);
@@ -160,34 +163,43 @@ final class UdpFlow implements DatagramFlows.Entry {
         }
     }
 
+    /** A flow that gets one datagram at a time mostly skips the second read, which would find nothing. */
     @Override
     public void ready() {
-        if (!channel.isOpen()) {
-            return; // The channel was closed earlier in this iteration of the event loop.
+        if (singleReadsLeft > 0) {
+            singleReadsLeft--;
+            var _ = receive(1);
+        } else {
+            int received = receive(MAX_BURST);
+            singleReadsLeft = received == 1 ? SINGLE_READS : 0;
+            if (received == MAX_BURST && !hasSeenBurst) { // Most flows carry one request, and need no larger buffer.
+                hasSeenBurst = true;
+                ReceiveBuffers.enlarge(channel);
+            }
         }
+    }
+
+    /** Forwards at most the given number of replies, and returns their number. */
+    private int receive(int most) {
+        int offset = WorkloadOutput.dataOffset(flow);
+        int received = 0;
         try {
-            for (int i = 0; i < MAX_BURST; i++) {
-                ByteBuffer into = sockets.buffer();
+            for (; received < most; received++) {
+                ByteBuffer into = sockets.buffer().position(offset);
                 if (channel.receive(into) == null) {
-                    return;
+                    break;
                 }
                 hasReply = true;
                 client.flows().onReply(flow);
                 lastUsed = sockets.now();
-                var data = new byte[into.position()];
-                into.get(0, data);
-                toWorkload.accept(
-                        IpPacket.udp(flow.target(), flow.targetPort(), flow.client(), flow.clientPort(), data));
-            }
-            if (!hasSeenBurst) { // Most flows carry one request, and need no larger buffer.
-                hasSeenBurst = true;
-                ReceiveBuffers.enlarge(channel);
+                toWorkload.reply(flow, sockets.bufferMemory(), into.position() - offset);
             }
         } catch (PortUnreachableException e) {
             sendPortUnreachable();
         } catch (IOException e) {
             toWorkload.accept(Unreachable.HOST.error(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
         }
+        return received;
     }
 
     private void sendPortUnreachable() {

@@ -1,14 +1,15 @@
 package io.dunlin.node.edge.host;
 
-import io.dunlin.common.host.DirectBuffers;
 import io.dunlin.common.threads.Loop;
 import io.dunlin.common.threads.Uninterruptibly;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.edge.firewall.FilteredSockets;
 import io.dunlin.node.edge.shares.NetworkShares;
 import io.dunlin.vxlan.io.Pollable;
+import io.dunlin.vxlan.io.Signal;
 import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import io.dunlin.vxlan.io.linux.internal.SocketGroup;
+import io.dunlin.vxlan.wire.Memory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,6 +21,7 @@ import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -61,7 +63,9 @@ public final class HostSockets implements EventLoop {
     private volatile @Nullable DescriptorWatch descriptors;
 
     // Confined to the event loop's thread.
-    private final ByteBuffer buffer = DirectBuffers.allocate(BUFFER_SIZE);
+    private final Memory memory = Memory.allocate(BUFFER_SIZE);
+    private final ByteBuffer buffer = memory.segment().asByteBuffer();
+    private final Queue<Signal> deferredSignals = new ArrayDeque<>();
     private final Queue<TimerTask> timers = new PriorityQueue<>(Comparator.comparingLong(TimerTask::nanos));
 
     private List<InetAddress> addresses = List.of();
@@ -246,6 +250,31 @@ public final class HostSockets implements EventLoop {
         return buffer.clear();
     }
 
+    /** Returns the memory of {@link #buffer}. */
+    public Memory bufferMemory() {
+        return memory;
+    }
+
+    /**
+     * Returns a signal that this loop raises only at the end of a turn, so that a worker wakes once for all of the turn's
+     * packets. Other threads raise it at once. Thread-safe.
+     */
+    public Signal batched(Signal signal) {
+        return () -> {
+            if (!isCurrentThread()) {
+                signal.raise();
+            } else if (!deferredSignals.contains(signal)) {
+                deferredSignals.add(signal);
+            }
+        };
+    }
+
+    private void raiseDeferredSignals() {
+        while (!deferredSignals.isEmpty()) {
+            deferredSignals.remove().raise();
+        }
+    }
+
     /** Returns the addresses of this host, cached for at most a second. Must be called on the event loop's thread. */
     public List<InetAddress> addresses() throws SocketException {
         if (addresses.isEmpty() || now() - addressesRead > ADDRESS_CACHE_NANOS) {
@@ -282,6 +311,7 @@ public final class HostSockets implements EventLoop {
             Runnable task = tasks.poll();
             if (task != null) {
                 runSafely(task);
+                raiseDeferredSignals();
             }
         }
     }
@@ -302,6 +332,7 @@ public final class HostSockets implements EventLoop {
         if (nextSweepNanos - now() <= 0) {
             sweep();
         }
+        raiseDeferredSignals();
         return !isClosed;
     }
 

@@ -13,8 +13,10 @@ import io.dunlin.node.edge.shares.SharedResources;
 import io.dunlin.node.platform.KernelRoute;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.tcp.BufferBudget;
+import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.internal.Fragmenter;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.time.Duration;
@@ -101,7 +103,7 @@ class GatewayLimitsTest {
                     client,
                     new Flow(WORKLOAD, port, LOOPBACK, target.getLocalPort()),
                     new byte[1],
-                    _ -> {});
+                    new WorkloadOutput(new MemoryDevice("test", 1450), new Fragmenter(1450, 0), () -> true));
             repeat(sendFrom);
             assertThat(limits.problems()).isEmpty();
 

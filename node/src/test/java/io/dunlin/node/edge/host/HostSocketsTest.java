@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.edge.shares.SharedResources;
 import io.dunlin.tcp.BufferBudget;
+import io.dunlin.vxlan.io.Signal;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,26 @@ class HostSocketsTest {
             sockets.closeAll();
         }
         assertThat(ahead).hasValueBetween(0, 64);
+    }
+
+    @Test
+    void aTurnWakesAWorkerOnceAndOtherThreadsWakeItAtOnce() throws IOException {
+        try (var sockets =
+                HostSockets.start("test", HostSockets.NamespaceRunner.CURRENT, () -> 0, new ErrorLog("test"))) {
+            var raised = new AtomicInteger();
+            Signal worker = sockets.batched(raised::incrementAndGet);
+
+            int duringTurn = sockets.call(() -> {
+                worker.raise();
+                worker.raise();
+                return raised.get();
+            });
+
+            assertThat(duringTurn).isZero();
+            assertThat(sockets.call(raised::get)).isEqualTo(1);
+            worker.raise();
+            assertThat(raised).hasValue(2);
+        }
     }
 
     @Test
