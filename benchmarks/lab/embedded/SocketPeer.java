@@ -104,7 +104,7 @@ public final class SocketPeer {
         try (Socket socket = sockets.createSocket(server, PORT)) {
             var zeros = new byte[MAX_WRITE];
             long sent = 0;
-            while (System.nanoTime() - end < 0) {
+            while (sent == 0 || System.nanoTime() - end < 0) {
                 int length = ThreadLocalRandom.current().nextInt(16 << 10, MAX_WRITE + 1);
                 socket.getOutputStream().write(zeros, 0, length);
                 sent += length;
@@ -121,7 +121,7 @@ public final class SocketPeer {
             var random = ThreadLocalRandom.current();
             var buffer = new byte[1000];
             long count = 0;
-            for (; System.nanoTime() - end < 0; count++) {
+            for (; count == 0 || System.nanoTime() - end < 0; count++) {
                 buffer[0] = (byte) random.nextInt(10, 101);
                 int length = 10 * buffer[0];
                 socket.getOutputStream().write(buffer, 0, random.nextInt(50, 251));
