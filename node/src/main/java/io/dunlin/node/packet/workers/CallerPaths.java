@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets application threads run the workers' duties while a node's traffic is light (docs/adr/0071). A thread that has
@@ -28,7 +29,9 @@ final class CallerPaths implements AutoCloseable {
     /** The writes that callers may send after a light batch. Further ones form a stream, which is cheaper in batches. */
     static final int SENDS_PER_BATCH = 2;
 
-    private final Leader leader;
+    /** Null for the portable socket, on which only the worker can wait. */
+    private final @Nullable Leader leader;
+
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
 
     // These only choose who does the work, so a lost update is harmless.
@@ -36,7 +39,7 @@ final class CallerPaths implements AutoCloseable {
     private volatile int sendsLeft = SENDS_PER_BATCH;
 
     /** Creates an instance that takes ownership of the leader's role. */
-    CallerPaths(Leader leader) {
+    CallerPaths(@Nullable Leader leader) {
         this.leader = leader;
     }
 
@@ -44,6 +47,10 @@ final class CallerPaths implements AutoCloseable {
     void addSocket(Worker worker, String description, Pollable socket, Poller.Duty receive) throws IOException {
         var shared = new SharedSocket(worker, socket, now -> observe(receive.run(now)));
         workers.add(worker);
+        if (leader == null) {
+            worker.add(description, socket, shared.receive);
+            return;
+        }
         leader.add(socket, shared::receiveAsLeader);
         worker.add(description, socket, shared.receive);
         worker.add(description, shared, shared::receiveHandedBack);
@@ -67,7 +74,9 @@ final class CallerPaths implements AutoCloseable {
 
     @Override
     public void close() {
-        leader.close();
+        if (leader != null) {
+            leader.close();
+        }
     }
 
     /**
@@ -144,6 +153,9 @@ final class CallerPaths implements AutoCloseable {
         @Override
         @SuppressWarnings("NonAtomicVolatileUpdate") // see the field
         public boolean trySend(long written) {
+            if (written <= SMALL_WRITE && !isLight) {
+                worker.onBusyWriter();
+            }
             if (written > SMALL_WRITE
                     || sendsLeft <= 0
                     || Thread.currentThread().isVirtual()) {
@@ -155,17 +167,24 @@ final class CallerPaths implements AutoCloseable {
 
         @Override
         public boolean mayReceive() {
-            return isLight && leader.isVacant() && !Thread.currentThread().isVirtual();
+            return isLight
+                    && leader != null
+                    && leader.isVacant()
+                    && !Thread.currentThread().isVirtual();
         }
 
         @Override
         public long receiveUntil(BooleanSupplier isDone, long nanos, boolean isInterruptible) {
-            return mayReceive() && StackHeadroom.isAvailable() ? leader.lead(isDone, nanos, isInterruptible) : nanos;
+            return leader != null && mayReceive() && StackHeadroom.isAvailable()
+                    ? leader.lead(isDone, nanos, isInterruptible)
+                    : nanos;
         }
 
         @Override
         public void wake(Thread thread) {
-            leader.wake(thread);
+            if (leader != null) {
+                leader.wake(thread);
+            }
         }
 
         @Override

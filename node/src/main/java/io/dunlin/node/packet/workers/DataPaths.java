@@ -112,6 +112,8 @@ public final class DataPaths implements RouteReaders, AutoCloseable {
         try {
             if (sockets.getFirst() instanceof LinuxUdpSocket) {
                 callers = new CallerPaths(new Leader(platform.openPoller(), env.nanoClock(), env.errors()));
+            } else if (sockets.getFirst() instanceof NioUdpSocket) {
+                callers = new CallerPaths(null);
             }
             while (!sockets.isEmpty()) {
                 started.add(new DataPath(

@@ -70,6 +70,7 @@ final class Worker implements AutoCloseable {
 
     // Confined to the worker's thread.
     private final BusyPolling busyPolling = new BusyPolling();
+    private final Yielding yielding;
     private long nextTimeout;
 
     /**
@@ -85,7 +86,9 @@ final class Worker implements AutoCloseable {
         this.alarms = alarms.toArray(Alarm[]::new);
         this.errors = errors;
         this.turns = new NetworkTurns(nanoClock, this::run, this::sendGathered);
-        this.padding = new PaddingBenefit(nanoClock.getAsLong());
+        long now = nanoClock.getAsLong();
+        this.padding = new PaddingBenefit(now);
+        this.yielding = new Yielding(nanoClock, Thread::yield, now);
         // The duty cycle handles the failures of its sources and tasks. One that escapes it is therefore fatal.
         this.loop = errors.supervisor()
                 .platformLoop("dunlin-" + name, Loop.OnFailure.FATAL, this::runUntilStopped)
@@ -208,6 +211,11 @@ final class Worker implements AutoCloseable {
     /** Returns whether {@linkplain PaddingBenefit padding pays} now. Only a duty may call this. */
     boolean shouldPad() {
         return padding.isPadding();
+    }
+
+    /** See {@link Yielding#onBusyWriter}. Thread-safe. */
+    void onBusyWriter() {
+        yielding.onBusyWriter();
     }
 
     boolean isCurrentThread() {
@@ -333,7 +341,7 @@ final class Worker implements AutoCloseable {
      */
     private void runReady() {
         try {
-            int ready = busyPolling.shouldPoll() ? pollNow() : poller.poll(nextTimeout);
+            int ready = busyPolling.shouldPoll() ? pollNow() : poller.poll(yielding.tryYield() ? 0 : nextTimeout);
             runCycle(ready);
         } catch (IOException | RuntimeException | Error e) {
             nextTimeout = 0;
@@ -354,6 +362,9 @@ final class Worker implements AutoCloseable {
             int packets = turns.run(poller, ready, now);
             long end = nanoClock.getAsLong();
             padding.add(ready == 0 ? end : now, end, packets);
+            if (packets > 0) {
+                yielding.onPackets(end);
+            }
             nextTimeout = timeout(end);
         } finally {
             running.unlock();

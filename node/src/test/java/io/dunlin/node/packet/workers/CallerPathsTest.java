@@ -243,6 +243,21 @@ class CallerPathsTest {
     }
 
     @Test
+    void withoutALeaderWritersSendAndTheWorkerReceives() throws Exception {
+        worker.remove(socket);
+        var portable = new CallerPaths(null);
+        portable.addSocket(worker, "socket", socket, this::receive);
+        portable.addDevice(worker, device, this::send);
+        runs = (CallerRuns) device.signal;
+
+        sendHere();
+        assertThat(senders).containsExactly(Thread.currentThread());
+        assertThat(runs.receiveUntil(isDone::get, HOUR, true)).isEqualTo(HOUR);
+        arrive();
+        assertThat(receivers.take()).isEqualTo(WORKER);
+    }
+
+    @Test
     void heavyTrafficStaysWithTheWorker() throws Exception {
         CompletableFuture<Boolean> busy = occupyWorker();
         for (int i = 0; i <= CallerPaths.LIGHT_BATCH; i++) {

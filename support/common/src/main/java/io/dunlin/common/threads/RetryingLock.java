@@ -12,6 +12,9 @@ import java.util.concurrent.locks.ReentrantLock;
 final class RetryingLock extends ReentrantLock {
     private static final long RETRY_MILLIS = 5;
 
+    /** A few microseconds. The lock is usually held for less, and parking would cost more. */
+    private static final int SPINS = 200;
+
     @Override
     public void lock() {
         if (Thread.currentThread().isVirtual()) {
@@ -20,6 +23,10 @@ final class RetryingLock extends ReentrantLock {
         }
         boolean isInterrupted = false;
         boolean isLocked = tryLock();
+        for (int i = 0; i < SPINS && !isLocked; i++) {
+            Thread.onSpinWait();
+            isLocked = !isLocked() && tryLock();
+        }
         while (!isLocked) {
             try {
                 isLocked = tryLock(RETRY_MILLIS, TimeUnit.MILLISECONDS);

@@ -8,10 +8,18 @@ import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A portable poller based on the JDK's selector, for {@link NioUdpSocket}, {@link TcpChannels} and in-memory sources. */
 public final class NioPoller implements Poller {
     private static final Duty REMOVED = _ -> 0;
+
+    private static final int RUNNING = 0;
+    private static final int WAITING = 1;
+    private static final int RAISED = 2;
+
+    /** Lets {@link #raise} skip the system call unless the worker waits. {@code EpollPoller} shows why no wakeup is lost. */
+    private final AtomicInteger phase = new AtomicInteger(RUNNING);
 
     private final Selector selector;
     private final List<Source> sources = new ArrayList<>();
@@ -71,16 +79,15 @@ public final class NioPoller implements Poller {
 
     @Override
     public int poll(long timeoutNanos) throws IOException {
-        // No wakeup is lost if raise() is called after the in-memory sources are checked but before select(). In that
-        // case, Selector.wakeup() makes the next select() return immediately.
-        boolean inMemory = collect();
-        if (inMemory || timeoutNanos == 0) {
+        boolean mayWait = timeoutNanos != 0 && !collect() && phase.compareAndSet(RUNNING, WAITING);
+        if (!mayWait) {
             selector.selectNow(NioPoller::markReady);
         } else if (timeoutNanos < 0) {
             selector.select(NioPoller::markReady);
         } else {
             selector.select(NioPoller::markReady, Math.max(1, timeoutNanos / 1_000_000));
         }
+        phase.getAndSet(RUNNING);
         collect();
         return ready.size();
     }
@@ -109,7 +116,9 @@ public final class NioPoller implements Poller {
 
     @Override
     public void raise() {
-        selector.wakeup();
+        if (phase.getAndSet(RAISED) == WAITING) {
+            selector.wakeup();
+        }
     }
 
     @Override

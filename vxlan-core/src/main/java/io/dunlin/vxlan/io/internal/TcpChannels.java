@@ -247,6 +247,8 @@ public final class TcpChannels implements StreamSockets {
             SelectionKey key = entry(socket).key;
             boolean isConnecting = key.channel() instanceof SocketChannel channel && channel.isConnectionPending();
             key.interestOps(isConnecting && after != 0 ? after | SelectionKey.OP_CONNECT : after);
+            selector()
+                    .wakeup(); // An application's thread may be writing while the worker waits for the old operations.
         }
     }
 
