@@ -1022,6 +1022,7 @@ components:
         endpoints: {type: integer}
         madeBy: {type: string}
         notAttached: {type: boolean, description: "Only other nodes have the network open, so mtu, multicast and endpoints are unknown. Omitted if false"}
+        egress: {$ref: '#/components/schemas/Egress'}
         swarm: {$ref: '#/components/schemas/OfSwarm'}
     OfSwarm:
       type: object
@@ -1053,6 +1054,9 @@ components:
         waitsFor: {type: string}
         deviceFault: {type: string}
         labels: {$ref: '#/components/schemas/Labels'}
+        egress: {$ref: '#/components/schemas/Egress'}
+        sendBitsPerSecond: {type: integer, description: "Omitted without a limit"}
+        receiveBitsPerSecond: {type: integer, description: "Omitted without a limit"}
     Service:
       type: object
       properties:

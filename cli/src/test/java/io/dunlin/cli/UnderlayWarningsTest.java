@@ -22,7 +22,7 @@ class UnderlayWarningsTest {
     private List<String> about(String subnet, int underlayMtu) {
         var ofSwarm = new NetworksReply.SwarmDetails("id", true, false, Map.of(), List.of(), List.of());
         return underlay.check(new NetworksReply.Network(
-                "n", 4096, List.of(subnet), underlayMtu, false, false, false, 0, "swarm", false, ofSwarm));
+                "n", 4096, List.of(subnet), underlayMtu, false, false, false, 0, "swarm", false, null, ofSwarm));
     }
 
     @Test

@@ -84,10 +84,12 @@ public final class GatewayRules {
 
     /**
      * Blocks the given address ranges, in addition to the link-local and cloud metadata addresses. Denied ranges take
-     * precedence over allowed ranges. Replaces the ranges set by any earlier call.
+     * precedence over allowed ranges. The ranges of earlier calls stay blocked.
      */
     public GatewayRules deny(List<Cidr> ranges) {
-        return new GatewayRules(allowed, ranges, closedPorts, closedHostPorts, openHostPorts);
+        List<Cidr> all =
+                Stream.concat(denied.stream(), ranges.stream()).distinct().toList();
+        return new GatewayRules(allowed, all, closedPorts, closedHostPorts, openHostPorts);
     }
 
     /** Blocks egress to the given TCP and UDP port, regardless of the destination address. */
@@ -157,6 +159,33 @@ public final class GatewayRules {
      */
     public boolean isOpenOnHost(int port) {
         return openHostPorts.get(port);
+    }
+
+    /**
+     * Returns the ranges that {@link #allow} has set.
+     *
+     * @since 0.8.0
+     */
+    public List<Cidr> allowed() {
+        return allowed;
+    }
+
+    /**
+     * Returns the ranges that {@link #deny} has added.
+     *
+     * @since 0.8.0
+     */
+    public List<Cidr> denied() {
+        return denied;
+    }
+
+    /**
+     * Returns the ports that {@link #openHostPort} has opened, in ascending order.
+     *
+     * @since 0.8.0
+     */
+    public List<Integer> openHostPorts() {
+        return openHostPorts.stream().boxed().toList();
     }
 
     /**

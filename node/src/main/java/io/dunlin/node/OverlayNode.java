@@ -247,10 +247,18 @@ public final class OverlayNode implements AutoCloseable {
      * Like {@link #networks(List)}, but with options.
      *
      * @param options the options by network name; a network that is absent has {@link NetworkOptions#DEFAULT}
-     * @throws IllegalArgumentException as for {@link #network(NetworkSpec, NetworkOptions)}
+     * @throws IllegalArgumentException as for {@link #network(NetworkSpec, NetworkOptions)}, or if there are options for a name that
+     *     is not in the list
      * @throws RefusedException as for {@link #network(NetworkSpec, NetworkOptions)}
      */
     public List<OverlayNetwork> networks(List<NetworkSpec> specs, Map<String, NetworkOptions> options) {
+        List<String> names = specs.stream().map(NetworkSpec::name).toList();
+        for (String name : options.keySet()) {
+            if (!names.contains(name)) {
+                throw new IllegalArgumentException(
+                        "there are options for the network \"" + name + "\", which is not among " + names);
+            }
+        }
         List<AttachedNetwork> opened = node.networks.open(List.copyOf(specs), Map.copyOf(options));
         node.hiddenHosts.warnOf(opened);
         return facadesOf(opened);

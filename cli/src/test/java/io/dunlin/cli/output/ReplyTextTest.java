@@ -164,7 +164,7 @@ class ReplyTextTest {
     @Test
     void networksFormATable() {
         var network = new NetworksReply.Network(
-                "backend", 7, List.of("10.0.0.0/24"), 1450, false, true, false, 0, "command", false, null);
+                "backend", 7, List.of("10.0.0.0/24"), 1450, false, true, false, 0, "command", false, null, null);
         assertThat(NetworkText.table(new NetworksReply(List.of(network))))
                 .containsExactly(
                         "NAME      VNI   SUBNETS       MTU    OPTIONS    ENDPOINTS   MADE BY",

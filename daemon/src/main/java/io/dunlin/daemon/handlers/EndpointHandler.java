@@ -5,10 +5,11 @@ import io.dunlin.daemon.api.request.EndpointRequests.AttachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.DetachEndpoint;
 import io.dunlin.daemon.api.request.EndpointRequests.ListEndpoints;
 import io.dunlin.daemon.handlers.plane.LocalNetworks;
-import io.dunlin.node.Endpoint;
 import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.vxlan.io.Traffic;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Handles the requests that list, attach and detach the node's endpoints. */
 record EndpointHandler(LocalNetworks networks) {
@@ -26,10 +27,9 @@ record EndpointHandler(LocalNetworks networks) {
     EndpointsReply detach(DetachEndpoint request) {
         String network = networks.resolve(request.network());
         EndpointsReply before = networks.describeEndpoints(network, request.endpoint());
-        Optional<Endpoint> attached =
-                before.endpoints().stream().findFirst().flatMap(each -> networks.findAttached(network, each.name()));
+        Optional<Supplier<Traffic>> traffic =
+                before.endpoints().stream().findFirst().map(each -> networks.traffic(network, each.name()));
         networks.detach(network, request.endpoint());
-        return new EndpointsReply(
-                before.endpoints(), attached.map(Endpoint::traffic).orElse(null));
+        return new EndpointsReply(before.endpoints(), traffic.map(Supplier::get).orElse(null));
     }
 }

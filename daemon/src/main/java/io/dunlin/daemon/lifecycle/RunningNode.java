@@ -72,6 +72,7 @@ public final class RunningNode implements AutoCloseable {
         this.loop = new ReconcileLoop(node.supervisor());
         this.reload = FileReload.of(node, plan, file, loop, log);
         components.push(plan.associations()::wipe);
+        components.push(reload.networks()::onNodeClosed);
         components.push(node::close);
         components.push(loop::close);
     }

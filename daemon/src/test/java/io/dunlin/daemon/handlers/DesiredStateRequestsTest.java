@@ -18,6 +18,7 @@ import io.dunlin.daemon.api.request.NetworkRequests.RemoveNetwork;
 import io.dunlin.daemon.api.request.NodeRequests.Reload;
 import io.dunlin.daemon.api.request.ServiceRequests.ListServices;
 import io.dunlin.daemon.api.request.ServiceRequests.RemoveService;
+import io.dunlin.daemon.api.spec.EgressJson;
 import io.dunlin.daemon.api.spec.EndpointJson;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
@@ -147,7 +148,18 @@ class DesiredStateRequestsTest extends NodeUnderControl {
         assertThat(ask(client -> client.sendAndWait(new CreateNetwork(PlainRequests.networkJson(BACKEND.internal()))))
                         .networks())
                 .containsExactly(new NetworksReply.Network(
-                        "backend", 7, List.of("10.0.0.0/24"), 1450, false, true, false, 0, "command", false, null));
+                        "backend",
+                        7,
+                        List.of("10.0.0.0/24"),
+                        1450,
+                        false,
+                        true,
+                        false,
+                        0,
+                        "command",
+                        false,
+                        null,
+                        null));
         refuses(
                 client -> client.sendAndWait(new CreateNetwork(PlainRequests.networkJson(BACKEND))),
                 "network \"backend\" is already defined (created by a command): use a unique name");
@@ -186,7 +198,10 @@ class DesiredStateRequestsTest extends NodeUnderControl {
                 "command",
                 reason,
                 null,
-                Map.of());
+                Map.of(),
+                null,
+                0,
+                0);
         assertThat(ask(client -> client.sendAndWait(new AttachEndpoint(null, EndpointJson.of(db, false))))
                         .endpoints())
                 .containsExactly(waiting);
@@ -201,6 +216,29 @@ class DesiredStateRequestsTest extends NodeUnderControl {
                 .containsExactly(waiting);
         assertThat(ask(client -> client.send(new ListEndpoints(null))).endpoints())
                 .isEmpty();
+    }
+
+    @Test
+    void theListsShowRulesAndRates() throws IOException {
+        var rules = new EgressJson(List.of("192.0.2.0/24"), List.of("192.0.2.128/25"), List.of("53"));
+        ask(client -> client.sendAndWait(
+                new CreateNetwork(PlainRequests.networkJson(BACKEND).egress(rules))));
+        EndpointSpec db =
+                EndpointSpec.named("db").namespace(directory.resolve("db").toString());
+        ask(client -> client.sendAndWait(
+                new AttachEndpoint(null, EndpointJson.of(db, false).limits(rules, "20Mbit", null))));
+
+        assertThat(ask(client -> client.send(new ListNetworks(null))).networks())
+                .map(NetworksReply.Network::egress)
+                .containsExactly(rules);
+        var endpoint =
+                ask(client -> client.send(new ListEndpoints(null))).endpoints().getFirst();
+        assertThat(endpoint.egress()).isEqualTo(rules);
+        assertThat(endpoint.sendBitsPerSecond()).isEqualTo(20_000_000);
+        assertThat(endpoint.receiveBitsPerSecond()).isZero();
+        assertThat(ask(client -> client.send(new DetachEndpoint(null, "db"))).finalTraffic())
+                .as("of an endpoint without a workload")
+                .isEqualTo(Traffic.NONE);
     }
 
     @Test

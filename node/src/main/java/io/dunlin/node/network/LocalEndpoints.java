@@ -269,6 +269,11 @@ public final class LocalEndpoints {
     private void onDeviceFailed(Attachment endpoint, IOException cause) {
         synchronized (lock) {
             if (endpoint.equals(network.endpoint(endpoint.name()))) {
+                LOG.warn(
+                        "node {}: the device of endpoint {} has failed: {}",
+                        env.name(),
+                        endpoint.name(),
+                        cause.getMessage());
                 endpoint.setDeviceFailure(
                         String.valueOf(cause.getMessage()), env.nanoClock().getAsLong());
                 endpoint.health().onDeviceFailed();

@@ -15,7 +15,6 @@ import io.dunlin.node.reconcile.loops.ResourceFactory;
 import io.dunlin.node.reconcile.loops.ResourceReconciler;
 import io.dunlin.node.reconcile.loops.ServiceReconciler;
 import io.dunlin.node.runtime.Drainable;
-import io.dunlin.vxlan.io.Traffic;
 import io.dunlin.vxlan.io.linux.LinuxException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -56,6 +55,7 @@ final class JoinedNetwork {
     private final Map<String, List<String>> aliases = new HashMap<>();
 
     private final AppliedPolicies policies;
+    private final FinalCounters counters;
 
     private boolean wasRetained;
 
@@ -64,6 +64,7 @@ final class JoinedNetwork {
         this.loop = loop;
         this.log = log;
         this.policies = new AppliedPolicies(network, log);
+        this.counters = new FinalCounters(network, log);
     }
 
     /**
@@ -191,8 +192,8 @@ final class JoinedNetwork {
                             + desired.spec().device()
                             + describePlace(desired.spec().place()));
             return new AttachedEndpoint(
-                    withFinalCounters(attached, attached::suspend),
-                    withFinalCounters(attached, attached::close),
+                    counters.counting(attached, attached::suspend),
+                    counters.counting(attached, attached::close),
                     attached::lastingRefusal);
         } catch (IllegalArgumentException e) {
             throw new RejectedStateException(desired.errorPrefix() + e.getMessage(), e);
@@ -206,25 +207,6 @@ final class JoinedNetwork {
         } catch (IllegalStateException | IOException e) {
             network.reserve(desired.spec());
             throw new IOException(e.getMessage(), e);
-        }
-    }
-
-    private ResourceFactory.Handle withFinalCounters(Endpoint endpoint, ResourceFactory.Handle detach) {
-        return () -> {
-            try {
-                detach.close();
-            } finally {
-                logFinalCounters(
-                        "endpoint " + endpoint.spec().name() + " of network "
-                                + network.spec().name(),
-                        endpoint.traffic());
-            }
-        };
-    }
-
-    private void logFinalCounters(String subject, Traffic traffic) {
-        if (!traffic.equals(Traffic.NONE)) {
-            LOG.info(log, subject + " " + traffic);
         }
     }
 
@@ -329,6 +311,10 @@ final class JoinedNetwork {
         return policies;
     }
 
+    FinalCounters counters() {
+        return counters;
+    }
+
     OverlayNetwork network() {
         return network;
     }
@@ -352,6 +338,7 @@ final class JoinedNetwork {
             if (item.kind() == StateDiff.Kind.ENDPOINT
                     && item.network().equals(network.spec().name())) {
                 network.unreserve(item.name());
+                counters.onRemoved(item.name());
             }
             RemoteEndpoint remote = remotes.remove(item);
             if (remote != null) {
@@ -395,6 +382,6 @@ final class JoinedNetwork {
         } catch (IOException e) {
             LOG.warn(log, "network " + network.spec().name() + " was not fully cleaned up: " + e.getMessage());
         }
-        logFinalCounters("network " + network.spec().name(), network.traffic());
+        counters.onNetworkClosed();
     }
 }

@@ -6,6 +6,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
+import io.dunlin.vxlan.io.Traffic;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -180,6 +182,17 @@ public final class NetworkReconciler {
      */
     public Optional<String> pendingReason(StateDiff.ResourceId item) {
         return Optional.ofNullable(networks.get(item.network())).flatMap(network -> network.pendingReason(item));
+    }
+
+    /** Returns a view of the traffic of all a desired endpoint's attachments. It stays readable after the endpoint has been removed. */
+    public Supplier<Traffic> traffic(String network, String endpoint) {
+        JoinedNetwork joined = networks.get(network);
+        return joined == null ? () -> Traffic.NONE : joined.counters().of(endpoint);
+    }
+
+    /** Logs the final counters of the networks and endpoints that were open when the node was closed. */
+    public void onNodeClosed() {
+        networks.values().forEach(network -> network.counters().onNetworkClosed());
     }
 
     public OverlayNode node() {

@@ -3,6 +3,8 @@ package io.dunlin.daemon.api.reply;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.dunlin.daemon.api.spec.EgressJson;
+import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.Origin;
@@ -38,6 +40,9 @@ public record EndpointsReply(
      * @param waitsFor the reason why the endpoint is not attached, or null if it is attached
      * @param deviceFault what is wrong with the device of an attached endpoint, or null
      * @param labels the endpoint's own labels, without those of its services
+     * @param egress the endpoint's own egress rules, or null if it has none
+     * @param sendBitsPerSecond the limit on what the workload sends, or 0 for none
+     * @param receiveBitsPerSecond the limit on what it receives, or 0 for none
      */
     public record Endpoint(
             String network,
@@ -63,7 +68,13 @@ public record EndpointsReply(
             String deviceFault,
 
             @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
-            Map<String, String> labels) {
+            Map<String, String> labels,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            EgressJson egress,
+
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long sendBitsPerSecond,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long receiveBitsPerSecond) {
         public Endpoint {
             labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
             addresses = List.copyOf(addresses);
@@ -86,17 +97,17 @@ public record EndpointsReply(
                     desired.origin().equals(Origin.COMMAND) ? "command" : "file",
                     waitsFor,
                     deviceFault,
-                    desired.labels());
+                    desired.limits().labels(desired.labels()));
         }
 
         /** Creates the reply entry for a container endpoint that was attached by Docker. */
         public static Endpoint ofDocker(String network, EndpointSpec spec, @Nullable String deviceFault) {
-            return of(network, spec, "docker", null, deviceFault, Map.of());
+            return of(network, spec, "docker", null, deviceFault, EndpointOptions.DEFAULT);
         }
 
         /** Creates the reply entry for the endpoint of a JVM that runs with the agent. */
         public static Endpoint ofAgent(String network, EndpointSpec spec, Map<String, String> labels) {
-            return of(network, spec, "agent", null, null, labels);
+            return of(network, spec, "agent", null, null, EndpointOptions.DEFAULT.labels(labels));
         }
 
         private static Endpoint of(
@@ -105,7 +116,7 @@ public record EndpointsReply(
                 String madeBy,
                 @Nullable String waitsFor,
                 @Nullable String deviceFault,
-                Map<String, String> labels) {
+                EndpointOptions options) {
             return new Endpoint(
                     network,
                     spec.name(),
@@ -117,7 +128,10 @@ public record EndpointsReply(
                     madeBy,
                     waitsFor,
                     deviceFault,
-                    labels);
+                    options.labels(),
+                    options.egress().map(EgressJson::of).orElse(null),
+                    options.sendRate(),
+                    options.receiveRate());
         }
     }
 }

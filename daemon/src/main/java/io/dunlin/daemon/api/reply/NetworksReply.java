@@ -3,6 +3,7 @@ package io.dunlin.daemon.api.reply;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.dunlin.daemon.api.spec.EgressJson;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.reconcile.DesiredNetwork;
@@ -42,6 +43,7 @@ public record NetworksReply(
      *     other nodes have open
      * @param notAttached whether only other nodes have the network open, so that its MTU, multicast and endpoints are
      *     unknown; omitted from the JSON if false
+     * @param egress this node's egress rules for the network, or null if it has none
      * @param swarm the swarm-specific details, or null if the network comes from the configuration file or a command
      */
     public record Network(
@@ -56,6 +58,9 @@ public record NetworksReply(
             int endpoints,
             String madeBy,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean notAttached,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            EgressJson egress,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             SwarmDetails swarm) {
@@ -87,6 +92,7 @@ public record NetworksReply(
                     attached.size(),
                     "swarm",
                     false,
+                    null,
                     new SwarmDetails(
                             network.id(),
                             network.isAttachable(),
@@ -109,6 +115,7 @@ public record NetworksReply(
                     desired.endpoints().size(),
                     desired.origin().equals(Origin.COMMAND) ? "command" : "file",
                     false,
+                    network.options().egress().map(EgressJson::of).orElse(null),
                     null);
         }
 
@@ -125,6 +132,7 @@ public record NetworksReply(
                     0,
                     "cluster",
                     true,
+                    null,
                     null);
         }
     }

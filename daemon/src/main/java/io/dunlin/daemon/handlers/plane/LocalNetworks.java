@@ -10,10 +10,12 @@ import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.Origin;
 import io.dunlin.node.reconcile.StateDiff;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.vxlan.io.Traffic;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,11 @@ public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy joinPolicy)
     /** Returns the endpoint with the given name, or empty if it is not attached at the moment. */
     public Optional<Endpoint> findAttached(String network, String name) {
         return attached(network).filter(each -> each.spec().name().equals(name)).findFirst();
+    }
+
+    /** See {@link NetworkReconciler#traffic}. */
+    public Supplier<Traffic> traffic(String network, String endpoint) {
+        return reconciler.traffic(network, endpoint);
     }
 
     /** Returns why an endpoint of the desired state is not attached, or null if it is. */

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -44,8 +45,8 @@ public record Devices(Platform platform, List<DataPath> dataPaths, boolean offlo
      * Creates an endpoint's device and registers it with the workers.
      *
      * @param network the network's specification, which must include its VNI
-     * @param onFailure runs on a worker's thread if the device fails for good, once for each queue, and returns
-     *     whether to log the failure
+     * @param onFailure runs on a worker's thread if the device fails for good, once for each queue, and must
+     *     report that
      */
     public Opened open(
             NetworkSpec network,
@@ -53,7 +54,7 @@ public record Devices(Platform platform, List<DataPath> dataPaths, boolean offlo
             EndpointOptions options,
             boolean outlivesNode,
             int mtu,
-            Predicate<IOException> onFailure)
+            Consumer<IOException> onFailure)
             throws IOException {
         PacketDevice device = create(network, endpoint, options, outlivesNode, mtu);
         try {
@@ -62,7 +63,10 @@ public record Devices(Platform platform, List<DataPath> dataPaths, boolean offlo
                     options.sendRate(),
                     options.receiveRate(),
                     pathsOf(device).stream().map(DataPath::shaper).toList());
-            serve(routed, endpoint.name(), Objects.requireNonNull(network.vni()).value(), onFailure);
+            serve(routed, endpoint.name(), Objects.requireNonNull(network.vni()).value(), failure -> {
+                onFailure.accept(failure);
+                return false;
+            });
             return new Opened(device, routed);
         } catch (IOException | RuntimeException e) {
             keepIfAdopted(device);
