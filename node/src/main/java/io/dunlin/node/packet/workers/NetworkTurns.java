@@ -62,6 +62,7 @@ final class NetworkTurns {
     private final LongSupplier nanoClock;
     private final Runner runner;
     private final LongConsumer sendGathered;
+    private final Starvation starvation;
     private final Map<Integer, Network> networks = new HashMap<>();
     private final IdentityHashMap<Pollable, Device> devices = new IdentityHashMap<>();
 
@@ -72,9 +73,10 @@ final class NetworkTurns {
 
     /** Creates the turns of a worker. {@code sendGathered} takes the time, and sends the devices' batch without throwing. */
     NetworkTurns(LongSupplier nanoClock, Runner runner, LongConsumer sendGathered) {
-        this.sendGathered = sendGathered;
         this.nanoClock = nanoClock;
         this.runner = runner;
+        this.sendGathered = sendGathered;
+        this.starvation = new Starvation(nanoClock.getAsLong());
     }
 
     /** Adds a network's device, and returns the duty that the poller must report for it. */
@@ -129,6 +131,11 @@ final class NetworkTurns {
         return packets;
     }
 
+    /** Returns whether the worker should {@linkplain Starvation give up the processor} after this cycle. */
+    boolean shouldYield(long nowNanos) {
+        return !backlog.isEmpty() && starvation.shouldYield(nowNanos);
+    }
+
     private int offer(Device device, long nowNanos) {
         Network network = device.network;
         if (!network.isBacklogged) {
@@ -157,7 +164,9 @@ final class NetworkTurns {
         device.isWaiting = false;
         long began = nanoClock.getAsLong();
         int packets = runner.run(device, nowNanos);
-        device.network.spentNanos += nanoClock.getAsLong() - began;
+        long ended = nanoClock.getAsLong();
+        device.network.spentNanos += ended - began;
+        starvation.onTurn(device.network.vni, began, ended);
         return packets;
     }
 }

@@ -72,6 +72,7 @@ final class Worker implements AutoCloseable {
     private final BusyPolling busyPolling = new BusyPolling();
     private final Yielding yielding;
     private long nextTimeout;
+    private boolean mustYield;
 
     /**
      * Creates a worker without starting its thread.
@@ -341,7 +342,9 @@ final class Worker implements AutoCloseable {
      */
     private void runReady() {
         try {
-            int ready = busyPolling.shouldPoll() ? pollNow() : poller.poll(yielding.tryYield() ? 0 : nextTimeout);
+            int ready = busyPolling.shouldPoll() || mustYield
+                    ? pollNow()
+                    : poller.poll(yielding.tryYield() ? 0 : nextTimeout);
             runCycle(ready);
         } catch (IOException | RuntimeException | Error e) {
             nextTimeout = 0;
@@ -366,6 +369,7 @@ final class Worker implements AutoCloseable {
                 yielding.onPackets(end);
             }
             nextTimeout = timeout(end);
+            mustYield = turns.shouldYield(end);
         } finally {
             running.unlock();
         }
