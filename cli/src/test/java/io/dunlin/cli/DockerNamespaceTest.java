@@ -438,6 +438,22 @@ class DockerNamespaceTest {
     }
 
     @Test
+    void getTheirDefaultRouteBackIfItIsFlushedWhileTheNodeIsDown() throws IOException {
+        one().serve("backend", "flushed", "--cap-add", "NET_ADMIN");
+        two().serve("backend", "bystander");
+        String route = one().exec("flushed", "ip route | grep -o 'default via [^ ]*'");
+        await(() -> one().exec("flushed", "cat /sys/class/net/eth0/ifalias").contains("via="));
+
+        one().killNode();
+        assertThat(one().exec("flushed", "ip link set eth0 down && ip link set eth0 up && ip route"))
+                .doesNotContain("default");
+        one().startNode();
+
+        awaitAnswer(one(), "flushed", "http://bystander/", "bystander");
+        assertThat(one().exec("flushed", "ip route")).contains(route.strip());
+    }
+
+    @Test
     void keepTheirDefaultRouteAfterANodeRestart() throws IOException {
         create("alpha"); // sorts before "backend", so Docker prefers it
         one().serve("backend", "twofold");

@@ -198,6 +198,10 @@ public final class EndpointOptions {
      * The next node takes the device over when it attaches the workload with the same addresses. Closing the endpoint or
      * its network still deletes the device. This has no effect in the node's own network namespace. To keep the
      * workload's resolv.conf and its names too, use {@link #persistent}.
+     *
+     * <p>Such an endpoint is also attached several times faster, because its device is created inside the workload's
+     * namespace. In return, it keeps that namespace alive until it is closed. The device is deleted within two seconds
+     * after the namespace's path or process has gone, even if other processes remain in the namespace.
      */
     public EndpointOptions outlivingNode() {
         return new EndpointOptions(
@@ -222,10 +226,6 @@ public final class EndpointOptions {
      * nothing becomes "unreachable". Closing the endpoint or its network still deletes the device, so close only the node before
      * a restart. Afterwards, call {@link OverlayNode#removeLeftovers}. A node that is closed with a persistent endpoint does
      * not leave its cluster, so its peers keep its routes and names, and report it as failed unless it returns.
-     *
-     * <p>Such an endpoint is also attached several times faster, because its device is created inside the workload's
-     * namespace. In return, it keeps that namespace alive until it is closed. The device is deleted within two seconds
-     * after the namespace's path or process has gone, even if other processes remain in the namespace.
      *
      * <p>The endpoint needs a {@linkplain EndpointSpec#namespace namespace} or a {@linkplain EndpointSpec#pid process},
      * and cannot have a {@linkplain #looseDevice(String) loose device}. This option implies {@link #outlivingNode}.

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests multicast with Linux's own IGMP, MLD and sockets, behind TUN devices and behind a Linux VXLAN device. */
 @Tag("slow")
@@ -253,18 +255,21 @@ class MulticastNamespaceTest {
         assertHeard(receivers, "10.0.0.3", 100);
     }
 
-    @Test
-    void aResumedDeviceEndsWithItsNamespace() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDeviceThatOutlivesItsNodeEndsWithItsNamespace(boolean isResumed) throws Exception {
         lab.namespace("task");
-        attachOutliving(start(1), 3);
-        nodes.removeLast().close();
-        Endpoint resumed = attachOutliving(start(2), 3);
-        assertThat(resumed.interfaceName()).isEqualTo("dunlin0");
+        if (isResumed) {
+            attachOutliving(start(1), 3);
+            nodes.removeLast().close();
+        }
+        Endpoint endpoint = attachOutliving(start(2), 3);
+        assertThat(endpoint.interfaceName()).isEqualTo("dunlin0");
 
         lab.remove("task");
         lab.namespace("task");
-        await(() -> catchThrowable(resumed::interfaceName) != null);
-        assertThatThrownBy(resumed::interfaceName).hasMessageContaining("EBADFD");
+        await(() -> catchThrowable(endpoint::interfaceName) != null);
+        assertThatThrownBy(endpoint::interfaceName).hasMessageContaining("EBADFD");
     }
 
     @Test
@@ -272,7 +277,7 @@ class MulticastNamespaceTest {
         lab.namespace("task");
         attachOutliving(start(1), 3);
         OverlayNetwork next = start(2);
-        assertThatThrownBy(() -> attachOutliving(next, 4)).hasMessageContaining("EEXIST");
+        assertThatThrownBy(() -> attachOutliving(next, 4)).hasMessageContaining("EBUSY");
         nodes.removeFirst().close();
         assertThat(lab.ip("task", "address")).contains("10.0.0.3/24");
 

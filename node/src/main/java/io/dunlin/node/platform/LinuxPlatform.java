@@ -25,6 +25,7 @@ import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -88,7 +89,7 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
     public PacketDevice openResumableDevice(NetworkSpec network, EndpointSpec endpoint, DeviceSettings settings)
             throws IOException {
         TunBuilder tun = tun(endpoint.device(), network, endpoint, settings);
-        return open(tun.multiQueue().resume(identity(network, endpoint)), network, endpoint);
+        return open(tun.multiQueue().inPlace().resume(identity(network, endpoint)), network, endpoint);
     }
 
     @Override
@@ -328,6 +329,15 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
         return place instanceof EndpointSpec.Place.InMemory
                 ? List.of()
                 : callBrieflyInNamespace(place, () -> KernelRoute.read(MAX_ROUTE_BYTES));
+    }
+
+    /** Has the form of the links in /proc (namespaces(7)), without entering the namespace. */
+    @Override
+    public String namespaceId(EndpointSpec.Place place) throws IOException {
+        String path = place instanceof EndpointSpec.Place.OwnNamespace
+                ? "/proc/thread-self/ns/net"
+                : namespace(place).toString();
+        return "net:[" + Files.getAttribute(Path.of(path), "unix:ino") + "]";
     }
 
     @Override

@@ -92,7 +92,10 @@ public interface Platform {
     /** Creates and configures the device of an endpoint. */
     PacketDevice openDevice(NetworkSpec network, EndpointSpec endpoint, DeviceSettings settings) throws IOException;
 
-    /** Like {@link #openDevice}, for a device that will be passed to {@link #persist}. Any number of workers can resume it. */
+    /**
+     * Like {@link #openDevice}, for a device that will be passed to {@link #persist}. Any number of workers can resume it.
+     * It needs {@link #deleteIfOrphaned}.
+     */
     default PacketDevice openResumableDevice(NetworkSpec network, EndpointSpec endpoint, DeviceSettings settings)
             throws IOException {
         return openDevice(network, endpoint, settings);
@@ -287,6 +290,11 @@ public interface Platform {
      */
     default NamespaceInfo namespaceInfo(EndpointSpec.Place place) throws IOException {
         return namespaceInfo(place, "");
+    }
+
+    /** Returns only the {@linkplain NamespaceInfo#namespace identity} of a network namespace, which is much cheaper. */
+    default String namespaceId(EndpointSpec.Place place) throws IOException {
+        return namespaceInfo(place).namespace();
     }
 
     /** Like {@link #namespaceInfo(EndpointSpec.Place)}, but disregards the routes through one interface. */

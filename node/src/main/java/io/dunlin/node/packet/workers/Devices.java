@@ -36,8 +36,7 @@ public record Devices(Platform platform, List<DataPath> dataPaths, boolean offlo
     public boolean isOwnNamespace(String namespace) throws IOException {
         return dataPaths
                 .getFirst()
-                .callInNamespace(() -> platform.namespaceInfo(new EndpointSpec.Place.OwnNamespace()))
-                .namespace()
+                .callInNamespace(() -> platform.namespaceId(new EndpointSpec.Place.OwnNamespace()))
                 .equals(namespace);
     }
 
@@ -86,8 +85,7 @@ public record Devices(Platform platform, List<DataPath> dataPaths, boolean offlo
         if (device instanceof MemoryDevice || options.isPersistent()) {
             return;
         }
-        if (options.looseDevice().isPresent()
-                || !isOwnNamespace(platform.namespaceInfo(endpoint.place()).namespace())) {
+        if (options.looseDevice().isPresent() || !isOwnNamespace(platform.namespaceId(endpoint.place()))) {
             platform.persist(device, network, endpoint);
         }
     }

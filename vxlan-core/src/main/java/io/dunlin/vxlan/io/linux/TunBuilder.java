@@ -68,6 +68,7 @@ public final class TunBuilder {
     private int queues = 1;
     private TunDevice.Offloads offloads = TunDevice.Offloads.TCP_AND_UDP;
     private boolean isMultiQueue;
+    private boolean isInPlace;
     private boolean isDown;
     private @Nullable MacAddress macAddress;
     private @Nullable String identity;
@@ -183,9 +184,19 @@ public final class TunBuilder {
     }
 
     /**
+     * Creates a new device inside its namespace, which is much faster than moving it there, but keeps the namespace alive:
+     * see {@link TunDevice#deleteIfOrphaned}.
+     *
+     * @since 0.8.0
+     */
+    public TunBuilder inPlace() {
+        this.isInPlace = true;
+        return this;
+    }
+
+    /**
      * Like {@link #resume}, but the device is also {@linkplain TunDevice#persist persistent} from the start, and can be
-     * resumed with any number of queues. A new device is created inside its namespace, which is much faster than moving
-     * it there, but keeps the namespace alive: see {@link TunDevice#deleteIfOrphaned}. The namespace must not be
+     * resumed with any number of queues. A new device is created {@linkplain #inPlace in place}. The namespace must not be
      * {@code NetworkNamespace.current}.
      *
      * @param owner any text by which {@code LeftoverTuns} can find the device if nobody resumes it
@@ -270,6 +281,9 @@ public final class TunBuilder {
             String ownOwner = owner;
             return namespace.callBriefly(() -> openPersistent(ownIdentity, ownOwner));
         }
+        if (isInPlace) {
+            return namespace.callBriefly(this::openInPlace);
+        }
         // This also fails early, before creating the device, if the network namespace cannot be entered.
         Optional<TunDevice> resumed = namespace.callBriefly(this::reopen);
         if (resumed.isPresent()) {
@@ -329,14 +343,17 @@ public final class TunBuilder {
         });
     }
 
-    private TunDevice openPersistent(String identity, String owner) throws IOException {
+    private TunDevice openInPlace() throws IOException {
         Optional<TunDevice> resumed = reopen();
-        TunDevice opened = resumed.isPresent()
+        return resumed.isPresent()
                 ? resumed.get()
                 : configured(
                         TunDevice.createPinned(name, namespace, offloads, queues, kind()),
                         device -> configure(device, false));
-        return configured(opened, device -> {
+    }
+
+    private TunDevice openPersistent(String identity, String owner) throws IOException {
+        return configured(openInPlace(), device -> {
             // The alias comes first, so that a process that is killed here leaves no device that nobody can find.
             device.setAlias(device.aliasFor(identity)
                     .ownedBy(owner, addresses.stream().map(Address::address).toList()));

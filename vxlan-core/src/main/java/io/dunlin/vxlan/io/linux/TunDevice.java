@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The device is created under a kernel-assigned name in the caller's namespace, or in an empty one if that is not
  * permitted, and then moved to the target namespace. The reason is that an open descriptor pins the namespace in which
  * it was opened, and the workload's namespace must remain deletable (docs/adr/0006). When that namespace is deleted,
- * the kernel destroys the device and {@link #receive} fails. A {@linkplain TunBuilder#resume resumed} or
- * {@linkplain TunBuilder#persistent persistent} device is opened inside its namespace, so its owner must call
+ * the kernel destroys the device and {@link #receive} fails. A device that is {@linkplain TunBuilder#resume resumed} or
+ * created {@linkplain TunBuilder#inPlace in place} is opened inside its namespace, so its owner must call
  * {@link #deleteIfOrphaned} periodically to get the same result.
  *
  * <p>A {@linkplain TunBuilder#tap TAP} device also exchanges IP packets: this class adds and removes their Ethernet header.
@@ -533,7 +533,7 @@ public final class TunDevice implements PacketDevice {
     public synchronized void persist(String identity) throws IOException {
         Objects.requireNonNull(identity, "identity");
         TunAlias alias = aliasFor(identity);
-        namespace.call(() -> {
+        namespace.callBriefly(() -> {
             setAlias(alias);
             return true;
         });
@@ -544,10 +544,11 @@ public final class TunDevice implements PacketDevice {
         return TunAlias.of(identity, kind);
     }
 
-    /** Must run in the device's namespace. */
+    /** Keeps the default routes that the alias of a resumed device records. Must run in the device's namespace. */
     void setAlias(TunAlias alias) throws LinuxException {
         try (var netlink = NetlinkSocket.open()) {
-            Link.named(netlink, name).setAlias(alias.toString());
+            Link link = Link.named(netlink, name);
+            link.setAlias(alias.withGateways(TunAlias.gatewaysOf(link)).toString());
         }
     }
 
@@ -567,8 +568,9 @@ public final class TunDevice implements PacketDevice {
     }
 
     /**
-     * Deletes a resumed or {@linkplain TunBuilder#persistent persistent} device if its namespace's path has gone, or leads to another namespace. The kernel does not,
-     * because the device's descriptor keeps the namespace alive. Does nothing for other devices. Thread-safe.
+     * Deletes a device that was resumed or created {@linkplain TunBuilder#inPlace in place} if its namespace's path has gone, or
+     * leads to another namespace. The kernel does not, because the device's descriptor keeps the namespace alive.
+     * Does nothing for other devices. Thread-safe.
      *
      * @throws LinuxException with EBADFD if an orphaned device no longer exists
      */

@@ -10,11 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>It enters the namespace that the device is in. A device that is down, or has been moved, is only reported.
  *   <li>It adds the addresses, the routes and the {@link ReplyRoutes}. The kernel refuses each one that exists, also if the
  *       workload has replaced it with its own. Nothing is ever listed, because a workload decides how long a list is.
- *   <li>It adds the default routes only if the kernel has flushed them, because the workload may delete them.
+ *   <li>It adds the default routes only if the kernel has flushed them, because the workload may delete them. A
+ *       persistent device's {@linkplain TunAlias alias} tells the next process which ones were in effect.
  * </ol>
  */
 public final class DeviceConfiguration {
@@ -73,8 +75,11 @@ public final class DeviceConfiguration {
     private final TunDevice device;
     private final Desired desired;
 
-    /** The default routes that were in effect when they were last seen, by their IP version's {@code NextHop.OUTSIDE_*}. */
-    private final Map<IpAddress, NextHop> routedOutside = new HashMap<>();
+    /** The default routes that were in effect when they were last seen, as {@link TunAlias#gateways}. */
+    private final List<IpAddress> gateways = new ArrayList<>();
+
+    /** The {@code NextHop.OUTSIDE_*} of each IP version whose default route a resumed device had before. */
+    private final Set<IpAddress> inherited = new HashSet<>();
 
     // The results of the current call.
     private final List<String> restored = new ArrayList<>();
@@ -154,6 +159,9 @@ public final class DeviceConfiguration {
             // The program that has just set a loose device up may be about to add its addresses, and fails if they
             // exist.
             boolean mayBeUnfinished = desired.isLoose() && home == null;
+            if (home == null) {
+                gateways.addAll(TunAlias.gatewaysOf(link));
+            }
             home = here;
             return restore(netlink, link, !mayBeUnfinished);
         }
@@ -180,6 +188,7 @@ public final class DeviceConfiguration {
         }
         restoreDefaultRoutes(netlink, link, NextHop.OUTSIDE_IPV4);
         restoreDefaultRoutes(netlink, link, NextHop.OUTSIDE_IPV6);
+        recordGateways(link);
         restoreReplyRoutes(new ReplyRoutes(netlink, link));
 
         boolean hasLost = isConfigured && !restored.isEmpty();
@@ -202,37 +211,52 @@ public final class DeviceConfiguration {
     /**
      * Restores one IP version's default routes if the kernel has flushed them while they were in effect, and the workload has
      * added none since. The kernel flushes a device's routes when it goes down or loses its address, and that also removes
-     * the marker. A loose device gets its default route from another program, so it gets back the one that it had.
+     * the marker. A loose or resumed device may have its default route from another program, so it gets back the one that
+     * it had.
      */
     private void restoreDefaultRoutes(NetlinkSocket netlink, Link link, IpAddress outside) throws LinuxException {
         List<Cidr> routes = desired.routes().stream()
                 .filter(route -> isDefault(route) && route.base().isIpv4() == outside.isIpv4())
                 .toList();
         boolean hasVersion = desired.subnets().keySet().stream().anyMatch(each -> each.isIpv4() == outside.isIpv4());
-        boolean isForeign = routes.isEmpty() && desired.isLoose() && hasVersion;
+        IpAddress any = IpAddress.parse(outside.isIpv4() ? "0.0.0.0" : "::");
+        Optional<IpAddress> before =
+                gateways.stream().filter(each -> each.isIpv4() == any.isIpv4()).findFirst();
+        if (!isConfigured
+                && device.isResumed()
+                && (before.isPresent() || NextHop.to(netlink, outside).index() == link.index())) {
+            inherited.add(outside);
+        }
+        boolean isForeign = routes.isEmpty() && (desired.isLoose() || inherited.contains(outside)) && hasVersion;
         if (routes.isEmpty() && !isForeign) {
             return;
         }
         // The lookup comes first, so that a marker that still exists vouches for it.
         NextHop hop = NextHop.to(netlink, outside);
         boolean wasFlushed = add("its routes", () -> new ReplyRoutes(netlink, link).addMarker(outside));
-        NextHop before = routedOutside.get(outside);
-        if (wasFlushed && before != null) {
+        if (wasFlushed && before.isPresent()) {
             hop = NextHop.to(netlink, outside);
             if (isForeign && !hop.exists()) {
-                IpAddress any =
-                        Cidr.parse(outside.isIpv4() ? "0.0.0.0/0" : "::/0").base();
-                var _ = add("its default route", () -> link.addRoute(any, 0, before.gateway()));
+                IpAddress gateway = before.get().equals(any) ? null : before.get();
+                var _ = add("its default route", () -> link.addRoute(any, 0, gateway));
             }
             for (Cidr route : routes) {
                 if (route.prefix() == 1 || !hop.exists()) { // The halves are meant to override another default route.
                     addRoute(link, route, 0);
                 }
             }
-        } else if (hop.index() == link.index() && (isForeign || hop.gateway() == null)) {
-            routedOutside.put(outside, hop);
         } else {
-            routedOutside.remove(outside);
+            before.ifPresent(gateways::remove);
+            if (hop.index() == link.index() && (isForeign || hop.gateway() == null)) {
+                gateways.add(Objects.requireNonNullElse(hop.gateway(), any));
+            }
+        }
+    }
+
+    private void recordGateways(Link link) throws LinuxException {
+        Optional<TunAlias> alias = TunAlias.parse(link.alias());
+        if (alias.isPresent() && !Set.copyOf(alias.get().gateways()).equals(Set.copyOf(gateways))) {
+            link.setAlias(alias.get().withGateways(List.copyOf(gateways)).toString());
         }
     }
 

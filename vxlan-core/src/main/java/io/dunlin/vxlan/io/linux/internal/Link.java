@@ -72,6 +72,7 @@ public final class Link {
     private final NetlinkSocket socket;
     private final boolean isUp;
     private final byte[] group;
+    private final String alias;
     private final String name;
     private final int index;
     private final boolean hasBroadcast;
@@ -81,6 +82,8 @@ public final class Link {
         this.socket = socket;
         this.isUp = (socket.linkFlags() & IFF_UP) != 0;
         this.group = socket.linkAttribute(IFLA_GROUP);
+        byte[] terminated = socket.linkAttribute(IFLA_IFALIAS);
+        this.alias = new String(terminated, 0, Math.max(terminated.length - 1, 0), StandardCharsets.UTF_8);
         this.name = name;
         this.index = index;
         this.hasBroadcast = (socket.linkFlags() & IFF_BROADCAST) != 0;
@@ -100,22 +103,21 @@ public final class Link {
     /** Returns the alias of an interface that has no carrier, or an empty string if there is no such interface. */
     static String aliasWithoutCarrier(NetlinkSocket socket, String name) throws LinuxException {
         try {
-            var _ = named(socket, name);
+            Link link = named(socket, name);
+            boolean hasCarrier = !Arrays.equals(socket.linkAttribute(IFLA_CARRIER), new byte[] {0});
+            return hasCarrier ? "" : link.alias;
         } catch (LinuxException e) {
             if (e.errno() == Errno.ENODEV) {
                 return "";
             }
             throw e;
         }
-        boolean hasCarrier = !Arrays.equals(socket.linkAttribute(IFLA_CARRIER), new byte[] {0});
-        return hasCarrier ? "" : lastAlias(socket);
     }
 
     /** Returns the alias of an interface in the calling thread's namespace, or empty if there is no such interface. */
     public static Optional<String> alias(String name) throws IOException {
         try (var socket = NetlinkSocket.open()) {
-            var _ = named(socket, name);
-            return Optional.of(lastAlias(socket));
+            return Optional.of(named(socket, name).alias);
         } catch (LinuxException e) {
             if (e.errno() == Errno.ENODEV) {
                 return Optional.empty();
@@ -124,9 +126,9 @@ public final class Link {
         }
     }
 
-    private static String lastAlias(NetlinkSocket socket) {
-        byte[] alias = socket.linkAttribute(IFLA_IFALIAS);
-        return alias.length == 0 ? "" : new String(alias, 0, alias.length - 1, StandardCharsets.UTF_8);
+    /** Returns the alias that the interface had when it was looked up. */
+    String alias() {
+        return alias;
     }
 
     /** Deletes an interface unless it is up. Does nothing if there is no such interface. */

@@ -218,4 +218,84 @@ class DeviceConfigurationTest {
             assertThat(container.ip("route")).as("the workload has deleted it").doesNotContain("default");
         }
     }
+
+    /** Starts a process's work on a persistent device that has no routes of its own, like a container's of Docker. */
+    private DeviceConfiguration takeOver(boolean isLoose) throws IOException {
+        TunBuilder builder = TunDevice.named("eth0").namespace(namespace.namespace());
+        SUBNETS.forEach((address, subnet) -> builder.address(address, subnet.prefix()));
+        devices.add(builder.resume("container").open());
+        devices.getLast().persist("container");
+        var configuration = new DeviceConfiguration(
+                devices.getLast(),
+                new DeviceConfiguration.Desired(namespace.namespace(), SUBNETS, List.of(), null, isLoose));
+        assertThat(configuration.reconcile()).isEmpty();
+        return configuration;
+    }
+
+    private void stopProcess() {
+        devices.getLast().keep();
+        devices.removeLast().close();
+    }
+
+    private DeviceConfiguration startContainer() throws Exception {
+        DeviceConfiguration configuration = takeOver(true);
+        ip("route add default via 10.66.0.1; -6 route add default dev eth0");
+        assertThat(configuration.reconcile()).isEmpty();
+        return configuration;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BOUNCE, "link set eth0 down", "-4 address flush dev eth0"})
+    void anEnginesDefaultRoutesReturnIfTheyWereFlushedWhileNoProcessRan(String commands) throws Exception {
+        var _ = startContainer();
+        stopProcess();
+        ip(commands);
+        var _ = takeOver(false);
+        assertThat(state()).contains("default via 10.66.0.1 dev eth0", "default dev eth0 metric 1024 pref medium");
+    }
+
+    @Test
+    void anEnginesDefaultRoutesReturnAfterAFlushOfAResumedDevice() throws Exception {
+        var _ = startContainer();
+        stopProcess();
+        DeviceConfiguration configuration = takeOver(false);
+        ip(BOUNCE);
+        assertThat(configuration.reconcile().map(Fault::kind)).contains(Fault.Kind.RESTORED);
+        assertThat(state()).contains("default via 10.66.0.1 dev eth0", "default dev eth0 metric 1024 pref medium");
+    }
+
+    @Test
+    void aDefaultRouteThatTheWorkloadHasDeletedDoesNotReturnWithTheNextProcess() throws Exception {
+        DeviceConfiguration configuration = startContainer();
+        ip("route del default");
+        assertThat(configuration.reconcile()).isEmpty();
+        stopProcess();
+        ip(BOUNCE);
+        var _ = takeOver(false);
+        assertThat(namespace.ip("route")).doesNotContain("default");
+        assertThat(namespace.ip("-6", "route")).contains("default");
+
+        stopProcess();
+        ip("-6 route del default");
+        var _ = takeOver(false);
+        assertThat(namespace.ip("-6", "route")).doesNotContain("default");
+    }
+
+    @Test
+    void theAliasOfADeviceWithManyAddressesStillRecordsItsDefaultRoutes() throws Exception {
+        TunBuilder builder = TunDevice.named("eth0").namespace(namespace.namespace());
+        SUBNETS.forEach((address, subnet) -> builder.address(address, subnet.prefix()));
+        for (int i = 1; i <= 5; i++) {
+            builder.address(IpAddress.parse("fd77:1111:2222:3333:4444:5555:6666:777" + i), 64);
+        }
+        devices.add(builder.persistent("sandbox", "node").open());
+        ip("route add default via 10.66.0.1");
+        var desired = new DeviceConfiguration.Desired(namespace.namespace(), SUBNETS, List.of(), null, true);
+        assertThat(new DeviceConfiguration(devices.getLast(), desired).reconcile())
+                .isEmpty();
+        stopProcess();
+        assertThat(namespace.ip("link", "show", "eth0")).contains("via=10.66.0.1");
+        assertThat(new LeftoverTuns("node").addressesOf(namespace.namespace(), "eth0"))
+                .containsAll(SUBNETS.keySet());
+    }
 }
