@@ -278,6 +278,27 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
+        <executions>
+          <execution>
+            <!-- picocli is compiled for Java 5, which keeps it out of the class caches (docs/adr/0132). -->
+            <id>raise-old-classes</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <taskdef name="raise" classname="io.dunlin.classfiles.RaiseTask" />
+                <raise jar="${project.basedir}/target/overlay-node.jar" />
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
   <profiles>

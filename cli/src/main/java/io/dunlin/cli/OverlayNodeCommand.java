@@ -54,6 +54,9 @@ final class OverlayNodeCommand extends RootCommand {
      */
     static CommandLine neededBy(String... arguments) {
         String first = arguments.length == 0 ? "" : arguments[0];
+        if (arguments.length == 1 && (first.equals("--version") || first.equals("-V"))) {
+            return new CommandLine(new RootCommand());
+        }
         for (Class<?> command :
                 OverlayNodeCommand.class.getAnnotation(Command.class).subcommands()) {
             if (command.getAnnotation(Command.class).name().equals(first) && !NEED_ALL.contains(command)) {

@@ -28,6 +28,7 @@ import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.HostName;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.vxlan.io.linux.internal.Linux;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -196,6 +197,8 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         log.apply();
+        // Linking takes a tenth of the start, so another core does it while this thread reads the configuration.
+        Thread.ofPlatform().daemon().name("dunlin-native-linker").start(Linux::link);
         var notifier = SystemdNotifier.of(System.getenv(), this::printNotice);
         Consumer<String> progress =
                 log.progressPrinter(out(), InstantSource.system()).andThen(notifier::status);

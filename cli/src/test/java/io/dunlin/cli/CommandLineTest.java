@@ -90,6 +90,13 @@ class CommandLineTest {
     }
 
     @Test
+    void theVersionNeedsNoModelOfTheCommands() {
+        assertThat(OverlayNodeCommand.neededBy("--version").getSubcommands()).isEmpty();
+        assertThat(OverlayNodeCommand.neededBy("--version", "--help").getSubcommands())
+                .isNotEmpty();
+    }
+
+    @Test
     void helpAndVersionAreNoErrors() {
         assertThat(run("--help")).isZero();
         assertThat(run("--version")).isZero();

@@ -15,6 +15,13 @@ public final class Linux {
         return unavailableReason().isEmpty();
     }
 
+    /** Links the system calls, if they are available. Their first use would otherwise wait tens of milliseconds for that. */
+    public static void link() {
+        if (isAvailable()) {
+            var _ = FileCalls.effectiveUser();
+        }
+    }
+
     /**
      * Returns a one-line explanation of why this package is unavailable, with a remedy if there is one, or empty if it
      * is available.
