@@ -22,6 +22,12 @@ import org.jspecify.annotations.Nullable;
 public final class NativeSockets {
     private static final int CLOSED = -1;
 
+    /**
+     * A set of operations that is not empty, but has no known member. The socket then stays in the epoll set, which is
+     * nested in the worker's, so that adding it again would be expensive.
+     */
+    private static final int ONLY_ERRORS = 1 << 30;
+
     private final TcpDescriptors descriptors;
     private final ErrorLog errors;
     private final Memory memory = Memory.allocate(EventLoop.BUFFER_SIZE);
@@ -149,6 +155,11 @@ public final class NativeSockets {
         void poll(int next) throws IOException {
             descriptors.watch(socket.descriptor(), polled, next);
             polled = next;
+        }
+
+        @Override
+        int suspendedOperations() {
+            return ONLY_ERRORS;
         }
 
         @Override

@@ -28,6 +28,11 @@ public abstract class WatchedSocket {
     /** Tells the kernel for which operations to report the socket. */
     abstract void poll(int next) throws IOException;
 
+    /** Returns the operations that keep the kernel from reporting the socket while it waits. */
+    int suspendedOperations() {
+        return 0;
+    }
+
     abstract boolean isOpen();
 
     final EventLoop.Handler handler() {
@@ -40,7 +45,7 @@ public abstract class WatchedSocket {
 
     /** Sets the operations for which the handler is called, as a set of {@link java.nio.channels.SelectionKey} constants. */
     public final void watch(int next) throws IOException {
-        poll(isSuspended ? 0 : next);
+        poll(isSuspended ? suspendedOperations() : next);
         operations = next;
     }
 
@@ -52,7 +57,7 @@ public abstract class WatchedSocket {
         lane.execute(serve);
         isWaiting = true;
         if (lane.length() > MAX_POLLED_WHILE_WAITING) {
-            poll(0);
+            poll(suspendedOperations());
             isSuspended = true;
         }
         return isSuspended;
