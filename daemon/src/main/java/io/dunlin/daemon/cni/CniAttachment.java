@@ -8,6 +8,8 @@ import io.dunlin.daemon.api.spec.EndpointJson;
 import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.GatewayRules;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
@@ -18,6 +20,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A CNI attachment: one container's interface in an overlay network.
@@ -31,6 +34,8 @@ import java.util.UUID;
  * @param ports the host ports that forward to the container
  * @param isPersistent whether the device outlives the node, which those of version 0.7.0 did not
  * @param rates the default options, with the container's rate limits
+ * @param egress the egress rules of its network, or null. A restart forgets a network that a command has created, but the container
+ *     keeps running
  */
 record CniAttachment(
         String configuration,
@@ -41,7 +46,8 @@ record CniAttachment(
         long inode,
         List<PublishedPort> ports,
         boolean isPersistent,
-        EndpointOptions rates) {
+        EndpointOptions rates,
+        @Nullable GatewayRules egress) {
     /** The inode value for a path that does not exist. */
     private static final long NONE = 0;
 
@@ -66,7 +72,8 @@ record CniAttachment(
                         inode(call.namespace()),
                         call.ports(),
                         true,
-                        call.rates())
+                        call.rates(),
+                        null)
                 .addresses(call.addresses());
     }
 
@@ -103,7 +110,12 @@ record CniAttachment(
         ObjectNode complete = endpoint.deepCopy();
         allocated.forEach(complete.putArray("addresses")::add);
         return new CniAttachment(
-                configuration, container, network, isPlaintext, complete, inode, ports, isPersistent, rates);
+                configuration, container, network, isPlaintext, complete, inode, ports, isPersistent, rates, egress);
+    }
+
+    CniAttachment egress(@Nullable GatewayRules rules) {
+        return new CniAttachment(
+                configuration, container, network, isPlaintext, endpoint, inode, ports, isPersistent, rates, rules);
     }
 
     String name() {
@@ -125,6 +137,10 @@ record CniAttachment(
     NetworkSpec networkSpec() {
         NetworkSpec spec = NetworkSpec.named(network);
         return isPlaintext ? spec.plaintext() : spec;
+    }
+
+    NetworkOptions networkOptions() {
+        return egress == null ? NetworkOptions.DEFAULT : NetworkOptions.DEFAULT.egress(egress);
     }
 
     EndpointSpec spec() {
@@ -167,6 +183,9 @@ record CniAttachment(
                 .put("sendRate", rates.sendRate())
                 .put("receiveRate", rates.receiveRate());
         ports.stream().map(PublishedPort::toString).forEach(json.putArray("ports")::add);
+        if (egress != null) {
+            json.put("egress", egress.encode());
+        }
         return json.set("endpoint", endpoint);
     }
 
@@ -185,6 +204,7 @@ record CniAttachment(
                 json.path("persistent").asBoolean(),
                 EndpointOptions.DEFAULT
                         .sendRate(json.path("sendRate").asLong())
-                        .receiveRate(json.path("receiveRate").asLong()));
+                        .receiveRate(json.path("receiveRate").asLong()),
+                json.has("egress") ? GatewayRules.decode(json.path("egress").asText()) : null);
     }
 }

@@ -3,6 +3,7 @@ package io.dunlin.daemon.cni;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.PublishedPort;
@@ -69,7 +70,7 @@ final class CniAttachments {
             } else if (joinPolicy
                     .isInSwarm()) { // Without managers, leaving would also drop other workloads' stored addresses.
                 try {
-                    join(NetworkSpec.named(network));
+                    join(NetworkSpec.named(network), NetworkOptions.DEFAULT);
                     leave(network);
                 } catch (RejectedStateException e) {
                     LOG.warn(
@@ -94,7 +95,7 @@ final class CniAttachments {
     private void reattach(CniAttachment attachment, Consumer<String> log) {
         String lost = "interface " + attachment.device();
         try {
-            join(attachment.networkSpec());
+            join(attachment.networkSpec(), attachment.networkOptions());
             var _ = networks.change(desired -> withEndpoint(desired, attachment));
             lost = "mapped ports";
             var _ = networks.change(desired -> withPorts(desired, attachment));
@@ -132,9 +133,9 @@ final class CniAttachments {
      * hosts form a single network. This step precedes the attach, because the node learns whether a network is internal
      * only after joining it.
      */
-    private void join(NetworkSpec network) {
+    private void join(NetworkSpec network, NetworkOptions options) {
         if (networks.wanted().network(network.name()).isEmpty()) {
-            var _ = networks.change(desired -> joined(desired, network));
+            var _ = networks.change(desired -> joined(desired, network, options));
             created.add(network.name());
         }
         releaseEnded(network.name());
@@ -150,9 +151,9 @@ final class CniAttachments {
         created.removeIf(network -> networks.wanted().network(network).isEmpty());
     }
 
-    private DesiredState joined(DesiredState desired, NetworkSpec network) {
+    private DesiredState joined(DesiredState desired, NetworkSpec network, NetworkOptions options) {
         DesiredState inSwarm = joinPolicy.joinedNetwork(desired, network.name());
-        return inSwarm.network(network.name()).isPresent() ? inSwarm : inSwarm.create(network);
+        return inSwarm.network(network.name()).isPresent() ? inSwarm : inSwarm.create(network, options, false);
     }
 
     private DesiredState withEndpoint(DesiredState desired, CniAttachment attachment) {
@@ -167,7 +168,8 @@ final class CniAttachments {
                 true,
                 attachment.services(),
                 attachment.rates());
-        return joined(desired, attachment.networkSpec()).attach(attachment.network(), endpoint);
+        return joined(desired, attachment.networkSpec(), attachment.networkOptions())
+                .attach(attachment.network(), endpoint);
     }
 
     private static DesiredState withPorts(DesiredState desired, CniAttachment attachment) {
@@ -226,7 +228,7 @@ final class CniAttachments {
         if (before.isPresent()) {
             remove(before.get()); // remove the stale attachment from an earlier ADD call whose response was lost
         }
-        join(attachment.networkSpec());
+        join(attachment.networkSpec(), attachment.networkOptions());
         try {
             networks.applyCommand(
                     desired -> withPorts(withEndpoint(desired, attachment), attachment),
@@ -246,9 +248,11 @@ final class CniAttachments {
             throw new CniException(CniException.TRY_AGAIN_LATER, "cannot attach the container: " + fault.get());
         }
         try {
-            state.add(attachment.addresses(existing.get().spec().addresses().stream()
-                    .map(IpAddress::toString)
-                    .toList()));
+            state.add(attachment
+                    .egress(existing.get().network().options().egress().orElse(null))
+                    .addresses(existing.get().spec().addresses().stream()
+                            .map(IpAddress::toString)
+                            .toList()));
         } catch (IOException e) {
             applyRemoval(desired -> without(desired, attachment));
             throw e;

@@ -19,7 +19,7 @@ import java.util.Optional;
 final class CniState {
     /**
      * The version of the state file format. Newer releases can also read older versions. Version 2 added {@code
-     * plaintext}, {@code ports}, {@code persistent} and the rates.
+     * plaintext}, {@code ports}, {@code persistent}, {@code egress} and the rates.
      */
     private static final int VERSION = 2;
 

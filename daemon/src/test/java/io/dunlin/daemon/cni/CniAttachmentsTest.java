@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.desired.PlanRules;
 import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.GatewayRules;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.local.PrivateFile;
@@ -58,7 +59,8 @@ class CniAttachmentsTest extends NodeUnderControl {
                 1,
                 ports,
                 true,
-                EndpointOptions.DEFAULT.sendRate(8_000).receiveRate(9_000));
+                EndpointOptions.DEFAULT.sendRate(8_000).receiveRate(9_000),
+                null);
     }
 
     private CniState state() throws IOException {
@@ -118,6 +120,20 @@ class CniAttachmentsTest extends NodeUnderControl {
 
         assertThat(state().all().getFirst().rates())
                 .isEqualTo(EndpointOptions.DEFAULT.sendRate(8_000).receiveRate(9_000));
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX file attributes or links")
+    void aNetworkThatIsCreatedAgainAfterARestartKeepsItsEgressRules() throws IOException {
+        Path namespace = Files.createFile(directory.resolve("namespace"));
+        GatewayRules rules = GatewayRules.DEFAULT.allow(List.of());
+        var stored = attachment(namespace).egress(rules).toJson();
+        stored.put("inode", (Long) Files.getAttribute(namespace, "unix:ino")).put("persistent", false);
+        state().add(CniAttachment.of(stored));
+
+        new CniAttachments(networks, JoinPolicy.STATIC, state()).restore(lines::add);
+
+        assertThat(networks.network("backend").orElseThrow().options().egress()).contains(rules);
     }
 
     @Test
