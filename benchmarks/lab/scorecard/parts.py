@@ -10,6 +10,8 @@ LOADS = {"stream": "One stream, Gbit/s", "streams": "Eight streams, Gbit/s",
          "jetty-start": "Jetty's first 10 s", "round-trip": "Round trip of 64 bytes, µs", "beside-stream": "Its p99 beside a stream"}
 LIMITS = {"stream": ("Time in the kernel", 96), "kafka-consume": ("One fetch at a time", 71),
           "grpc": ("Context switches in gRPC", 71), "round-trip": ("Two system calls for each read", 71)}
+NEIGHBORS = {"flood": "floods to another host", "flood-outside": "floods through the gateway", "flood-back": "floods from another host",
+             "requests": "1,000 busy connections", "downloads": "100 downloads"}
 
 PARTS = [
     Part("tls", f"--path pods --rounds 11 --starts 3 --warm-up 600 --rows {','.join(LOADS)}", 20, {
@@ -72,5 +74,30 @@ PARTS = [
         Figure("One stream with user-space sockets at both ends, Gbit/s", "stream", "both", "device"),
         Figure("Round trip of 64 bytes, µs", "answers", "sockets", "device"),
         Figure("New connections, thousand/s", "connections", "sockets", "device"),
+    ]}),
+    Part("library", "--rounds 7 --warm-up 16", 3, {"library": [
+        Figure("One stream, Gbit/s", "stream", "default", "tls"),
+        Figure("The same with native access", "stream", "native", "tls"),
+        Figure("Requests from 16 threads, thousand/s", "requests", "default", "tls", "Wake-ups of the callers", 131),
+        Figure("The same with native access", "requests", "native", "tls"),
+    ]}),
+    Part("tenants", "--warm-up 6", 8, {
+        "sandboxes": [
+            Figure("Requests from one sandbox, thousand/s", "one sandbox", "dunlin", "docker"),
+            Figure("Requests from 200 sandboxes, thousand/s", "sandboxes", "dunlin", "docker", "A system call for each packet and device", 129),
+        ],
+        "neighbors": [Figure(f"{kind.capitalize()} beside {label}, ms", f"{row} {kind}", "dunlin", "outside")
+                      for row, label in NEIGHBORS.items() for kind in ("call", "lookup", "download")],
+    }),
+    Part("gateway", "--rows download,udp,requests,upload", 3, {"gateway": [
+        Figure("One download, Gbit/s", "download", "dunlin", "pasta"),
+        Figure("UDP requests, thousand/s", "udp", "dunlin", "pasta"),
+        Figure("TCP requests, thousand/s", "requests", "dunlin", "pasta"),
+        Figure("One upload against the kernel's NAT, Gbit/s", "upload", "dunlin", "nat"),
+    ]}),
+    Part("short-commands", "", 3, {"short-commands": [
+        Figure(f"{label}{how}, ms", f"{row} {launcher}", "dunlin", "0.7.0")
+        for launcher, how in (("checkout", ""), ("package", " with the packages' launcher"))
+        for row, label in (("status", "`status`"), ("start", "A start until the first connection"), ("cni", "CNI's `ADD`"))
     ]}),
 ]
