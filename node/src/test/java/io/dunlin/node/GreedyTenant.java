@@ -46,6 +46,7 @@ final class GreedyTenant {
 
     private static final int ECHO = 7;
     private static final int SILENT = 9;
+    private static final int DISCARD = 10;
     private static final int SOURCE = 19;
     private static final int DNS = 53;
     private static final int PUBLISHED = 8000;
@@ -55,6 +56,7 @@ final class GreedyTenant {
         DESCRIPTORS("file descriptors"),
         PUBLISHED_DESCRIPTORS("file descriptors"),
         SOURCE_PORTS("gateway source ports"),
+        PORTS_IN_TIME_WAIT("gateway source ports"),
         UDP_FLOWS("gateway UDP flows"),
         DNS_QUERIES("forwarded DNS queries");
 
@@ -79,6 +81,7 @@ final class GreedyTenant {
                 .gateway(GatewayRules.DEFAULT
                         .openHostPort(ECHO)
                         .openHostPort(SILENT)
+                        .openHostPort(DISCARD)
                         .openHostPort(SOURCE))
                 .bufferLimit(resource == Resource.MEMORY ? 4 << 20 : 64 << 20);
         node = new OverlayNode(config, options, null, Platform.choose(config), () -> System.nanoTime() + skew.get());
@@ -108,7 +111,7 @@ final class GreedyTenant {
             String pid = String.valueOf(ProcessHandle.current().pid());
             Program.run(Duration.ofMinutes(1), List.of("prlimit", "--pid", pid, "--nofile=1024:1024"))
                     .orFail();
-        } else if (resource == Resource.SOURCE_PORTS) {
+        } else if (resource == Resource.SOURCE_PORTS || resource == Resource.PORTS_IN_TIME_WAIT) {
             Files.writeString(Path.of("/proc/sys/net/ipv4/ip_local_port_range"), "40000 40499");
         }
         var tenant = new GreedyTenant(resource);
@@ -172,6 +175,7 @@ final class GreedyTenant {
         held.add(new ServerSocket(SILENT, 4096)); // It never accepts, so its connections need no descriptors.
         held.add(new DatagramSocket(SILENT));
         serve(new ServerSocket(SOURCE, 4096));
+        discard(new ServerSocket(DISCARD));
         answer(new DatagramSocket(ECHO));
         answer(new DatagramSocket(DNS));
     }
@@ -187,6 +191,17 @@ final class GreedyTenant {
                         accepted.getOutputStream().write(download);
                     }
                 });
+            }
+        });
+    }
+
+    /** Closes each connection after its client has. */
+    private static void discard(ServerSocket listener) {
+        inBackground(() -> {
+            while (true) {
+                try (Socket accepted = listener.accept()) {
+                    var _ = accepted.getInputStream().readAllBytes();
+                }
             }
         });
     }
@@ -218,6 +233,7 @@ final class GreedyTenant {
         switch (resource) {
             case MEMORY -> connectUntilRefused(SOURCE);
             case DESCRIPTORS, SOURCE_PORTS -> connectUntilRefused(SILENT);
+            case PORTS_IN_TIME_WAIT -> closeFirstUntilRefused();
             case PUBLISHED_DESCRIPTORS -> connectFromOutside();
             case UDP_FLOWS -> sendFromNewPorts();
             case DNS_QUERIES -> askSilentDomain();
@@ -234,6 +250,23 @@ final class GreedyTenant {
                 socket.close();
                 return;
             }
+        }
+    }
+
+    private void closeFirstUntilRefused() throws IOException {
+        for (int i = 0; ; i++) {
+            try {
+                closeFirst(sandboxes.get(i % SANDBOXES));
+            } catch (SocketException refused) {
+                return;
+            }
+        }
+    }
+
+    private static void closeFirst(Endpoint client) throws IOException {
+        try (Socket socket = client.socketFactory().createSocket(HOST, DISCARD)) {
+            socket.shutdownOutput();
+            assertThat(socket.getInputStream().read()).isEqualTo(-1);
         }
     }
 
@@ -273,6 +306,7 @@ final class GreedyTenant {
     private void useQuietNetwork() throws IOException {
         for (int i = 0; i < 5; i++) {
             held.add(quiet.socketFactory().createSocket(HOST, SILENT));
+            closeFirst(quiet);
             assertThat(exchange(new byte[3000], HOST, ECHO)).isNotEmpty();
             assertThat(new Message(exchange(query("quiet"), "10.1.0.1", DNS)).getRcode())
                     .isEqualTo(Rcode.NOERROR);

@@ -81,12 +81,13 @@ final class GatewayClient {
      *
      * @return false if the network has used up its share of the descriptors, or of the ports for that destination
      */
-    boolean tryConnect(TcpRelay relay) {
+    boolean tryConnect(TcpRelay relay, long nowNanos) {
         if (attempts.size() >= limits.maxAttempts) {
             attempts.iterator().next().end();
         }
         Flow flow = relay.flow();
-        if (!shares.admitsSocket() || !shares.ports().tryTake(shares.network(), flow.target(), flow.targetPort())) {
+        if (!shares.admitsSocket()
+                || !shares.ports().tryTake(shares.network(), flow.target(), flow.targetPort(), nowNanos)) {
             return false;
         }
         attempts.add(relay);
@@ -99,15 +100,16 @@ final class GatewayClient {
         attempts.remove(relay);
     }
 
-    void onClosed(TcpRelay relay) {
+    void onClosed(TcpRelay relay, long nowNanos) {
         boolean wasConnecting = attempts.remove(relay);
         if (connections.remove(relay) || wasConnecting) {
             shares.descriptors().release(1);
-            shares.ports()
-                    .release(
-                            shares.network(),
-                            relay.flow().target(),
-                            relay.flow().targetPort());
+            Flow flow = relay.flow();
+            if (relay.leavesTimeWait()) {
+                shares.ports().releaseAfterTimeWait(shares.network(), flow.target(), flow.targetPort(), nowNanos);
+            } else {
+                shares.ports().release(shares.network(), flow.target(), flow.targetPort());
+            }
         }
     }
 

@@ -111,6 +111,12 @@ final class TcpRelay implements EventLoop.Handler {
         return flow;
     }
 
+    /** See {@link SocketRelay#leavesTimeWait}. */
+    boolean leavesTimeWait() {
+        SocketRelay currentRelay = relay;
+        return currentRelay != null && currentRelay.leavesTimeWait();
+    }
+
     /** Starts a non-blocking connect to the external host. */
     void connect() {
         client.dequeueAttempt();
@@ -125,7 +131,7 @@ final class TcpRelay implements EventLoop.Handler {
         }
         try {
             way = dialer.wayFor(client, IpProtocol.TCP, flow, began);
-            if (way == Way.REFUSED || !client.tryConnect(this)) {
+            if (way == Way.REFUSED || !client.tryConnect(this, began)) {
                 refuse();
                 return;
             }
@@ -329,7 +335,7 @@ final class TcpRelay implements EventLoop.Handler {
             return;
         }
         isClosed = true;
-        client.onClosed(this);
+        client.onClosed(this, sockets.now());
         host.withTcp(_ -> {
             if (request != null) {
                 request.ignore();

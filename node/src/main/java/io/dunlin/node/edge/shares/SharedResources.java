@@ -24,7 +24,7 @@ public final class SharedResources {
     public SharedResources(BufferBudget buffers, HostCapacity host, Limits limits) {
         this.buffers = buffers;
         this.descriptors = new FairPool(host.descriptors() - host.descriptors() / OWN_DESCRIPTORS_DIVISOR);
-        this.ports = new DestinationPorts(host.ephemeralPorts(), limits);
+        this.ports = new DestinationPorts(host, limits);
         String size = buffers.limit() < 1 << 20 ? (buffers.limit() >> 10) + " KB" : (buffers.limit() >> 20) + " MB";
         this.memoryLimit = limits.of(
                 Problem.ERROR, // Alerts may depend on this kind.

@@ -103,6 +103,7 @@ public final class SocketRelay {
 
     private boolean isSocketEof;
     private boolean isConnectionEof;
+    private boolean hasClosedFirst;
     private int operations;
 
     /**
@@ -195,8 +196,13 @@ public final class SocketRelay {
      * @throws IOException if either side has failed or was reset
      */
     public boolean carry(TcpConnection connection, ByteBuffer buffer) throws IOException {
+        boolean wasConnectionEof = isConnectionEof;
         boolean hasMore = toSocket(connection, buffer);
         operations = toConnection(connection, buffer) | (isSocketFull ? SelectionKey.OP_WRITE : 0);
+        if (isConnectionEof && !wasConnectionEof) {
+            hasClosedFirst = !isSocketEof;
+            socket.shutdownOutput();
+        }
         return hasMore;
     }
 
@@ -210,6 +216,11 @@ public final class SocketRelay {
         return isSocketEof && isConnectionEof;
     }
 
+    /** Returns whether the relay is over, and the kernel keeps its socket's port in TIME-WAIT because it has closed first. */
+    public boolean leavesTimeWait() {
+        return isOver() && hasClosedFirst;
+    }
+
     private boolean toSocket(TcpConnection connection, ByteBuffer buffer) throws IOException {
         for (int round = 0; round < MAX_ROUNDS; round++) {
             int bytes = isConnectionEof ? 0 : peek(connection, buffer);
@@ -218,7 +229,7 @@ public final class SocketRelay {
             }
             if (bytes < 0) {
                 isConnectionEof = true;
-                socket.shutdownOutput();
+                isSocketDrained = false; // The next read shows whether the socket's peer has closed first.
                 return false;
             }
             try {

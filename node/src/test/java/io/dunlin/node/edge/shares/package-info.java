@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.edge.shares;
+
+import org.jspecify.annotations.NullMarked;
