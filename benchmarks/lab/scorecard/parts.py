@@ -89,13 +89,13 @@ PARTS = [
         "neighbors": [Figure(f"{kind.capitalize()} beside {label}, ms", f"{row} {kind}", "dunlin", "outside")
                       for row, label in NEIGHBORS.items() for kind in ("call", "lookup", "download")],
     }),
-    Part("gateway", "--rows download,udp,requests,upload", 3, {"gateway": [
+    Part("gateway", "--rows download,udp,upload,neighbor --warm-up 6", 3, {"gateway": [
         Figure("One download, Gbit/s", "download", "dunlin", "pasta"),
-        Figure("UDP requests, thousand/s", "udp", "dunlin", "pasta"),
-        Figure("TCP requests, thousand/s", "requests", "dunlin", "pasta"),
+        Figure("UDP requests, thousand/s", "udp", "dunlin", "pasta", "User space takes 3.9 µs, and pasta's 1.7"),
         Figure("One upload against the kernel's NAT, Gbit/s", "upload", "dunlin", "nat"),
+        Figure("Calls/s beside another network's 4,000 busy connections, likewise", "neighbor", "dunlin", "nat", "Turns between networks", 126),
     ]}),
-    Part("short-commands", "", 3, {"short-commands": [
+    Part("short-commands", "--warm-up 1", 3, {"short-commands": [
         Figure(f"{label}{how}, ms", f"{row} {launcher}", "dunlin", "0.7.0")
         for launcher, how in (("checkout", ""), ("package", " with the packages' launcher"))
         for row, label in (("status", "`status`"), ("start", "A start until the first connection"), ("cni", "CNI's `ADD`"))

@@ -111,7 +111,7 @@ public final class NodeSettings {
             .yaml("dataPath.socket", "auto")
             .help(
                     "The socket implementation.",
-                    "`linux` batches system calls. `portable` uses only the JDK's sockets, is several times slower,"
+                    "`linux` batches system calls. `portable` uses only the JDK's sockets, is slower,"
                             + " and cannot serve TUN devices. `auto` selects `linux` where it is available.");
 
     public static final Setting<Integer> WORKERS = row(

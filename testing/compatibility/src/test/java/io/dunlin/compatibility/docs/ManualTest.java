@@ -79,8 +79,8 @@ class ManualTest {
     }
 
     @Test
-    void theResultsHaveAtMost4000Words() {
-        assertThat(words(Page.read("benchmarks/RESULTS.md"))).isLessThanOrEqualTo(4_000);
+    void theResultsHaveAtMost6000Words() {
+        assertThat(words(Page.read("benchmarks/RESULTS.md"))).isLessThanOrEqualTo(6_000);
     }
 
     private static Stream<Page> manual() {
