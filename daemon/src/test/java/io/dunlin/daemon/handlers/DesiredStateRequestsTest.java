@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.PlainRequests;
 import io.dunlin.daemon.api.client.ControlClient;
+import io.dunlin.daemon.api.reply.EgressRules;
 import io.dunlin.daemon.api.reply.EndpointsReply;
 import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.ReloadReply;
@@ -221,6 +222,7 @@ class DesiredStateRequestsTest extends NodeUnderControl {
     @Test
     void theListsShowRulesAndRates() throws IOException {
         var rules = new EgressJson(List.of("192.0.2.0/24"), List.of("192.0.2.128/25"), List.of("53"));
+        var listed = new EgressRules(List.of("192.0.2.0/24"), List.of("192.0.2.128/25"), List.of("53"));
         ask(client -> client.sendAndWait(
                 new CreateNetwork(PlainRequests.networkJson(BACKEND).egress(rules))));
         EndpointSpec db =
@@ -230,10 +232,10 @@ class DesiredStateRequestsTest extends NodeUnderControl {
 
         assertThat(ask(client -> client.send(new ListNetworks(null))).networks())
                 .map(NetworksReply.Network::egress)
-                .containsExactly(rules);
+                .containsExactly(listed);
         var endpoint =
                 ask(client -> client.send(new ListEndpoints(null))).endpoints().getFirst();
-        assertThat(endpoint.egress()).isEqualTo(rules);
+        assertThat(endpoint.egress()).isEqualTo(listed);
         assertThat(endpoint.sendBitsPerSecond()).isEqualTo(20_000_000);
         assertThat(endpoint.receiveBitsPerSecond()).isZero();
         assertThat(ask(client -> client.send(new DetachEndpoint(null, "db"))).finalTraffic())

@@ -3,7 +3,6 @@ package io.dunlin.daemon.api.reply;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import io.dunlin.daemon.api.spec.EgressJson;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
@@ -71,7 +70,7 @@ public record EndpointsReply(
             Map<String, String> labels,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            EgressJson egress,
+            EgressRules egress,
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) long sendBitsPerSecond,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) long receiveBitsPerSecond) {
@@ -129,7 +128,7 @@ public record EndpointsReply(
                     waitsFor,
                     deviceFault,
                     options.labels(),
-                    options.egress().map(EgressJson::of).orElse(null),
+                    options.egress().map(EgressRules::of).orElse(null),
                     options.sendRate(),
                     options.receiveRate());
         }

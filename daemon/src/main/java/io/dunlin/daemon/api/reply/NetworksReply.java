@@ -3,7 +3,6 @@ package io.dunlin.daemon.api.reply;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import io.dunlin.daemon.api.spec.EgressJson;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.reconcile.DesiredNetwork;
@@ -60,7 +59,7 @@ public record NetworksReply(
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean notAttached,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            EgressJson egress,
+            EgressRules egress,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             SwarmDetails swarm) {
@@ -115,7 +114,7 @@ public record NetworksReply(
                     desired.endpoints().size(),
                     desired.origin().equals(Origin.COMMAND) ? "command" : "file",
                     false,
-                    network.options().egress().map(EgressJson::of).orElse(null),
+                    network.options().egress().map(EgressRules::of).orElse(null),
                     null);
         }
 

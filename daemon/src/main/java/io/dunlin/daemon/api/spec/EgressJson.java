@@ -22,14 +22,6 @@ public record EgressJson(
 
         List<String> deny,
         List<String> hostPorts) {
-    public static EgressJson of(GatewayRules rules) {
-        return new EgressJson(texts(rules.allowed()), texts(rules.denied()), texts(rules.openHostPorts()));
-    }
-
-    private static List<String> texts(List<?> values) {
-        return values.stream().map(Object::toString).toList();
-    }
-
     /**
      * Parses and validates the fields.
      *
