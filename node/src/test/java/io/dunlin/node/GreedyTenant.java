@@ -9,6 +9,7 @@ import io.dunlin.node.platform.Platform;
 import io.dunlin.testkit.Program;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
@@ -276,6 +278,10 @@ final class GreedyTenant {
         while (held.stream().filter(Process.class::isInstance).count() < 2) {
             held.add(new ProcessBuilder("bash", "-c", script).start()); // It ends when this process does.
         }
+        // The clock must not run ahead of the port, which refuses only once its share is used up, and only when its
+        // worker wakes up.
+        await(() -> Objects.requireNonNull(new File("/proc/self/fd").list()).length > 1024 * 49 / 64);
+        var _ = exchange(new byte[1], HOST, ECHO);
     }
 
     private void sendFromNewPorts() throws IOException {
