@@ -1,5 +1,6 @@
 package io.dunlin.node;
 
+import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -148,7 +149,7 @@ class NodePairNamespaceTest {
             attempts++;
         }
         assertThat(attempts).as("responses from a deleted workload").isLessThan(1000);
-        assertThat(a.stats().errors()).hasSize(1);
+        await(() -> onA.endpoints().getLast().deviceFault().isPresent());
         assertThat(hosts.reaches("w1", "10.0.0.3")).isTrue();
         // The name and address can be reused once the application detaches the endpoint.
         onA.endpoints().getLast().close();
