@@ -73,7 +73,7 @@ abstract class ConvergingCommand extends ClientCommand {
         outcome.failure().ifPresent(reason -> {
             hasFailed = true;
             printNotice("service " + service.name() + " did not converge: " + reason
-                    + " (see \"overlay-node service ps " + service.name() + "\")");
+                    + " (see \"overlay-node service ps " + service.name() + " --network " + service.network() + "\")");
         });
         return outcome.service();
     }

@@ -63,7 +63,8 @@ public final class AccessWarnings {
             return Optional.empty();
         }
         String remedy = WORDS_FOR_EVERYONE.contains(rule.name())
-                ? ": to admit everyone, run \"overlay-node service update --allow-all " + service.name() + "\""
+                ? ": to admit everyone, run \"overlay-node service update --network " + service.network()
+                        + " --allow-all " + service.name() + "\""
                 : " until one is created";
         return Optional.of(
                 "warning: no service is named " + rule.name() + ", so the rule " + rule + " admits nobody" + remedy);

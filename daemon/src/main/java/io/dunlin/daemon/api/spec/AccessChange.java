@@ -70,8 +70,8 @@ public record AccessChange(
         var rules = new ArrayList<>(allowFrom.isEmpty() ? before.rules() : parse(allowFrom));
         for (AccessRule removal : parse(allowFromRemove)) {
             if (!before.rules().contains(removal)) {
-                throw new BadInput("service \"" + service + "\" has no access rule " + removal
-                        + ": list its rules with overlay-node service inspect " + service);
+                throw new BadInput("service \"" + service + "\" has no access rule " + removal + ": it has "
+                        + (before.isOpen() ? "none" : before.rules()));
             }
             rules.remove(removal);
         }

@@ -206,7 +206,8 @@ record ServiceChanges(ClusterMember member, Host host) {
             ServiceEntry after = Rollouts.revert(before, rollbackStarted()).orElseThrow(() -> noPrevious(before));
             if (Rollouts.onlyAddedRules(before)) {
                 throw Rejections.invalid("a rollback does not remove the first access rules of service " + before.name()
-                        + ": admit everyone with \"overlay-node service update --allow-all " + before.name()
+                        + ": admit everyone with \"overlay-node service update --network " + before.network()
+                        + " --allow-all " + before.name()
                         + "\", or with the label io.dunlin.allow-from=* (upgrade step \"Open services explicitly\")");
             }
             return after;
