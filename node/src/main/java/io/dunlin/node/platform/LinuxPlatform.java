@@ -331,7 +331,7 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
                 : callBrieflyInNamespace(place, () -> KernelRoute.read(MAX_ROUTE_BYTES));
     }
 
-    /** Has the form of the links in /proc (namespaces(7)), without entering the namespace. */
+    /** Returns an ID in the form of the links in /proc (namespaces(7)), without entering the namespace. */
     @Override
     public String namespaceId(EndpointSpec.Place place) throws IOException {
         String path = place instanceof EndpointSpec.Place.OwnNamespace

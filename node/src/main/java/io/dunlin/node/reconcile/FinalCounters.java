@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the traffic of a reconciled network and of its endpoints when they end, so that a platform can bill it. An endpoint is
- * attached anew whenever its namespace is recreated. The log has one line for each attachment. Thread-safe.
+ * attached again whenever its namespace is recreated. The log has one line for each attachment. Thread-safe.
  */
 final class FinalCounters {
     private static final PrintableLog LOG = PrintableLog.of(FinalCounters.class);
