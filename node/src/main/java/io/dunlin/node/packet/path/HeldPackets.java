@@ -31,9 +31,9 @@ public final class HeldPackets {
 
     /**
      * The maximum number of queued packets and bytes per destination VTEP. This is enough for the initial packets of
-     * new flows or for one GSO packet, but not for sustained traffic.
+     * new flows, but not for sustained traffic. A lone network's share holds the largest GSO packet.
      */
-    static final int MAX_PACKETS_PER_PEER = 128;
+    static final int MAX_PACKETS_PER_PEER = 160;
 
     static final int MAX_BYTES_PER_PEER = 128 << 10;
 
