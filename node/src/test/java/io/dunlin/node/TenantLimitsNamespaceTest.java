@@ -116,6 +116,7 @@ class TenantLimitsNamespaceTest {
             attach(network, "peer", "10.0.0.3", EndpointOptions.DEFAULT);
         }
 
+        long start = System.nanoTime();
         var received = new AtomicLong();
         var sockets = new ArrayList<Socket>();
         try (var threads = Executors.newCachedThreadPool();
@@ -132,7 +133,9 @@ class TenantLimitsNamespaceTest {
                     var _ = threads.submit(() -> write(isSending ? own : far));
                     readers.add(threads.submit(() -> read(isSending ? far : own, received)));
                 }
-                assertThat(megabits(received, readers)).isBetween(17.0, 21.0);
+                assertThat(steadyMegabits(received, readers)).isGreaterThanOrEqualTo(17);
+                // A later interval may also count what a delayed reader has left in its socket.
+                assertThat(megabits(received.get(), start)).isLessThanOrEqualTo(21);
             } finally {
                 for (Socket socket : sockets) {
                     socket.close();
@@ -148,8 +151,8 @@ class TenantLimitsNamespaceTest {
                 .isCloseTo(isOutside ? total : 0, Offset.offset(1_000L));
     }
 
-    /** Measures for three seconds. A busy machine can only lower the rate, so a low result is measured again. */
-    private static double megabits(AtomicLong received, List<Future<?>> readers) {
+    /** Measures for three seconds. A busy machine can lower the rate, so a low result is measured again. */
+    private static double steadyMegabits(AtomicLong received, List<Future<?>> readers) {
         Await.await(() -> received.get() > RATE / Byte.SIZE / 2);
         double rate = 0;
         for (int attempt = 0; attempt < 4 && rate < 17; attempt++) {
@@ -157,10 +160,14 @@ class TenantLimitsNamespaceTest {
             long before = received.get();
             assertThatThrownBy(() -> readers.getFirst().get(3, TimeUnit.SECONDS))
                     .isInstanceOf(TimeoutException.class);
-            rate = (received.get() - before) * 8e3 / (System.nanoTime() - start);
+            rate = megabits(received.get() - before, start);
         }
         assertThat(readers).noneMatch(Future::isDone);
         return rate;
+    }
+
+    private static double megabits(long bytes, long sinceNanos) {
+        return bytes * 8e3 / (System.nanoTime() - sinceNanos);
     }
 
     private static boolean write(Socket socket) throws IOException {
