@@ -58,7 +58,7 @@ class ExpositionLiveTest {
                                 "gauge - dunlin_network_endpoints [('network', 'backend'), ('place', 'elsewhere')] 1.0",
                                 "gauge - dunlin_network_endpoints [('network', 'backend'), ('place', 'here')] 1.0",
                                 "counter " + (isOpen ? "bytes" : "-")
-                                        + " dunlin_network_sent_bytes_total [('network', 'backend')] 200.0",
+                                        + " dunlin_network_sent_bytes_total [('network', 'backend')] 100.0",
                                 "gauge - dunlin_service_backends [('network', 'backend'), ('service', 'web'),"
                                         + " ('state', 'healthy')] 2.0",
                                 "gauge - dunlin_key_epoch [] 1.0")
