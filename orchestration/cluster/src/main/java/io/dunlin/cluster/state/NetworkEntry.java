@@ -119,7 +119,7 @@ public record NetworkEntry(
     /** Returns the labels that the network's creator has set. */
     public SortedMap<String, String> ownLabels() {
         var own = new TreeMap<>(labels);
-        own.remove(BY_DEFAULT);
+        own.remove(BY_DEFAULT, "");
         return Collections.unmodifiableSortedMap(own);
     }
 

@@ -47,7 +47,7 @@ final class CommandValidator {
             case Command.UpdateService update ->
                 state.service(update.service()).flatMap(before -> service(state, update.applyTo(before)));
             case Command.CreateNetwork create ->
-                TextRules.labels(Map.of(), create.network().labels());
+                TextRules.labels(Map.of(), create.network().ownLabels());
             case Command.CreateSecret create ->
                 TextRules.labels(Map.of(), create.secret().labels());
             case Command.UpdateSecret update -> TextRules.labels(Map.of(), update.labels());
