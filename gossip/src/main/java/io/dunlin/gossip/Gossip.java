@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.hooks.HookedTransport;
+import io.dunlin.gossip.hooks.NonBlocking;
 import io.dunlin.gossip.sockets.TransportCounters;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.transport.internal.MemoryNetwork;
@@ -142,6 +143,9 @@ public final class Gossip implements AutoCloseable {
             thread.runAfterStop(config.retainKeyRing());
             GossipAssembly parts = GossipAssembly.of(config, listener, thread, network, routing);
             var gossip = new Gossip(config, thread, parts);
+            if (listener instanceof NonBlocking node) {
+                gossip.writeFirstRow(node);
+            }
             thread.start(parts.protocol()::start, parts::stop);
             if (!config.seeds().isEmpty()) {
                 thread.run(() -> gossip.protocol.join(addresses(config.seeds()), gossip::logFailedSeeds));
@@ -165,6 +169,15 @@ public final class Gossip implements AutoCloseable {
         this.protocol = parts.protocol();
         this.reliableSends = new ReliableSends(
                 ReliableSends.Peers.of(protocol.membership()), config.profile().streamTimeout());
+    }
+
+    private void writeFirstRow(NonBlocking node) {
+        Tables own = tables;
+        if (own != null) {
+            node.firstRow(own.generation()).ifPresent(row -> {
+                var _ = own.table(row.table()).put(row.key(), Bytes.wrap(row.value())); // The node writes it again.
+            });
+        }
     }
 
     /**

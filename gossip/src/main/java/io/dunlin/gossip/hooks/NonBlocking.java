@@ -1,5 +1,7 @@
 package io.dunlin.gossip.hooks;
 
+import java.util.Optional;
+
 /**
  * Marks the listener of an overlay node. It promises that neither the listener, nor the member's table watchers, nor
  * the dependent actions of its tables' futures ever block. They all run on the protocol thread, without a queue.
@@ -7,6 +9,18 @@ package io.dunlin.gossip.hooks;
 public interface NonBlocking {
     /** Stands in for the node of a member that has none. */
     NonBlocking NO_NODE = new NonBlocking() {};
+
+    /** A row of the member's own. */
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+    record FirstRow(String table, String key, byte[] value) {}
+
+    /**
+     * Returns the row that the member writes before any peer can see its generation. An empty generation would remove all rows
+     * of the member's previous run, instead of replacing this one. Called on the thread that starts the member.
+     */
+    default Optional<FirstRow> firstRow(long generation) {
+        return Optional.empty();
+    }
 
     /**
      * Returns whether the watchers have passed on changes that the node has not applied yet. Until it has, the member

@@ -14,6 +14,7 @@ import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.Table;
 import io.dunlin.gossip.TableLimits;
 import io.dunlin.gossip.TableWatcher;
+import io.dunlin.gossip.hooks.NonBlocking.FirstRow;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.background.Limits;
@@ -47,6 +48,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /**
  * A node's gossip membership. It announces the node and its endpoints, and delivers the announcements of other nodes.
@@ -168,7 +170,11 @@ public final class ClusterMember implements AutoCloseable {
             Limits limits)
             throws IOException {
         var withTables = config.tables() == null ? config.tables(TableLimits.DEFAULT) : config;
-        var listener = new MemberListener(messages, new AtomicInteger(), limits, supervisor);
+        LongFunction<FirstRow> nodeRow = generation -> new FirstRow(
+                NodeRecord.TABLE,
+                config.name(),
+                signer.encode(config.name(), generation, self).array());
+        var listener = new MemberListener(nodeRow, messages, new AtomicInteger(), limits, supervisor);
         var member = new ClusterMember(
                 starter.start(withTables, listener), listener.undelivered(), self, signer, learn, supervisor);
         member.announce(self);

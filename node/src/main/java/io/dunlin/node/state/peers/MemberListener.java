@@ -6,12 +6,24 @@ import io.dunlin.gossip.GossipListener;
 import io.dunlin.gossip.hooks.NonBlocking;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.node.background.Limits;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /** The listener of a {@link ClusterMember}. It keeps the watchers on the gossip thread, which that class relies on. */
-record MemberListener(Consumer<Bytes> messages, AtomicInteger undelivered, Limits limits, Supervisor supervisor)
+record MemberListener(
+        LongFunction<FirstRow> nodeRow,
+        Consumer<Bytes> messages,
+        AtomicInteger undelivered,
+        Limits limits,
+        Supervisor supervisor)
         implements GossipListener, NonBlocking, Supervised {
+    @Override
+    public Optional<FirstRow> firstRow(long generation) {
+        return Optional.of(nodeRow.apply(generation));
+    }
+
     @Override
     public void message(Bytes data) {
         messages.accept(data);
