@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -303,6 +304,27 @@ class AddressConflictTest {
 
         successor.close();
         await(() -> nodes.get(0).health().problems().toString().contains("no backend is healthy"));
+    }
+
+    @Test
+    void anAddressThatTurnsOutToBeAVipDuringTheAttachIsChosenAgain() throws Exception {
+        OverlayNetwork first = start(false);
+        OverlayNetwork second = start(true);
+        IpAddress vip = first.service(ServiceSpec.named("web")).vips().getFirst();
+        Endpoint trial = attachAt(second, vip, spec -> spec);
+        trial.close();
+        var attempts = new AtomicInteger();
+        cluster.duringAttach = () -> {
+            attempts.incrementAndGet();
+            cutOff.clear();
+            await(() -> second.services().status("web").isPresent());
+        };
+
+        Endpoint attached =
+                second.attach(EndpointSpec.named(trial.spec().name()).sockets());
+
+        assertThat(address(attached)).isNotEqualTo(vip);
+        assertThat(attempts).hasValue(2);
     }
 
     @Test

@@ -6,9 +6,13 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.node.platform.MemoryPlatform;
+import io.dunlin.node.platform.Platform;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +30,23 @@ final class PartitionedNodes implements Closeable {
 
     private final MemoryPlatform platform =
             new MemoryPlatform((from, to) -> from.equals(to) || !cutOff.contains(from) && !cutOff.contains(to));
+
+    /** Runs while an endpoint is being attached, after its addresses have been chosen. */
+    volatile Runnable duringAttach = () -> {};
+
+    private Platform observed() {
+        InvocationHandler handler = (_, method, arguments) -> {
+            if (method.getName().equals("configurationOf")) {
+                duringAttach.run();
+            }
+            try {
+                return method.invoke(platform, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        };
+        return (Platform) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Platform.class}, handler);
+    }
 
     OverlayNode start(boolean isCutOff, NodeOptions options) throws IOException {
         String name = "n" + (nodes.size() + 1);
@@ -56,7 +77,7 @@ final class PartitionedNodes implements Closeable {
                 .workers(1)
                 .pools(PoolsConfig.DEFAULT.patience(brief))
                 .gossip(nodes.isEmpty() ? gossip : gossip.join("192.0.2.1", seed));
-        nodes.add(new OverlayNode(config, options, null, platform, System::nanoTime));
+        nodes.add(new OverlayNode(config, options, null, observed(), System::nanoTime));
         return nodes.getLast();
     }
 

@@ -19,6 +19,7 @@ import io.dunlin.node.network.endpoints.MonitoredDevice;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.endpoints.NodeMulticast;
 import io.dunlin.node.network.endpoints.Reservations;
+import io.dunlin.node.network.endpoints.SelfAssignment;
 import io.dunlin.node.network.services.LocalBackends;
 import io.dunlin.node.network.services.ServicePolicies;
 import io.dunlin.node.network.sockets.NetworkSockets;
@@ -30,7 +31,6 @@ import io.dunlin.node.packet.workers.Devices;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
-import io.dunlin.node.state.addresses.AddressAuthority;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.ServiceRole;
 import io.dunlin.node.state.services.KnownServices;
@@ -70,6 +70,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalEndpoints {
     private static final PrintableLog LOG = PrintableLog.of(LocalEndpoints.class);
+
+    private static final int MAX_CHOICES = 3;
 
     private final NodeEnvironment env;
     private final NodeLock lock;
@@ -187,20 +189,32 @@ public final class LocalEndpoints {
                 List<IpAddress> reserved = reservations.take(reservation, endpoint.addresses());
                 return attachAllocated(request.withAddresses(reserved));
             }
-            AddressAuthority addresses = membership.addresses();
             if (request.isDynamic() && options.isPersistent()) {
                 reservations.prefer(endpoint.name(), devices.leftoverAddresses(endpoint));
             }
-            List<IpAddress> allocated = reservations.assignment().allocate(endpoint.name(), endpoint.addresses());
-            try {
-                return attachAllocated(request.withAddresses(allocated));
-            } catch (IOException | RuntimeException e) {
-                addresses.abandon(network.name(), endpoint.name());
-                throw e;
-            }
+            return attachWithAllocation(request);
         } finally {
             synchronized (lock) {
                 attaching.remove(endpoint.name());
+            }
+        }
+    }
+
+    /** A self-assigning node chooses again if it learns of a service with its chosen address while it creates the device. */
+    private Attachment attachWithAllocation(EndpointRequest request) throws IOException {
+        EndpointSpec endpoint = request.spec();
+        SelfAssignment assignment = reservations.assignment();
+        for (int attempt = 1; ; attempt++) {
+            List<IpAddress> allocated = assignment.allocate(endpoint.name(), endpoint.addresses());
+            try {
+                return attachAllocated(request.withAddresses(allocated));
+            } catch (IOException | RuntimeException e) {
+                membership.addresses().abandon(network.name(), endpoint.name());
+                boolean isTaken = e instanceof RefusedException refused
+                        && refused.reason() == RefusedException.Reason.ADDRESS_IN_USE;
+                if (!isTaken || !assignment.isEnabled() || !request.isDynamic() || attempt == MAX_CHOICES) {
+                    throw e;
+                }
             }
         }
     }
