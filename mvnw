@@ -7,5 +7,4 @@ program=mvnw
 
 require_maven
 find_jdk
-export_jdk
-exec mvn "$@"
+JAVA_HOME=$jdk exec mvn "$@"

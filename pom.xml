@@ -75,21 +75,21 @@
     <caffeine.version>3.3.1</caffeine.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <docker-java.version>3.7.1</docker-java.version>
-    <errorprone.version>2.50.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <jackson.version>2.23.1</jackson.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>6.1.3</junit.version>
     <micrometer.version>1.18.1</micrometer.version>
     <microraft.version>0.9</microraft.version>
     <netty.version>4.2.22.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <okhttp.version>5.3.2</okhttp.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <okhttp.version>5.5.1</okhttp.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
-    <pitest.version>1.30.0</pitest.version>
+    <pitest.version>1.30.2</pitest.version>
     <pitest.junit5.version>1.2.3</pitest.junit5.version>
     <pit.skip>true</pit.skip>
     <postgresql.version>42.7.15</postgresql.version>
@@ -247,27 +247,20 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
           <configuration>
             <release>${java.release}</release>
-            <fork>true</fork>
             <parameters>true</parameters>
-            <compilerArgs>
-              <!-- Each javac runs for seconds, so C2 costs more than it saves (vxlan-core: 28 s of CPU with it, 15
-                   s without). -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
-            </compilerArgs>
           </configuration>
           <executions>
             <execution>
@@ -282,7 +275,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- Tests run on the class path, as most embedding programs and overlay-node do. -->
             <useModulePath>false</useModulePath>
@@ -310,7 +303,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -323,7 +316,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>enforce</id>
@@ -333,11 +326,11 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Maven itself needs JDK 17 or newer: run tools/fetch-jdk, and set JAVA_HOME to the directory that it prints</message>
+                  <version>[${java.release},)</version>
+                  <message>The build needs JDK ${java.release} or newer: set JAVA_HOME, or run ./mvnw, which finds or downloads one</message>
                 </requireJavaVersion>
                 <dependencyConvergence />
                 <banDuplicatePomDependencyVersions />
@@ -356,59 +349,54 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- This plugin is not marked thread-safe for parallel builds (.mvn/maven.config), but it locks its shared
-             state. .mvn/jvm.config suppresses Maven's warning. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <!-- Maven prints this id when no suitable JDK is installed. -->
-            <id>needs a JDK ${java.release} or newer: run tools/fetch-jdk, or set JAVA${java.release}_HOME</id>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[${java.release},)</version>
-              <!-- Without a toolchain, the format step would run the java in PATH, which may be older. -->
-              <useJdk>Never</useJdk>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- Spotless runs the formatter in Maven's own JVM, and JDK 17 cannot parse Java 25. So a second Maven runs
-             this one goal on the toolchain's JDK (docs/adr/0002). -->
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.2</version>
+        <!-- One run checks the files of all modules, and the programs that are in none. -->
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.12.0</version>
         <inherited>false</inherited>
+        <configuration>
+          <skip>${format.skip}</skip>
+          <java>
+            <includes>
+              <include>**/src/*/java/**/*.java</include>
+            </includes>
+            <excludes>
+              <exclude>**/target/**</exclude>
+            </excludes>
+            <palantirJavaFormat>
+              <version>2.103.0</version>
+            </palantirJavaFormat>
+            <removeUnusedImports />
+            <trimTrailingWhitespace />
+            <endWithNewline />
+          </java>
+          <formats>
+            <format>
+              <includes>
+                <include>**/*.md</include>
+                <include>**/*.yaml</include>
+                <include>**/pom.xml</include>
+                <include>tools/*</include>
+                <include>overlay-node</include>
+                <include>benchmarks/run</include>
+                <include>benchmarks/ipam</include>
+                <include>.ci/run</include>
+              </includes>
+              <excludes>
+                <exclude>**/target/**</exclude>
+              </excludes>
+              <trimTrailingWhitespace />
+              <endWithNewline />
+            </format>
+          </formats>
+        </configuration>
         <executions>
           <execution>
             <id>format</id>
             <phase>validate</phase>
             <goals>
-              <goal>exec</goal>
+              <goal>${format}</goal>
             </goals>
-            <configuration>
-              <skip>${format.skip}</skip>
-              <executable>java</executable>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>-classpath</argument>
-                <argument>${maven.home}/boot/*</argument>
-                <argument>-Dclassworlds.conf=${maven.home}/bin/m2.conf</argument>
-                <argument>-Dmaven.home=${maven.home}</argument>
-                <argument>-Dmaven.multiModuleProjectDirectory=${maven.multiModuleProjectDirectory}</argument>
-                <argument>--sun-misc-unsafe-memory-access=allow</argument>
-                <argument>org.codehaus.plexus.classworlds.launcher.Launcher</argument>
-                <argument>-q</argument>
-                <argument>-f</argument>
-                <argument>${project.basedir}/tools/format.xml</argument>
-                <argument>spotless:${format}</argument>
-              </arguments>
-            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -419,7 +407,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <id>sources</id>
@@ -494,7 +482,8 @@
     </profile>
     <profile>
       <!-- Static analysis and the format check. Error Prone makes a compilation four times as slow, so they run only if
-           the environment variable CI is set. `.ci/run analysis` runs them without the tests. -->
+           the environment variable CI is set. `.ci/run analysis` runs them without the tests. Error Prone uses javac's
+           internal classes, which .mvn/jvm.config opens. -->
       <id>analysis</id>
       <activation>
         <property>
@@ -519,17 +508,6 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:OperatorPrecedence:OFF -Xep:InlineMeSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup,org.junit.jupiter.params.BeforeParameterizedClassInvocation -XepOpt:NullAway:ExcludedFieldAnnotations=org.openjdk.jmh.annotations.Param</arg>
-                  <!-- Error Prone uses javac's internal classes, and javac runs in a JVM of the toolchain's JDK. -->
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>
@@ -603,10 +581,7 @@
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
                 <showWarnings>false</showWarnings>
-                <compilerArgs combine.self="override">
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
-                </compilerArgs>
+                <compilerArgs combine.self="override" />
                 <annotationProcessorPaths combine.self="override" />
               </configuration>
             </plugin>
@@ -836,7 +811,7 @@
     </profile>
     <profile>
       <!-- Mutation testing of the modules that set pit.classes and pit.tests, which are regular expressions for simple
-           names without the suffix Test. PIT runs the tests in Maven's JDK, which must therefore be 25. -->
+           names without the suffix Test. -->
       <id>pit</id>
       <build>
         <plugins>

@@ -122,7 +122,6 @@
                 <arg>-Xlint:none</arg>
                 <arg>-Xlint:-options</arg>
                 <arg>-implicit:none</arg>
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.self="override" />
             </configuration>

@@ -46,7 +46,7 @@ build_once() (
 
     echo "$program: building $name, which takes a minute or two once ..." >&2
     find_jdk
-    export_jdk
+    export JAVA_HOME=$jdk
     began=$SECONDS
     work=$built.partial
     trap 'rm -rf "$work"' EXIT

@@ -49,7 +49,7 @@ find_jdk() {
 }
 
 require_maven() {
-    command -v mvn >/dev/null || fail "the build needs Maven 3.8 or newer, and mvn is not in PATH: install the package maven"
+    command -v mvn >/dev/null || fail "the build needs Maven 3.10 or newer, and mvn is not in PATH: install it first"
 }
 
 # A hook that the caller may redefine.
@@ -83,18 +83,9 @@ show_progress() {
     done >"$1"
 }
 
-# Sets the environment in which Maven compiles with $jdk, wherever that is.
-export_jdk() {
-    local own=${JAVA_HOME:-$(jdk_on_path)}
-    export JAVA25_HOME=$jdk
-    # Maven keeps its usual Java if that is recent enough, because that one may hold the certificate of a proxy.
-    [ "$(release_of "$own")" -ge 17 ] || export JAVA_HOME=$jdk
-}
-
 run_maven() (
     cd "$home" || exit
-    export_jdk
-    mvn -B -pl "$module${with_agent:+,agent}" -am package -DskipTests -Dmaven.source.skip 2>&1
+    JAVA_HOME=$jdk mvn -B -pl "$module${with_agent:+,agent}" -am package -DskipTests -Dmaven.source.skip 2>&1
 )
 
 build() {

@@ -39,7 +39,7 @@ jobs:
       - name: Install the programs that the next steps need
         run: |
           apt-get update -qq
-          apt-get install -y -qq bzip2 ca-certificates curl git kmod maven openjdk-17-jdk-headless
+          apt-get install -y -qq bzip2 ca-certificates curl git kmod libatomic1 openjdk-17-jdk-headless
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
@@ -54,6 +54,12 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - name: Fetch Temurin to where the tests can also run it as an ordinary user
         run: |
           jdk=$(tools/fetch-jdk --from adoptium 25 /opt/dunlin-jdk)
@@ -89,6 +95,9 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: mvn --batch-mode package -DskipTests
       - run: testing/platforms/run native
       - name: Run the fast tests, without the static checks of the job ci

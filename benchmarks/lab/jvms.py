@@ -24,7 +24,7 @@ def build(jdk, programs, javac_flags):
     jars, classes = programs / "target/class-path.txt", programs / "target/classes"
     if not jars.exists() or jars.stat().st_mtime < (programs / "pom.xml").stat().st_mtime:
         run("env", f"JAVA_HOME={jdk}", "mvn", "--batch-mode", "--quiet", "--file", str(programs / "pom.xml"), f"-Dmdep.outputFile={jars}",
-            "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath", timeout=600)
+            "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath", timeout=600)
         jars.touch()
     class_path = f"{classes}:{jars.read_text().strip()}"
     run(f"{jdk}/bin/javac", *javac_flags, "-d", str(classes), "-cp", class_path, *map(str, programs.glob("src/**/*.java")))

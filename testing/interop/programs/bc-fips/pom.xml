@@ -13,18 +13,18 @@
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bc-fips</artifactId>
-      <version>2.1.2</version>
+      <version>2.1.3</version>
     </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-fips</artifactId>
-      <version>2.1.9</version>
+      <version>2.1.13</version>
     </dependency>
     <dependency>
       <!-- Pinned, because bcpkix-fips accepts a range of versions. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcutil-fips</artifactId>
-      <version>2.1.4</version>
+      <version>2.1.8</version>
     </dependency>
   </dependencies>
   <build>
@@ -35,7 +35,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.15.0</version>
+        <version>3.16.0</version>
       </plugin>
     </plugins>
   </build>

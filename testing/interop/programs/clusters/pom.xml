@@ -23,7 +23,7 @@
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
-      <version>3.9.6</version>
+      <version>3.10.0</version>
       <exclusions>
         <exclusion>
           <groupId>ch.qos.logback</groupId>
@@ -35,7 +35,7 @@
       <!-- A ZooKeeper server needs this optional dependency. -->
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
-      <version>4.2.30</version>
+      <version>4.2.40</version>
     </dependency>
     <dependency>
       <groupId>com.hazelcast</groupId>
@@ -45,7 +45,7 @@
     <dependency>
       <groupId>org.jgroups</groupId>
       <artifactId>jgroups</artifactId>
-      <version>5.5.7.Final</version>
+      <version>5.5.9.Final</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -66,7 +66,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.15.0</version>
+        <version>3.16.0</version>
       </plugin>
     </plugins>
   </build>

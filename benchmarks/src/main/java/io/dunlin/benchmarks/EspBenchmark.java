@@ -11,7 +11,6 @@ import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.ipsec.wire.EspHeader;
 import io.dunlin.testkit.Frames;
 import io.dunlin.vxlan.wire.Memory;
-import java.lang.foreign.Arena;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -57,7 +56,6 @@ public class EspBenchmark {
         @Param("jdk")
         private String engine;
 
-        private Arena arena;
         private Memory memory;
         private EspSeal sealing;
         private EspOpen opening;
@@ -65,7 +63,6 @@ public class EspBenchmark {
         @Setup
         public void build() {
             AeadEngine found = AeadEngines.find(System::nanoTime).named(engine);
-            arena = Arena.ofShared();
             memory = Memory.allocate(BATCH * 2048);
             sealing = new EspSeal(new OutboundSa(SPI, key(), true, Long.MAX_VALUE), found);
             opening = new EspOpen(new InboundSa(SPI, key(), true, true, WINDOW), found);
@@ -79,7 +76,6 @@ public class EspBenchmark {
         public void free() {
             sealing.close();
             opening.close();
-            arena.close();
         }
     }
 

@@ -94,6 +94,6 @@ record SwarmInfo(
         if (!error.isEmpty()) {
             lines.add("warning: " + error);
         }
-        return lines;
+        return List.copyOf(lines);
     }
 }

@@ -25,11 +25,10 @@ final class EngineApiClients {
         return cache.resolve("dunlin/clients").resolve(program);
     }
 
-    /** Skips the test, with the reason, unless Debian's Python SDK, Node.js and dockerode are installed. */
+    /** Skips the test, with the reason, unless Debian's Python SDK and dockerode are installed. */
     static void assumeLibrariesAvailable() {
         Assumptions.assumeTrue(
                 Files.isDirectory(Path.of("/usr/lib/python3/dist-packages/docker")), "python3-docker is not installed");
-        Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/node")), "nodejs is not installed");
         Assumptions.assumeTrue(
                 Files.isDirectory(NODE_MODULES.resolve("dockerode")),
                 "dockerode is missing: run adapters/docker/fetch-clients");

@@ -67,6 +67,7 @@ class EngineApiDifferentialNamespaceTest {
         EngineApiClients.assumeAvailable(EngineApiClients.DEBIAN_CLI);
         EngineApiClients.assumeLibrariesAvailable();
         Files.createSymbolicLink(directory.resolve("node_modules"), EngineApiClients.NODE_MODULES);
+        Files.createSymbolicLink(directory.resolve("python3"), Path.of("/usr/bin/python3")); // It has the SDK.
         compare(EngineApiClients.DEBIAN_CLI, "libraries", "library-commands.txt", "library-differences.txt");
     }
 
@@ -165,7 +166,7 @@ class EngineApiDifferentialNamespaceTest {
                 "env",
                 "--ignore-environment",
                 "--chdir=" + directory,
-                "PATH=" + directory + ":/usr/bin:/bin",
+                "PATH=" + directory + ":" + System.getenv("PATH"),
                 "HOME=" + directory.resolve(server.name()),
                 "DOCKER_HOST=unix://" + (server == Server.DOCKER ? "/run/docker.sock" : EngineApiClients.NODE_SOCKET),
                 "bash",

@@ -246,7 +246,7 @@ class EngineApiToolsNamespaceTest {
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(answer.output(), e);
         }
-        return targets;
+        return List.copyOf(targets);
     }
 
     private void dockerJavaManagesAService() throws IOException {

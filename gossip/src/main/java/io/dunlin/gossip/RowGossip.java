@@ -129,7 +129,7 @@ final class RowGossip {
             messages.add(message);
             sent = range.to();
         }
-        return messages;
+        return List.copyOf(messages);
     }
 
     /** Relays a row update that this member had not seen before. */

@@ -42,6 +42,7 @@ public final class PatternSwitches {
         return index;
     }
 
+    @SuppressWarnings("IfChainToSwitch") // A pattern switch would call this method.
     private static boolean matches(Object label, Object value) {
         if (label instanceof Class<?> type) {
             return type.isInstance(value);

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -133,6 +134,6 @@ final class SocketTable {
         } catch (NoSuchFileException | DirectoryIteratorException _) {
             return Set.of();
         }
-        return inodes;
+        return Collections.unmodifiableSet(inodes);
     }
 }

@@ -41,7 +41,7 @@ final class Requirements {
             missing.add("the Java runtime (" + System.getProperty("java.home")
                     + ") is missing the module jdk.httpserver: set JAVA_HOME to a full JDK");
         }
-        return missing;
+        return List.copyOf(missing);
     }
 
     private static void tun(List<String> missing, boolean root) {

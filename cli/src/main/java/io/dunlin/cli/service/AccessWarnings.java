@@ -53,7 +53,7 @@ public final class AccessWarnings {
                 .flatMap(Optional::stream)
                 .distinct()
                 .forEach(warnings::add);
-        return warnings;
+        return List.copyOf(warnings);
     }
 
     private static Optional<String> unknownCaller(

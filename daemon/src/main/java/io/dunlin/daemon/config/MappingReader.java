@@ -8,6 +8,7 @@ import io.dunlin.node.settings.Settings;
 import io.dunlin.node.settings.ValueType;
 import io.dunlin.overlay.input.BadInput;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -171,7 +172,7 @@ final class MappingReader {
         nested.entries()
                 .forEach((name, value) ->
                         values.put(name, parsed(path + key + "." + name, value.value(), example, Function.identity())));
-        return values;
+        return Collections.unmodifiableMap(values);
     }
 
     /** Returns a reader for the required mapping under {@code key}. */

@@ -71,7 +71,7 @@ public record HiddenHosts(
                                         + " create the network with another subnet")));
             }
         }
-        return problems;
+        return List.copyOf(problems);
     }
 
     /** Only a swarm's managers know its pools. Outside the default pool, a wider route may therefore cover a whole pool. */

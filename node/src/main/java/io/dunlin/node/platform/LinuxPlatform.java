@@ -321,7 +321,7 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
         }
         var tables = new ArrayList<>(others.values());
         tables.addFirst(routes(place));
-        return tables;
+        return List.copyOf(tables);
     }
 
     @Override

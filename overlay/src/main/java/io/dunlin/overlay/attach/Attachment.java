@@ -85,17 +85,22 @@ final class Attachment implements Closeable {
         }
         endpoint = attached;
         var _ = attached.socketHost(); // The stack now belongs to the program.
-        while (service != null) {
+        if (service != null) {
+            backend = serve(node, attached, service);
+        }
+        progress.advance();
+        return attached;
+    }
+
+    private ServiceBackend serve(OverlayNode node, Endpoint attached, String service) throws InterruptedException {
+        while (true) {
             try {
                 define(service);
-                backend = new ServiceBackend(node, network, attached, service);
-                break;
+                return new ServiceBackend(node, network, attached, service);
             } catch (IOException | IllegalStateException e) {
                 progress.retryAfter(OneLine.of(e));
             }
         }
-        progress.advance();
-        return attached;
     }
 
     private Endpoint tryAttach(EndpointSpec wanted) throws IOException {

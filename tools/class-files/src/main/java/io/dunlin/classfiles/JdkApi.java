@@ -3,12 +3,9 @@ package io.dunlin.classfiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.ZipEntry;
@@ -18,10 +15,7 @@ import java.util.zip.ZipFile;
  * The API of one Java release, including its preview API. It is read from {@code lib/ct.sym} of the JDK that compiles
  * the project, as {@code javac --release} does, so no older JDK is needed. Thread-safe.
  */
-public final class JdkApi {
-    /** The resource that holds the path of {@code ct.sym}. */
-    private static final String LOCATION = "ct.sym.location";
-
+final class JdkApi {
     private static final String SUFFIX = ".sig";
 
     /** Maven builds all modules in one JVM, so they share what was read. */
@@ -32,10 +26,11 @@ public final class JdkApi {
     private final Map<String, TypeInfo> types = new ConcurrentHashMap<>();
 
     private JdkApi(int release) {
-        try (InputStream location = Objects.requireNonNull(JdkApi.class.getResourceAsStream(LOCATION), LOCATION)) {
-            symbols = new ZipFile(new String(location.readAllBytes(), StandardCharsets.UTF_8));
+        Path file = Path.of(System.getProperty("java.home"), "lib", "ct.sym");
+        try {
+            symbols = new ZipFile(file.toFile());
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the JDK's ct.sym: build with -am", e);
+            throw new UncheckedIOException("cannot read " + file, e);
         }
         // An entry is named RELEASES/MODULE/CLASS.sig, with one digit in base 36 for each release.
         char digit = Character.toUpperCase(Character.forDigit(release, Character.MAX_RADIX));
@@ -47,19 +42,6 @@ public final class JdkApi {
         });
         if (entries.isEmpty()) {
             throw new IllegalArgumentException(symbols.getName() + " does not describe Java " + release);
-        }
-    }
-
-    /**
-     * Records where this JVM's {@code ct.sym} is, below the class path directory in the first argument. The build runs
-     * this on the toolchain's JDK, which an Ant task has no way to find.
-     */
-    public static void main(String[] arguments) throws IOException {
-        Path file = Path.of(arguments[0], JdkApi.class.getPackageName().replace('.', '/'), LOCATION);
-        String location =
-                Path.of(System.getProperty("java.home"), "lib", "ct.sym").toString();
-        if (!Files.exists(file) || !Files.readString(file).equals(location)) {
-            Files.writeString(file, location);
         }
     }
 

@@ -10,9 +10,6 @@ import java.util.stream.Stream;
 
 /** Lowers the class files in a directory in place. Files that are old enough already are not touched. */
 public final class LowerTask {
-    /** The jar plugin reads module descriptors with the jar tool of Maven's JVM (docs/adr/0002). */
-    private static final int MODULE_INFO_RELEASE = 17;
-
     private Path directory = Path.of("");
     private int release;
 
@@ -31,12 +28,11 @@ public final class LowerTask {
 
     public void execute() throws IOException {
         for (Path file : classFilesIn(directory)) {
-            int wanted = file.endsWith("module-info.class") ? MODULE_INFO_RELEASE : release;
             byte[] classFile = Files.readAllBytes(file);
-            if (Lowering.releaseOf(classFile) > wanted) {
+            if (Lowering.releaseOf(classFile) > release) {
                 // The compiler plugin recompiles everything that depends on a file with a new time.
                 FileTime compiled = Files.getLastModifiedTime(file);
-                Files.write(file, Lowering.lower(classFile, wanted));
+                Files.write(file, Lowering.lower(classFile, release));
                 Files.setLastModifiedTime(file, compiled);
             }
         }

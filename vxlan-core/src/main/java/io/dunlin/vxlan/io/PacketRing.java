@@ -63,6 +63,7 @@ final class PacketRing implements AutoCloseable {
         this.bytes = bytes;
     }
 
+    @SuppressWarnings("MustBeClosedChecker") // The queue owns the arena.
     private synchronized void allocate() {
         if (isClosed) {
             throw new IllegalStateException("the queue is closed");

@@ -147,6 +147,7 @@ class MemoryTest {
     }
 
     @Test
+    @SuppressWarnings("MustBeClosedChecker") // The test continues after closing the arena.
     void isInaccessibleAfterItsArenaIsClosed() {
         var arena = Arena.ofConfined();
         Memory memory = Memory.copyOf(arena, new byte[] {1, 2});

@@ -207,22 +207,22 @@ public final class Reflector {
     }
 
     private void fail(IOException cause) {
-        ApiFailure failure;
-        if (cause instanceof ApiFailure known) {
-            failure = known;
-        } else if (cause instanceof LimitException) {
-            version = "";
-            extraPause = TOO_LARGE_PAUSE;
-            failure = new ApiFailure(
-                    Reason.TOO_LARGE,
-                    "the " + resource + " exceed a limit (" + cause.getMessage()
-                            + "): watch fewer namespaces, or split this one");
-        } else if (cause instanceof ProtocolException) {
-            version = "";
-            failure = unexpected("sent malformed " + resource + " (" + cause.getMessage() + ")");
-        } else {
-            failure = client.unreachable(cause);
-        }
+        ApiFailure failure = switch (cause) {
+            case ApiFailure known -> known;
+            case LimitException _ -> {
+                version = "";
+                extraPause = TOO_LARGE_PAUSE;
+                yield new ApiFailure(
+                        Reason.TOO_LARGE,
+                        "the " + resource + " exceed a limit (" + cause.getMessage()
+                                + "): watch fewer namespaces, or split this one");
+            }
+            case ProtocolException _ -> {
+                version = "";
+                yield unexpected("sent malformed " + resource + " (" + cause.getMessage() + ")");
+            }
+            default -> client.unreachable(cause);
+        };
         wasRefused |= failure.reason() == Reason.REFUSED;
         store.failed(failure);
     }

@@ -203,6 +203,6 @@ final class Peers implements Iterable<Peer> {
                 names.add(peer.name());
             }
         }
-        return names;
+        return List.copyOf(names);
     }
 }

@@ -288,7 +288,7 @@ public final class BulkLinks implements AutoCloseable {
         }
         var all = new ArrayList<>(ofSocket);
         Optional.ofNullable(lastEnd).ifPresent(all::add);
-        return all;
+        return List.copyOf(all);
     }
 
     /** Closes all links. The worker must no longer poll them. */

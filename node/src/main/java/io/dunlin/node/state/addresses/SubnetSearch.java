@@ -82,7 +82,7 @@ final class SubnetSearch {
             }
             chosen.add(IpamAddresses.cidr(found.get()));
         }
-        return chosen;
+        return List.copyOf(chosen);
     }
 
     /** Returns whether the pools of a family would be full even if all proposals failed. */

@@ -356,7 +356,7 @@ public record EndpointRecord(
             }
             additionalServices.add(name);
         }
-        return additionalServices;
+        return List.copyOf(additionalServices);
     }
 
     /** Reads a name, which must be valid or empty. */

@@ -78,7 +78,7 @@ public final class RecordReader {
         for (int i = 0; i < count && !malformed; i++) {
             addresses.add(address());
         }
-        return addresses;
+        return List.copyOf(addresses);
     }
 
     /** Reads a one-byte count, followed by 1 to {@code max} subnets. */
@@ -98,7 +98,7 @@ public final class RecordReader {
                 markMalformed();
             }
         }
-        return subnets;
+        return List.copyOf(subnets);
     }
 
     /**

@@ -212,7 +212,7 @@ public record ServiceRecord(
         for (int i = 0; i < count && !in.isMalformed(); i++) {
             ports.add(new ServicePort((int) in.number(1), (int) in.number(PORT_BYTES), (int) in.number(PORT_BYTES)));
         }
-        return ports;
+        return List.copyOf(ports);
     }
 
     private static Duration millis(RecordReader in) {

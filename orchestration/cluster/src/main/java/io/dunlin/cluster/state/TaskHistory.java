@@ -76,7 +76,7 @@ final class TaskHistory {
         trial.totalLength = totalLength;
         var nodes = new HashSet<String>();
         ended.forEach(task -> trial.add(task).forEach(evicted -> nodes.add(evicted.node())));
-        return nodes;
+        return Collections.unmodifiableSet(nodes);
     }
 
     /** Returns the nodes that ran a service's ended tasks. */

@@ -115,7 +115,7 @@ record ProgramSandbox(List<Mount> mounts, Optional<String> hostname, List<Ulimit
             prefix.add("--" + limit.name() + "=" + format(limit.soft()) + ":" + format(limit.hard()));
         }
         prefix.add("--");
-        return prefix;
+        return List.copyOf(prefix);
     }
 
     /** Throws if the host refuses the resource limits. The launch would report that only as an exit code. */

@@ -197,7 +197,7 @@ class ProgramLauncherNamespaceTest {
         try {
             groups = limits.create(id, TaskSpec.program("unused").memory(64L << 20));
         } catch (IOException e) {
-            abort(e.getMessage());
+            abort(e.toString());
         }
         Path version2 = groups.getFirst().resolveSibling("memory.max");
         Path limit = Files.exists(version2) ? version2 : version2.resolveSibling("memory.limit_in_bytes");

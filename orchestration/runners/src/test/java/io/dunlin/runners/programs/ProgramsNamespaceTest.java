@@ -151,7 +151,7 @@ class ProgramsNamespaceTest {
         try {
             var _ = limits.create(id, limited);
         } catch (IOException e) {
-            abort(e.getMessage());
+            abort(e.toString());
         } finally {
             limits.remove(id);
         }

@@ -48,7 +48,7 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
         } else {
             member.assignments().ifPresent(news -> problems.addAll(workerProblems(news.view(), peers)));
         }
-        return problems;
+        return List.copyOf(problems);
     }
 
     private List<Problem> workerProblems(NodeView view, Set<String> peers) {
@@ -84,7 +84,7 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
                 Set<String> down =
                         down(state, peers).stream().map(NodeEntry::id).collect(Collectors.toSet());
                 problems.addAll(ServiceProblems.of(state, down, host.clock().millis()));
-                return problems;
+                return List.copyOf(problems);
             });
         } catch (IOException e) {
             return List.of(new Problem(Problem.MANAGER, SELF, "its manager is not responding: " + e.getMessage()));

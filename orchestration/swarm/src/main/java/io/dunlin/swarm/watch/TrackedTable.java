@@ -42,7 +42,7 @@ final class TrackedTable<E> {
         var changes = new ArrayList<Change<E>>();
         remaining.values().forEach(entry -> changes.add(new Change<>(entry, null)));
         changes.addAll(written);
-        return changes;
+        return List.copyOf(changes);
     }
 
     private boolean isKnown(Collection<E> current) {

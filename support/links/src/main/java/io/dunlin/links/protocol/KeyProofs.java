@@ -85,7 +85,7 @@ public final class KeyProofs {
                 .map(KeyRing.Key::getEncoded)
                 .filter(Objects::nonNull)
                 .forEach(secrets::add);
-        return secrets;
+        return List.copyOf(secrets);
     }
 
     static void wipe(List<byte[]> secrets) {

@@ -1,5 +1,6 @@
 package io.dunlin.compatibility.api;
 
+import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -44,7 +45,7 @@ final class UsualDetails {
         }
         var implied = new TreeSet<>(Set.of("is public"));
         if (member.startsWith("field ")) {
-            return implied;
+            return Collections.unmodifiableSet(implied);
         }
         if (!has(listed, "throws ", "")) {
             implied.add("throws ");
@@ -54,7 +55,7 @@ final class UsualDetails {
             if (!has(listed, "takes ", ")")) {
                 implied.add("takes " + arguments);
             }
-            return implied;
+            return Collections.unmodifiableSet(implied);
         }
         if (!listed.contains("is static")) {
             implied.add("is no static method");
@@ -62,7 +63,7 @@ final class UsualDetails {
         if (!has(listed, "is ", ")")) {
             implied.add("is " + member.substring(member.lastIndexOf(' ') + 1) + " " + arguments);
         }
-        return implied;
+        return Collections.unmodifiableSet(implied);
     }
 
     private static boolean has(Set<String> listed, String prefix, String suffix) {

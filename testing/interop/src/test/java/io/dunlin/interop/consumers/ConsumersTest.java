@@ -80,14 +80,14 @@ class ConsumersTest {
     void worksInSpringBoot4() throws IOException {
         assertThat(run(build("spring-boot-4"), SPRING, Part.values()))
                 .containsExactlyInAnyOrder(
-                        "spring-boot-4.2.0",
-                        "netty-transport-4.2.20.Final",
-                        "jackson-databind-3.1.8",
-                        "jackson-databind-2.21.8",
-                        "jackson-dataformat-yaml-2.21.8",
+                        "spring-boot-4.2.1",
+                        "netty-transport-4.2.22.Final",
+                        "jackson-databind-3.1.9",
+                        "jackson-databind-2.21.9",
+                        "jackson-dataformat-yaml-2.21.9",
                         "snakeyaml-2.7",
                         "caffeine-3.3.1",
-                        "micrometer-core-1.18.0",
+                        "micrometer-core-1.18.1",
                         "bcpkix-jdk18on-1.87",
                         "bcprov-jdk18on-1.87",
                         "slf4j-api-2.0.20");

@@ -131,6 +131,7 @@ final class Calls {
         return cause == null ? "nothing" : cause.getClass().getSimpleName();
     }
 
+    @SuppressWarnings("IfChainToSwitch") // This class is also compiled for Java 17.
     private static String describe(@Nullable Object result, String call, Fixture fixture) throws IOException {
         if (result == null) {
             return "null";
@@ -193,6 +194,7 @@ final class Calls {
         return argument instanceof DatagramPacket packet ? ", length " + packet.getLength() : "";
     }
 
+    @SuppressWarnings("IfChainToSwitch") // This class is also compiled for Java 17.
     private static String state(Object object) throws IOException {
         if (object instanceof Socket socket) {
             return state(!socket.isClosed(), socket.isBound(), socket.isConnected());

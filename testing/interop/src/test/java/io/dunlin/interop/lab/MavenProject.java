@@ -26,7 +26,7 @@ public final class MavenProject {
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(8);
 
     private static final String CLASS_PATH_GOAL =
-            "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath";
+            "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath";
 
     private MavenProject() {}
 

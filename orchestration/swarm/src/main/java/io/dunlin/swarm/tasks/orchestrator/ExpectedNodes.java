@@ -8,6 +8,7 @@ import io.dunlin.cluster.state.NodeCapacity;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.swarm.scheduler.TaskKinds;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -76,7 +77,7 @@ final class ExpectedNodes {
                 missing.add(node.id());
             }
         }
-        return missing;
+        return Collections.unmodifiableSet(missing);
     }
 
     /** Returns the nodes that have announced a restart. */

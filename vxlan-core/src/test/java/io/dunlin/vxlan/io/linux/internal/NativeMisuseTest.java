@@ -70,6 +70,7 @@ class NativeMisuseTest {
     }
 
     @Test
+    @SuppressWarnings("MustBeClosedChecker") // The test continues after closing the arena.
     void thePagesOfAClosedArenaAreLeftAlone() {
         var arena = Arena.ofConfined();
         Memory memory = Memory.of(arena.allocate(64));
