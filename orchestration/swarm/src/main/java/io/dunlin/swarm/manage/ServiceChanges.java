@@ -6,6 +6,7 @@ import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
+import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Revisions;
 import io.dunlin.cluster.state.ServiceEntry;
@@ -205,8 +206,12 @@ record ServiceChanges(ClusterMember member, Host host) {
         commit(id, Optional.of(check), Rollback.DEFINITION, before -> {
             ServiceEntry after = Rollouts.revert(before, rollbackStarted()).orElseThrow(() -> noPrevious(before));
             if (Rollouts.onlyAddedRules(before)) {
+                String network = member.requireManager()
+                        .read(state -> state.network(before.network())
+                                .map(NetworkEntry::name)
+                                .orElse(before.network()));
                 throw Rejections.invalid("a rollback does not remove the first access rules of service " + before.name()
-                        + ": admit everyone with \"overlay-node service update --network " + before.network()
+                        + ": admit everyone with \"overlay-node service update --network " + network
                         + " --allow-all " + before.name()
                         + "\", or with the label io.dunlin.allow-from=* (upgrade step \"Open services explicitly\")");
             }
