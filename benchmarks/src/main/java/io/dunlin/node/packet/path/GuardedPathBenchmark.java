@@ -98,8 +98,11 @@ public class GuardedPathBenchmark {
         var client = Identity.of("web.1", "west", List.of("web"), Map.of("team", "shop"));
         IdentityTable identities = IdentityTable.EMPTY.with(VNI, IpAddress.parse(CLIENT), client);
         var guards = new Guards(() -> identities, 1);
-        var policy = AccessPolicy.of(
-                IntStream.range(0, rules).mapToObj(GuardedPathBenchmark::rule).toList());
+        AccessPolicy policy = rules == 0
+                ? AccessPolicy.OPEN
+                : AccessPolicy.of(IntStream.range(0, rules)
+                        .mapToObj(GuardedPathBenchmark::rule)
+                        .toList());
         guards.put(VNI, List.of(IpAddress.parse(SERVER)), Map.of("db", policy), Set::of);
         return guards;
     }
