@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -65,10 +64,14 @@ final class Faults {
         var loops = new ArrayList<Object>();
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
             Object task = read(read(thread, Thread.class.getDeclaredField("holder")), holderTask());
-            for (Field captured :
-                    task == null ? List.<Field>of() : List.of(task.getClass().getDeclaredFields())) {
-                if (captured.getType().getName().equals("io.dunlin.common.threads.Loop")) {
-                    loops.add(read(task, captured));
+            if (task == null || !task.getClass().getName().startsWith("io.dunlin.")) {
+                continue;
+            }
+            // The agent's build compiles lambdas into shared classes, whose fields do not have the captured types.
+            for (Field captured : task.getClass().getDeclaredFields()) {
+                Object value = read(task, captured);
+                if (value != null && value.getClass().getName().equals("io.dunlin.common.threads.Loop")) {
+                    loops.add(value);
                 }
             }
         }
