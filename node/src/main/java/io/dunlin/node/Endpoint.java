@@ -138,7 +138,7 @@ public final class Endpoint implements AutoCloseable {
      * method on another endpoint of the network replaces the ingress endpoint.
      */
     public void actAsIngress() {
-        network.endpoints().setIngress(attachment);
+        network.endpoints().routing().setIngress(attachment);
     }
 
     /**
@@ -170,7 +170,7 @@ public final class Endpoint implements AutoCloseable {
      * @throws IllegalStateException if the managers refuse
      */
     public void renewAddresses() throws IOException {
-        network.endpoints().renew(attachment);
+        network.endpoints().routing().renew(attachment);
     }
 
     /**
@@ -213,6 +213,6 @@ public final class Endpoint implements AutoCloseable {
      */
     @Override
     public void close() throws IOException {
-        network.endpoints().close(attachment);
+        network.endpoints().removal().close(attachment);
     }
 }

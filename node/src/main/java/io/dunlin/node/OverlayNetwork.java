@@ -88,7 +88,7 @@ public final class OverlayNetwork implements AutoCloseable {
      * EndpointOptions#interceptAllDns}. The endpoint need not be attached, and the setting lasts until it is cleared.
      */
     public void useOwnDnsServers(String endpoint, boolean hasOwnServers) {
-        network.endpoints().useOwnDnsServers(endpoint, hasOwnServers);
+        network.endpoints().routing().useOwnDnsServers(endpoint, hasOwnServers);
     }
 
     /**

@@ -168,7 +168,8 @@ final class DerivedState {
         GossipedPeers peers = parts.peers();
         parts.groups().publish(peers::vtepOf);
         for (AttachedNetwork network : networks) {
-            network.endpoints().resolveConflicts(); // The services then compete only with endpoints that stay.
+            // The services then compete only with endpoints that stay.
+            network.endpoints().routing().resolveConflicts();
             network.services().adoptOlderDefinitions();
             network.services().resolveConflicts();
         }

@@ -40,6 +40,8 @@ import io.dunlin.node.nat.PathStatuses;
 import io.dunlin.node.nat.PeerStatuses;
 import io.dunlin.node.nat.probes.PathProber;
 import io.dunlin.node.network.AttachedNetwork;
+import io.dunlin.node.network.EndpointRemoval;
+import io.dunlin.node.network.EndpointRouting;
 import io.dunlin.node.network.LocalEndpoints;
 import io.dunlin.node.network.NetworkEgress;
 import io.dunlin.node.network.NetworkRegistry;
@@ -481,26 +483,49 @@ public final class NodeAssembly {
                     isolated,
                     causes,
                     dialed);
+            var routing = new EndpointRouting(
+                    env,
+                    lock,
+                    membership,
+                    state,
+                    assignment,
+                    multicast,
+                    isolated,
+                    policies,
+                    sockets,
+                    clients,
+                    names,
+                    services,
+                    endpoint -> onCutOff(state.name(), endpoint));
+            var removal = new EndpointRemoval(
+                    env,
+                    lock,
+                    membership,
+                    state,
+                    routing,
+                    egress,
+                    devices,
+                    isolated,
+                    policies,
+                    sockets,
+                    clients,
+                    services,
+                    routes);
             var endpoints = new LocalEndpoints(
                     env,
                     lock,
                     membership,
                     state,
                     reservations,
+                    routing,
+                    removal,
                     egress,
                     devices,
                     deviceMonitor,
                     multicast,
-                    isolated,
                     backends,
-                    policies,
                     stacks,
-                    sockets,
-                    clients,
-                    names,
-                    services,
-                    routes,
-                    endpoint -> onCutOff(state.name(), endpoint));
+                    services);
             var ports = new PublishedPorts(
                     env,
                     lock,

@@ -277,7 +277,7 @@ public final class NodeNetworks {
         try {
             remove(network);
         } finally {
-            network.endpoints().closeDetachedDevices();
+            network.endpoints().removal().closeDetachedDevices();
         }
     }
 
@@ -293,7 +293,7 @@ public final class NodeNetworks {
                 network.policies().close();
                 network.remotes().all().forEach(StaticRemotes.Remote::close);
                 try {
-                    network.endpoints().detach(state.endpoints().reversed());
+                    network.endpoints().removal().detach(state.endpoints().reversed());
                 } finally {
                     registry.closed(state);
                     networks.remove(state.name(), network);

@@ -224,12 +224,12 @@ public final class PublishedPorts {
         Attachment before = ingress;
         if (before != null && reservations.refusal(before).isPresent()) {
             ingress = null;
-            endpoints.close(before);
+            endpoints.removal().close(before);
         }
         if (ingress == null) {
             EndpointSpec spec = EndpointSpec.named(EndpointRecord.ingressName(node));
             ingress = endpoints.attach(new EndpointRequest(spec.sockets(), EndpointOptions.DEFAULT, true, false));
-            endpoints.setIngress(ingress);
+            endpoints.routing().setIngress(ingress);
         }
         referenceCount++;
         return ingress;
@@ -245,7 +245,7 @@ public final class PublishedPorts {
         Attachment last = ingress;
         if (referenceCount == 0 && last != null) {
             ingress = null;
-            endpoints.close(last);
+            endpoints.removal().close(last);
         }
     }
 }
