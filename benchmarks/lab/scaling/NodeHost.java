@@ -85,7 +85,6 @@ public final class NodeHost {
     }
 
     public static void main(String[] arguments) throws IOException {
-        System.setProperty("io.dunlin.virtualThreads", "true"); // The nodes stand for daemons.
         var host = new NodeHost(Path.of(arguments[0]));
         var commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = commands.readLine(); line != null; line = commands.readLine()) {

@@ -65,7 +65,7 @@ final class ConnectCommand extends ConsoleCommand implements Callable<Integer> {
         }
         var events = new ArrayBlockingQueue<Event>(MAX_EVENTS);
         try (ForwardingNode node = forwarding.open(this::printNotice)) {
-            Thread.ofVirtual().start(() -> listen(node, events));
+            Thread.ofPlatform().daemon().start(() -> listen(node, events));
             Path socket = switch (events.take()) {
                 case Event.Listening(Path path) -> path;
                 case Event.Failed(String line) -> throw new IOException(line);

@@ -2,7 +2,6 @@ package io.dunlin.cli;
 
 import io.dunlin.cli.output.Terminal;
 import io.dunlin.cli.service.ImageArguments;
-import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
@@ -24,7 +23,6 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
-        System.setProperty(BlockingThreads.VIRTUAL_PROPERTY, "true");
         System.exit(run(new FileOutputStream(FileDescriptor.out), System.err, Terminal::detect, arguments));
     }
 

@@ -33,10 +33,7 @@ record SystemdNotifier(Optional<String> socket, Consumer<String> onError) {
                 Optional.ofNullable(environment.get(SOCKET)).filter(_ -> Linux.isAvailable()), onError);
     }
 
-    /**
-     * Reports that the service has started. Like {@link #reload} and {@link #stopping}, this method must not be called
-     * on a virtual thread.
-     */
+    /** Reports that the service has started. */
     void ready() {
         send("READY=1");
     }

@@ -78,8 +78,13 @@ public final class NetworkUpkeep implements AutoCloseable {
         if (reconcilers.putIfAbsent(name, reconciler) != null) {
             throw new IllegalStateException(name + " is already registered");
         }
-        onRegistered.run();
-        var _ = reconcileLoop.register(reconciler, name);
+        try {
+            onRegistered.run();
+            var _ = reconcileLoop.register(reconciler, name);
+        } catch (RuntimeException e) {
+            reconcilers.remove(name);
+            throw e;
+        }
     }
 
     private ResourceFactory.Handle attach(EndpointSpec endpoint, EndpointOptions options) throws IOException {

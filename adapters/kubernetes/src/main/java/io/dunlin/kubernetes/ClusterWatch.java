@@ -83,11 +83,11 @@ public final class ClusterWatch implements AutoCloseable {
             String name =
                     THREAD_PREFIX + resource.namespace() + "-" + resource.kind().plural();
             supervisor
-                    .platformLoop(name, Loop.OnFailure.RESTART, () -> !isClosed() && pause(reflector.step()))
+                    .loop(name, Loop.OnFailure.RESTART, () -> !isClosed() && pause(reflector.step()))
                     .start();
         }
         supervisor
-                .platformLoop(THREAD_PREFIX + "view", Loop.OnFailure.RESTART, this::publish)
+                .loop(THREAD_PREFIX + "view", Loop.OnFailure.RESTART, this::publish)
                 .start();
     }
 

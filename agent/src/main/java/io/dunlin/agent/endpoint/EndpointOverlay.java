@@ -58,7 +58,7 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
         this.firewall = firewall;
         this.subnets = network.spec().subnets().toArray(new Cidr[0]);
         this.names = new OverlayNames(network.spec().name(), policy, network.services()::zone);
-        this.watcher = supervisor.platformLoop("dunlin-endpoint-monitor", Loop.OnFailure.RESTART, this::watch);
+        this.watcher = supervisor.loop("dunlin-endpoint-monitor", Loop.OnFailure.RESTART, this::watch);
         watcher.start();
     }
 

@@ -182,7 +182,7 @@ public final class PodMember implements Closeable {
     }
 
     private void run(String name, Loop.Step step) throws IOException {
-        Loop loop = supervisor.platformLoop(name, Loop.OnFailure.RESTART, step);
+        Loop loop = supervisor.loop(name, Loop.OnFailure.RESTART, step);
         resources.add(loop::stop);
         loop.start();
     }

@@ -72,9 +72,7 @@ final class OverlayAcceptor implements Closeable {
     }
 
     private void start() {
-        // A virtual thread would stall while the program's own occupy all carriers.
-        Loop loop =
-                supervisor.get().platformLoop("dunlin-accept-" + listener.port(), Loop.OnFailure.RESTART, this::step);
+        Loop loop = supervisor.get().loop("dunlin-accept-" + listener.port(), Loop.OnFailure.RESTART, this::step);
         loop.thread().setContextClassLoader(null);
         loop.start();
     }

@@ -1,5 +1,6 @@
 package io.dunlin.cli.log;
 
+import io.dunlin.common.threads.BlockingThreads;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -13,7 +14,7 @@ final class OncePerMinute extends Handler {
     private static final Executor DELAYED_EXECUTOR = CompletableFuture.delayedExecutor(
             RepeatedEvents.WINDOW.toMillis(),
             TimeUnit.MILLISECONDS,
-            task -> Thread.ofVirtual().name("log-repeat-counts").start(task));
+            task -> BlockingThreads.builder().name("log-repeat-counts").start(task));
 
     private final Handler next;
     private final Executor delayedExecutor;

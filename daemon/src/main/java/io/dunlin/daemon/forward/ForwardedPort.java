@@ -33,10 +33,7 @@ public final class ForwardedPort implements Forwarding {
      */
     private static final int LARGE_BUFFER = 1 << 14;
 
-    /**
-     * The heap usage of one connection, in bytes: two small buffers, plus the stacks and objects of two virtual
-     * threads.
-     */
+    /** The heap usage of one connection, in bytes: two small buffers, plus the objects of two threads. */
     private static final int CONNECTION_MEMORY = 2 * SMALL_BUFFER + 6144;
 
     private final Supervisor supervisor;

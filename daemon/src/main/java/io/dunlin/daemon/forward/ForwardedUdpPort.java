@@ -26,7 +26,7 @@ public final class ForwardedUdpPort implements Forwarding {
     private static final int MAX_CLIENTS = 1000;
     private static final int MAX_DATAGRAM_BYTES = 65_535;
 
-    /** The heap usage of one client, in bytes: its overlay socket, plus the stack and objects of its virtual thread. */
+    /** The heap usage of one client, in bytes: its overlay socket, plus the objects of its thread. */
     private static final int CLIENT_MEMORY = 4096;
 
     /**

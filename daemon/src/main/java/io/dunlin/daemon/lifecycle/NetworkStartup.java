@@ -37,7 +37,7 @@ final class NetworkStartup {
         this.node = node;
         this.attempt = attempt;
         this.log = log;
-        this.loop = supervisor.platformLoop("dunlin-startup-" + node, Loop.OnFailure.RESTART, this::step);
+        this.loop = supervisor.loop("dunlin-startup-" + node, Loop.OnFailure.RESTART, this::step);
     }
 
     void start() {

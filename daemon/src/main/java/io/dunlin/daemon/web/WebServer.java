@@ -96,7 +96,7 @@ public final class WebServer implements AutoCloseable {
         listener.register(selector, SelectionKey.OP_ACCEPT);
         this.acceptor = new AcceptLoop<>(listener::isOpen, listener::accept, this::admit);
         this.loop = supervisor
-                .platformLoop("dunlin-web", Loop.OnFailure.RESTART, this::step)
+                .loop("dunlin-web", Loop.OnFailure.RESTART, this::step)
                 .wakeWith(selector::wakeup)
                 .onExit(this::closeAll);
     }

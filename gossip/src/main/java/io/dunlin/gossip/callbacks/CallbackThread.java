@@ -96,7 +96,7 @@ public final class CallbackThread {
             isWatched = true;
         }
         if (thread == null) {
-            Loop loop = supervisor.platformLoop(name, Loop.OnFailure.RESTART, this::runNext);
+            Loop loop = supervisor.loop(name, Loop.OnFailure.RESTART, this::runNext);
             loop.start();
             thread = loop.thread();
         }

@@ -80,7 +80,7 @@ public final class EventLoop implements Executor {
         this.selector = Selector.open();
         this.supervisor = supervisor;
         this.loop = supervisor
-                .platformLoop(name, Loop.OnFailure.RESTART, this::iterate)
+                .loop(name, Loop.OnFailure.RESTART, this::iterate)
                 .wakeWith(selector::wakeup)
                 .onExit(this::finish);
     }

@@ -94,7 +94,7 @@ public final class EspEndpoint implements AutoCloseable {
                 AeadEngines.loadBest(),
                 new SecureRandom());
         this.timer = new Supervisor(System::nanoTime, (_, failure) -> report(failure))
-                .platformLoop("dunlin-esp-" + name, Loop.OnFailure.RESTART, this::step);
+                .loop("dunlin-esp-" + name, Loop.OnFailure.RESTART, this::step);
     }
 
     private void report(Throwable failure) {

@@ -115,7 +115,7 @@ public final class LocalServer implements AutoCloseable {
             var acceptor = new UnixAcceptor(listener);
             var server = new LocalServer(supervisor, name, file::close, acceptor, maxConnections, stepTimeout, service);
             var accepting = new AcceptLoop<>(acceptor::isOpen, acceptor::poll, server::admit);
-            supervisor.platformLoop(name, Loop.OnFailure.RESTART, accepting).start();
+            supervisor.loop(name, Loop.OnFailure.RESTART, accepting).start();
             return server;
         } catch (IOException | RuntimeException e) {
             listener.close();

@@ -139,8 +139,9 @@ final class JoinedNetwork {
     }
 
     private ReconcileLoop.Progress register(DesiredNetwork.Part part, ResourceReconciler reconciler, String kind) {
+        ReconcileLoop.Progress progress = loop.register(reconciler, kind + part.name());
         reconcilers.put(item(part), reconciler);
-        return loop.register(reconciler, kind + part.name());
+        return progress;
     }
 
     private void addRemotes(List<DesiredNetwork.Remote> desiredRemotes) {

@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The first two steps block on short-lived threads, which keeps name lookups and public-key operations away from
- * established links. All threads are platform threads, so links work while an application occupies every carrier of
- * virtual threads. They all descend from the thread that called {@link #start}, and so share its network namespace.
+ * established links. All threads descend from the thread that called {@link #start}, and so share its network namespace.
  *
  * <p>Thread-safe.
  */

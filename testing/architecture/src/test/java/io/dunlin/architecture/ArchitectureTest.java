@@ -449,6 +449,7 @@ class ArchitectureTest {
                         "io.dunlin.testkit..")))
                 .and(not(nameMatching(".*\\.(EspEndpoint|ClusterWatch)"))) // Like Overlay, they supply them to a core.
                 .and(not(resideInAPackage("io.dunlin.common.threads"))) // A lock's condition waits in real time.
+                .and(not(nameMatching(".*\\.(ReconcileLoop|ReconciledResource)"))) // So does their Flag.
                 .and(not(
                         nameMatching("io\\.dunlin\\.nio\\.select\\.Timeout"))) // The JDK's selectors wait in real time.
                 .should()
@@ -472,14 +473,13 @@ class ArchitectureTest {
     }
 
     @Test
-    void theLibraryDependsOnNoVirtualThreadWhereMonitorsPinThem() {
+    void nothingThatRunsBesideANodeStartsAVirtualThread() {
         noClasses()
-                .that(not(resideInAnyPackage("io.dunlin.cli..", "io.dunlin.examples..", "io.dunlin.testkit..")))
-                .and(not(nameMatching(".*\\.BlockingThreads")))
+                .that(not(resideInAnyPackage("io.dunlin.cli.demo..", "io.dunlin.examples..", "io.dunlin.testkit..")))
                 .should()
                 .accessTargetWhere(JavaAccess.Predicates.target(
                         nameMatching("ofVirtual|startVirtualThread|newVirtualThreadPerTaskExecutor")))
-                .because("BlockingThreads chooses the kind of thread that is safe on the running JDK")
+                .because("the JDK loses one that begins a timed wait while the heap is full (docs/adr/0133)")
                 .check(CLASSES);
     }
 

@@ -78,7 +78,6 @@ class ThreadsArchitectureTest {
             entry("cluster.manager.LivenessCheck", AWAITED),
             entry("cluster.manager.ManagerDiscovery", AWAITED),
             entry("cluster.rpc.Connector", AWAITED),
-            entry("cluster.rpc.RpcServer", AWAITED),
             entry("swarm.assembly.QueuedLog", "the thread runs the application's listener, and ends when it is idle"),
             entry("runners.containers.ContainerLaunch", AWAITED),
             entry("runners.containers.ContainerTasks", AWAITED),
@@ -149,8 +148,7 @@ class ThreadsArchitectureTest {
 
     @Test
     void loopsHaveNoTimedWaitThatAFullHeapMakesEndless() {
-        Set<String> loops =
-                classesThat(access -> target(access).matches(".*\\.Supervisor\\.(loop|platformLoop|complete)"));
+        Set<String> loops = classesThat(access -> target(access).matches(".*\\.Supervisor\\.(loop|complete)"));
         List<String> waits =
                 List.of("java.util.concurrent.CountDownLatch.await", "java.util.concurrent.Semaphore.tryAcquire");
         Set<String> waiters = classesThat(access -> waits.contains(target(access))

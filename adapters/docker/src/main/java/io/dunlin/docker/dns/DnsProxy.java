@@ -196,7 +196,7 @@ final class DnsProxy implements Closeable {
     }
 
     /**
-     * Runs an I/O operation on a new virtual thread. Returns false if that would exceed the container's concurrency
+     * Runs an I/O operation on a new thread. Returns false if that would exceed the container's concurrency
      * limit, or its network's share of the node's.
      */
     private boolean spawn(int cost, Step step) {

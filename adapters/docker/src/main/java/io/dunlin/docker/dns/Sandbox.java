@@ -50,11 +50,9 @@ final class Sandbox {
      */
     void watch(Supervisor supervisor) {
         if (!poll()) {
-            // Use a platform thread, so that polling is not delayed by the node's other virtual threads while Docker is
-            // starting the container.
             var polls = new AtomicInteger();
             supervisor
-                    .platformLoop("docker-dns-watch", Loop.OnFailure.RESTART, () -> {
+                    .loop("docker-dns-watch", Loop.OnFailure.RESTART, () -> {
                         LockSupport.parkNanos(POLL_INTERVAL.toNanos());
                         return !poll() && polls.incrementAndGet() < MAX_POLLS;
                     })

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Serves HTTP/1.1 connections, each on its own virtual thread. For every request it
+ * Serves HTTP/1.1 connections, each on its own thread. For every request it
  *
  * <ol>
  *   <li>reads the head, and checks the target and the API version;

@@ -83,7 +83,7 @@ public final class PairNode implements DataPath, Closeable {
         try {
             var started = new PairNode(node);
             node.supervisor()
-                    .platformLoop("dunlin-probes", Loop.OnFailure.RESTART, started::answerProbe)
+                    .loop("dunlin-probes", Loop.OnFailure.RESTART, started::answerProbe)
                     .start();
             return started;
         } catch (IOException | RuntimeException e) {

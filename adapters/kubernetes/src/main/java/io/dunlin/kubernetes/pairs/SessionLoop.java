@@ -89,7 +89,7 @@ final class SessionLoop implements Closeable {
 
     void start(Runnable periodic) {
         supervisor
-                .platformLoop("dunlin-sessions", Loop.OnFailure.RESTART, () -> step(periodic))
+                .loop("dunlin-sessions", Loop.OnFailure.RESTART, () -> step(periodic))
                 .wakeWith(selector::wakeup)
                 .onExit(() -> handshakes.keySet().forEach(channel -> SocketStream.close(channel)))
                 .start();

@@ -103,7 +103,7 @@ final class Poller {
         Selector opened = provider.openSelector();
         try {
             Loop loop = supervisor
-                    .platformLoop("dunlin-nio-poller", Loop.OnFailure.RESTART, () -> step(opened))
+                    .loop("dunlin-nio-poller", Loop.OnFailure.RESTART, () -> step(opened))
                     .wakeWith(opened::wakeup)
                     .onExit(() -> release(opened));
             var _ = HandlerThreads.withSystemLoader(loop.thread());

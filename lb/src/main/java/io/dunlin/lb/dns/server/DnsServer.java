@@ -133,9 +133,7 @@ public final class DnsServer implements AutoCloseable {
             }
             return !datagrams.isClosed();
         };
-        supervisor
-                .platformLoop("dunlin-dns-udp", Loop.OnFailure.RESTART, answer)
-                .start();
+        supervisor.loop("dunlin-dns-udp", Loop.OnFailure.RESTART, answer).start();
         var accept = new AcceptLoop<Socket>(() -> !listener.isClosed(), listener::accept, this::admit);
         supervisor.loop("dunlin-dns-tcp", Loop.OnFailure.RESTART, accept).start();
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards queries to {@code Upstreams} asynchronously, for callers that must not block. Each query runs on its own
- * virtual thread, and the number in flight is bounded. Responses are cached according to their TTL. Thread-safe.
+ * thread, and the number in flight is bounded. Responses are cached according to their TTL. Thread-safe.
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class Forwarder implements AutoCloseable {
@@ -66,7 +66,8 @@ public final class Forwarder implements AutoCloseable {
         Objects.requireNonNull(search, "search");
         this.maxInFlight = config.maxInFlight();
         this.maxPerClient = config.maxPerAsker();
-        this.threads = Executors.newThreadPerTaskExecutor(
+        // The caller may be a data-path thread, so idle threads are reused: starting one takes many packets' time.
+        this.threads = Executors.newCachedThreadPool(
                 BlockingThreads.builder().name("dunlin-dns-", 0).factory());
         this.resolver = new CachingResolver(upstreams, new SearchDomains(upstreams, search), this::runInBackground);
     }

@@ -1,6 +1,5 @@
 /**
- * Forwards queries for external names to upstream resolvers, either the host's or configured ones. The code is blocking
- * and runs on virtual threads.
+ * Forwards queries for external names to upstream resolvers, either the host's or configured ones. The code is blocking.
  */
 @NullMarked
 package io.dunlin.lb.dns.upstream;

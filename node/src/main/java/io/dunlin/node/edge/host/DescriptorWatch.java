@@ -41,7 +41,7 @@ final class DescriptorWatch {
         this.errors = errors;
         this.poller = poller;
         this.loop = errors.supervisor()
-                .platformLoop("dunlin-host-descriptors", Loop.OnFailure.RESTART, this::step)
+                .loop("dunlin-host-descriptors", Loop.OnFailure.RESTART, this::step)
                 .wakeWith(poller::raise)
                 .onExit(poller::close);
     }

@@ -129,7 +129,7 @@ public final class HostSockets implements EventLoop {
             throws IOException {
         var sockets = new HostSockets(nanoClock, errors);
         Loop loop = errors.supervisor()
-                .platformLoop("dunlin-host-sockets-" + node, Loop.OnFailure.RESTART, sockets::serve)
+                .loop("dunlin-host-sockets-" + node, Loop.OnFailure.RESTART, sockets::serve)
                 .onExit(sockets::closeAll);
         sockets.thread = loop.thread();
         sockets.nextSweepNanos = sockets.now() + SWEEP_INTERVAL;

@@ -66,8 +66,7 @@ public final class DeviceMonitor {
 
     synchronized void add(Target target) {
         if (loop == null && !stopped.isSet()) {
-            // A platform thread can enter a namespace itself. A virtual one would need a new thread for each check.
-            Loop created = supervisor.platformLoop("dunlin-device-monitor-" + node, Loop.OnFailure.RESTART, this::step);
+            Loop created = supervisor.loop("dunlin-device-monitor-" + node, Loop.OnFailure.RESTART, this::step);
             created.start();
             loop = created;
         }

@@ -92,7 +92,7 @@ final class Worker implements AutoCloseable {
         this.yielding = new Yielding(nanoClock, Thread::yield, now);
         // The duty cycle handles the failures of its sources and tasks. One that escapes it is therefore fatal.
         this.loop = errors.supervisor()
-                .platformLoop("dunlin-" + name, Loop.OnFailure.FATAL, this::runUntilStopped)
+                .loop("dunlin-" + name, Loop.OnFailure.FATAL, this::runUntilStopped)
                 .wakeWith(tasks::stop)
                 .onExit(tasks::shutDown); // No caller is left waiting for a task.
         this.thread = loop.thread();

@@ -59,7 +59,7 @@ public final class EndpointReconciler implements ResourceReconciler {
     public Duration reconcile() {
         Optional<Object> current = workload.identity();
         if (attached != null && current.isEmpty() && workload.mayExist()) {
-            return POLL_INTERVAL;
+            return ATTACHED_POLL_INTERVAL;
         }
         if (attached != null && !current.equals(namespace)) {
             LOG.info(
@@ -88,7 +88,19 @@ public final class EndpointReconciler implements ResourceReconciler {
         });
         attached = retries.attempt();
         namespace = attached == null ? Optional.empty() : current;
-        return attached == null ? retries.backoff() : POLL_INTERVAL;
+        return attached == null ? retries.backoff() : ATTACHED_POLL_INTERVAL;
+    }
+
+    @Override
+    public boolean isCurrent() {
+        Optional<Object> current = workload.identity();
+        ResourceFactory.Handle handle = attached;
+        if (handle == null) {
+            return isAbsent && current.isEmpty();
+        }
+        return current.isEmpty()
+                ? workload.mayExist()
+                : current.equals(namespace) && handle.staleReason().isEmpty();
     }
 
     @Override

@@ -33,13 +33,18 @@ public final class PortReconciler implements ResourceReconciler {
 
     @Override
     public Duration reconcile() {
-        ResourceFactory.Handle current = open;
-        if (current != null && current.staleReason().isEmpty()) {
+        if (isCurrent()) {
             return POLL_INTERVAL;
         }
         close();
         open = retries.attempt();
         return open == null ? retries.backoff() : POLL_INTERVAL;
+    }
+
+    @Override
+    public boolean isCurrent() {
+        ResourceFactory.Handle current = open;
+        return current != null && current.staleReason().isEmpty();
     }
 
     @Override

@@ -1,26 +1,24 @@
 package io.dunlin.node.reconcile.loops;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.common.threads.Flag;
 import io.dunlin.common.threads.Loop;
+import io.dunlin.common.threads.Rounds;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.common.threads.Uninterruptibly;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs each resource's reconciler on its own virtual thread, so that reconcilers do not block each other. Thread-safe.
+ * Keeps resources reconciled. One thread checks them all, and starts a pass for each that has work. A pass may block, so it
+ * has a thread of its own, and an idle resource has none. Thread-safe.
  */
 public final class ReconcileLoop implements AutoCloseable {
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-
     /**
      * An endpoint, service or port that is not ready yet.
      *
@@ -38,124 +36,83 @@ public final class ReconcileLoop implements AutoCloseable {
      */
     public record Progress(CompletableFuture<@Nullable Void> tried, CompletableFuture<@Nullable Void> settled) {}
 
-    /** The reconciliation worker for each registered reconciler, in registration order. */
-    private final Map<ResourceReconciler, Worker> workers = new LinkedHashMap<>();
-
-    private boolean isClosed; // guarded by workers
-
     private final Supervisor supervisor;
+    private final Flag changed = new Flag();
+
+    /** The resources, in registration order. */
+    @GuardedBy("this")
+    private final Map<ResourceReconciler, ReconciledResource> resources = new LinkedHashMap<>();
+
+    /** The loop that checks the resources. It starts with the first of them. */
+    @GuardedBy("this")
+    private @Nullable Loop checker;
+
+    @GuardedBy("this")
+    private boolean isClosed;
+
+    /** The time until the next resource is due. Confined to the checker's thread. */
+    private long idleNanos;
 
     public ReconcileLoop(Supervisor supervisor) {
         this.supervisor = supervisor;
     }
 
-    /** Reconciles one resource repeatedly until it is stopped. */
-    private static final class Worker {
-        final String name;
-        final ResourceReconciler reconciler;
-        final Progress progress = new Progress(new CompletableFuture<>(), new CompletableFuture<>());
-        final Loop loop;
-
-        /**
-         * Tells the worker to stop. An interrupt alone is not enough, because the reconciler may clear the interrupt
-         * status.
-         */
-        final Flag closed = new Flag();
-
-        /** The exception thrown by the last reconciliation pass, or null if that pass succeeded. */
-        volatile @Nullable Throwable failure;
-
-        /** The time until the next round. Confined to the loop. */
-        private Duration nextDelay = Duration.ZERO;
-
-        Worker(Supervisor supervisor, ResourceReconciler reconciler, String name) {
-            this.name = name;
-            this.reconciler = reconciler;
-            this.loop =
-                    supervisor.loop("dunlin-reconcile-" + name.replace(' ', '-'), Loop.OnFailure.RESTART, this::step);
+    /**
+     * Starts reconciling a resource. Does nothing if this reconcile loop has been closed.
+     *
+     * @throws java.util.concurrent.RejectedExecutionException if this is the first resource, and no thread can start
+     */
+    public synchronized Progress register(ResourceReconciler reconciler, String name) {
+        var resource = new ReconciledResource(supervisor, reconciler, name, changed);
+        if (isClosed) {
+            resource.completeProgress();
+            return resource.progress();
         }
-
-        private Duration reconcileOnce() {
-            try {
-                Duration delay = reconciler.reconcile();
-                failure = null;
-                if (reconciler.isSettled()) {
-                    progress.settled().complete(null);
-                }
-                progress.tried().complete(null);
-                return delay;
-            } catch (RuntimeException | Error e) {
-                // Callers wait for these futures, and must learn of the failure.
-                failure = e;
-                progress.settled().completeExceptionally(e);
-                progress.tried().completeExceptionally(e);
-                return RETRY_DELAY;
-            }
+        if (checker == null) {
+            var rounds = new Rounds(this::checkAll, () -> changed.awaitAndClear(idleNanos));
+            Loop loop = supervisor.loop("dunlin-reconcile", Loop.OnFailure.RESTART, rounds);
+            loop.start();
+            checker = loop;
         }
-
-        Optional<String> pendingReason() {
-            return reconciler
-                    .pendingReason()
-                    .or(() -> Optional.ofNullable(failure).map(Throwable::toString));
-        }
-
-        /** Completes the futures, so that no caller keeps waiting for a removed resource. */
-        void completeProgress() {
-            progress.tried().complete(null);
-            progress.settled().complete(null);
-        }
-
-        private boolean step() throws InterruptedException {
-            if (closed.await(nextDelay.toNanos())) {
-                return false;
-            }
-            nextDelay = Duration.ZERO; // If the round throws, the supervisor's pause is the only delay.
-            nextDelay = reconcileOnce();
-            return !nextDelay.equals(ResourceReconciler.NEVER);
-        }
+        resources.put(reconciler, resource);
+        changed.set();
+        return resource.progress();
     }
 
-    /** Starts reconciling a resource. Does nothing if this reconcile loop has been closed. */
-    public Progress register(ResourceReconciler reconciler, String name) {
-        var worker = new Worker(supervisor, reconciler, name);
-        synchronized (workers) {
-            if (isClosed) {
-                worker.completeProgress();
-            } else {
-                worker.loop.start();
-                workers.put(reconciler, worker);
-            }
+    private void checkAll() {
+        long now = System.nanoTime();
+        idleNanos = Flag.FOREVER;
+        for (ReconciledResource resource : snapshot()) {
+            idleNanos = Math.min(idleNanos, resource.check(now));
         }
-        return worker.progress;
+        idleNanos -= System.nanoTime() - now;
+    }
+
+    private synchronized List<ReconciledResource> snapshot() {
+        return List.copyOf(resources.values());
     }
 
     /** Stops reconciling the resources and removes them. Blocks until they are removed. */
     public void unregister(Collection<ResourceReconciler> some) {
-        var removed = new ArrayList<Worker>();
-        synchronized (workers) {
+        var removed = new LinkedHashMap<ResourceReconciler, ReconciledResource>();
+        synchronized (this) {
             for (ResourceReconciler each : some) {
-                Worker worker = workers.remove(each);
-                if (worker != null) {
-                    removed.add(worker);
+                ReconciledResource resource = resources.remove(each);
+                if (resource != null) {
+                    removed.put(each, resource);
                 }
             }
         }
-        stop(removed);
-        for (Worker worker : removed) {
-            worker.reconciler.remove();
-            worker.completeProgress();
-        }
+        stop(removed.values());
+        removed.forEach((reconciler, resource) -> {
+            reconciler.remove();
+            resource.completeProgress();
+        });
     }
 
     /** Returns the resources that are not ready, with the reason for each, in registration order. */
     public List<Waiting> waiting() {
-        List<Worker> all;
-        synchronized (workers) {
-            all = List.copyOf(workers.values());
-        }
-        return all.stream()
-                .flatMap(worker -> worker.pendingReason().stream().map(why -> new Waiting(worker.name, why)))
-                .toList();
+        return snapshot().stream().flatMap(each -> each.waiting().stream()).toList();
     }
 
     /**
@@ -164,13 +121,7 @@ public final class ReconcileLoop implements AutoCloseable {
      * @throws RuntimeException as soon as any resource fails permanently
      */
     public void awaitSettled() throws InterruptedException {
-        List<CompletableFuture<@Nullable Void>> all;
-        synchronized (workers) {
-            all = workers.values().stream()
-                    .map(worker -> worker.progress.settled())
-                    .toList();
-        }
-        await(all);
+        await(snapshot().stream().map(each -> each.progress().settled()).toList());
     }
 
     /** Waits until all the futures have completed, or throws as soon as one of them fails. */
@@ -197,21 +148,24 @@ public final class ReconcileLoop implements AutoCloseable {
      */
     @Override
     public void close() {
-        List<Worker> all;
-        synchronized (workers) {
+        List<ReconciledResource> all;
+        Loop loop;
+        synchronized (this) {
             isClosed = true;
-            all = List.copyOf(workers.values());
-            workers.clear();
+            all = snapshot();
+            resources.clear();
+            loop = checker;
         }
         stop(all);
-        all.forEach(Worker::completeProgress);
+        all.forEach(ReconciledResource::completeProgress);
+        if (loop != null) {
+            loop.stop();
+            Uninterruptibly.join(loop.thread());
+        }
     }
 
-    private static void stop(List<Worker> all) {
-        for (Worker worker : all) {
-            worker.closed.set();
-            worker.loop.stop();
-        }
-        all.forEach(worker -> Uninterruptibly.join(worker.loop.thread()));
+    private static void stop(Collection<ReconciledResource> some) {
+        some.forEach(ReconciledResource::stop);
+        some.forEach(ReconciledResource::awaitPass);
     }
 }

@@ -8,16 +8,19 @@ import java.util.Optional;
  * it from one thread at a time.
  */
 public interface ResourceReconciler {
-    /** The delay that means that the resource needs no further pass. Its thread then exits. */
+    /** The delay that means that the resource needs no further pass. */
     Duration NEVER = Duration.ofNanos(Long.MAX_VALUE);
 
     /**
      * Compares the actual state with the desired state and corrects any difference. May block.
      *
-     * @return the delay until the next pass, or {@link #NEVER}
+     * @return the delay until the next {@linkplain #isCurrent check}, or {@link #NEVER}
      * @throws RuntimeException if the failure is permanent
      */
     Duration reconcile();
+
+    /** Returns whether a pass would change nothing. It must be quick, because one thread asks all reconcilers. */
+    boolean isCurrent();
 
     /**
      * Returns whether the reconciler has converged: either the resource is ready, or its workload does not exist and

@@ -28,6 +28,11 @@ public final class ServiceReconciler implements ResourceReconciler {
     }
 
     @Override
+    public boolean isCurrent() {
+        return offered != null;
+    }
+
+    @Override
     public boolean isSettled() {
         return offered != null;
     }

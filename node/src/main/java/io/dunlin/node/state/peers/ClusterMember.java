@@ -145,8 +145,7 @@ public final class ClusterMember implements AutoCloseable {
         this.ownRows = new OwnRows(
                 gossip.config().name(),
                 supervisor.timer("dunlin-refused-rows-" + gossip.config().name()));
-        // An application that keeps all carrier threads busy would starve a virtual thread.
-        this.dispatcher = supervisor.platformLoop(
+        this.dispatcher = supervisor.loop(
                 "dunlin-peer-updates-" + gossip.config().name(), Loop.OnFailure.RESTART, () -> dispatch(learn));
     }
 

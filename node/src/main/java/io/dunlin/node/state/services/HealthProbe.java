@@ -11,7 +11,7 @@ import java.nio.channels.SocketChannel;
 import java.util.concurrent.Callable;
 
 /**
- * Sends one health probe to a backend. Blocks for at most the check's timeout, and is meant to run on a virtual thread.
+ * Sends one health probe to a backend. Blocks for at most the check's timeout.
  */
 final class HealthProbe {
     private static final byte[] PAYLOAD = {'d', 'u', 'n', 'l', 'i', 'n'};

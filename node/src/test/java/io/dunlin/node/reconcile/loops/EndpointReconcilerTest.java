@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -116,6 +117,24 @@ class EndpointReconcilerTest {
     }
 
     @Test
+    void isCurrentExactlyWhileAPassWouldChangeNothing() {
+        for (Object next : Arrays.asList(null, "first", "second", null, "third")) {
+            namespace = next;
+            assertThat(endpoint.isCurrent()).as("before the pass for %s", next).isFalse();
+            endpoint.reconcile();
+            assertThat(endpoint.isCurrent()).as("after the pass for %s", next).isTrue();
+        }
+
+        refusals.add("10.0.0.2 is granted to db");
+        assertThat(endpoint.isCurrent()).isFalse();
+
+        namespace = "fourth";
+        failures.add(new IOException("node h2 does not answer"));
+        endpoint.reconcile();
+        assertThat(endpoint.isCurrent()).isFalse();
+    }
+
+    @Test
     void retriesWithBackoffAndLogsEachReasonOnce() {
         namespace = "first";
         for (int i = 0; i < 8; i++) {
@@ -130,7 +149,7 @@ class EndpointReconcilerTest {
         assertThat(lines).containsExactly("endpoint web.1 waits: node h2 does not answer");
         assertThat(endpoint.pendingReason()).contains("node h2 does not answer");
 
-        assertThat(endpoint.reconcile()).isEqualTo(EndpointReconciler.POLL_INTERVAL);
+        assertThat(endpoint.reconcile()).isEqualTo(EndpointReconciler.ATTACHED_POLL_INTERVAL);
         assertThat(endpoint.isSettled()).isTrue();
         assertThat(attached).isEqualTo(1);
     }

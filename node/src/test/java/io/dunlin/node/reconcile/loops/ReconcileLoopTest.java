@@ -5,13 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.common.threads.Supervisor;
+import io.dunlin.testkit.Await;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -104,6 +110,77 @@ class ReconcileLoopTest {
         assertThatCode(hasBegun::await).doesNotThrowAnyException();
         upkeep.close();
         assertThat(lines).containsExactly("service web waits: java.lang.InterruptedException");
+    }
+
+    /** A resource that counts its checks, and records the threads of its passes. */
+    private static final class Polled implements ResourceReconciler {
+        final AtomicInteger checks = new AtomicInteger();
+        final BlockingQueue<Thread> passes = new LinkedBlockingQueue<>();
+        volatile boolean isCurrent;
+
+        @Override
+        public Duration reconcile() {
+            isCurrent = true;
+            passes.add(Thread.currentThread());
+            return Duration.ofMillis(5);
+        }
+
+        @Override
+        public boolean isCurrent() {
+            checks.incrementAndGet();
+            return isCurrent;
+        }
+
+        @Override
+        public boolean isSettled() {
+            return isCurrent;
+        }
+
+        @Override
+        public Optional<String> pendingReason() {
+            return Optional.empty();
+        }
+
+        @Override
+        public void remove() {}
+    }
+
+    @Test
+    void aPolledResourceHasAThreadOnlyAfterAChange() throws InterruptedException {
+        var resource = new Polled();
+        try (var upkeep = new ReconcileLoop(Supervisor.standalone())) {
+            var _ = upkeep.register(resource, "polled");
+            resource.passes.take().join();
+            Await.await(() -> resource.checks.get() > 3);
+            assertThat(resource.passes).isEmpty();
+
+            resource.isCurrent = false;
+            resource.passes.take().join();
+        }
+    }
+
+    @Test
+    void aPassThatGetsNoThreadIsReportedAndRepeated() throws InterruptedException {
+        var isAtLimit = new AtomicBoolean();
+        var supervisor = new Supervisor(System::nanoTime, (_, _) -> {}, task -> {
+            if (isAtLimit.get()) {
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+            return Thread.ofPlatform().daemon().unstarted(task);
+        });
+        var resource = new Polled();
+        try (var upkeep = new ReconcileLoop(supervisor)) {
+            var _ = upkeep.register(resource, "polled");
+            resource.passes.take().join();
+
+            isAtLimit.set(true);
+            resource.isCurrent = false;
+            Await.await(() -> upkeep.waiting().toString().contains("unable to create native thread"));
+
+            isAtLimit.set(false);
+            resource.passes.take().join();
+            assertThat(upkeep.waiting()).isEmpty();
+        }
     }
 
     @Test

@@ -24,8 +24,7 @@ import java.util.function.Supplier;
  * The transport for Raft messages. One thread per peer sends all queued messages in a batch and waits for the
  * acknowledgment. Messages that cannot be sent are dropped, which Raft tolerates.
  *
- * <p>These are platform threads, because a virtual thread would wake a carrier, the poller and the timer thread for
- * each heartbeat (docs/adr/0056). A thread ends when its peer has been sent nothing for a while.
+ * <p>A thread ends when its peer has been sent nothing for a while.
  */
 final class PeerLinks implements Consensus.Sender, Closeable {
     private static final int MAX_QUEUED_MESSAGES = 256;
@@ -74,8 +73,7 @@ final class PeerLinks implements Consensus.Sender, Closeable {
 
         PeerQueue(String node) {
             this.node = node;
-            this.loop = host.supervisor()
-                    .platformLoop("dunlin-raft-sender-" + node, Loop.OnFailure.RESTART, this::sendBatch);
+            this.loop = host.supervisor().loop("dunlin-raft-sender-" + node, Loop.OnFailure.RESTART, this::sendBatch);
             loop.start();
         }
 

@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
  *       derived from the new root CA.
  * </ol>
  *
- * <p>Each manager runs its part of the rotation on one virtual thread. Thread-safe.
+ * <p>Each manager runs its part of the rotation on one thread. Thread-safe.
  */
 final class RootRotation implements Closeable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);

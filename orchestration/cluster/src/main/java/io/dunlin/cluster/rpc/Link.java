@@ -5,7 +5,6 @@ import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.cluster.identity.Tls;
 import io.dunlin.cluster.identity.UntrustedPeerException;
-import io.dunlin.common.threads.BlockingThreads;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -13,7 +12,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -64,9 +62,9 @@ public final class Link implements Closeable {
         return connect(interruptibleSocket(), to, tls, timeout);
     }
 
-    /** Returns a socket that an interrupt of its thread closes. For a platform thread, only a channel does that. */
+    /** Returns a socket that an interrupt of its thread closes, which only that of a channel does. */
     static Socket interruptibleSocket() throws IOException {
-        return BlockingThreads.avoidsCarriers() ? SocketChannel.open().socket() : new Socket(Proxy.NO_PROXY);
+        return SocketChannel.open().socket();
     }
 
     /** Connects with an unconnected socket, which another thread may close to abort the attempt. */

@@ -1,6 +1,5 @@
 package io.dunlin.cluster.rpc;
 
-import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.bytes.MalformedBytesException;
 import io.dunlin.common.threads.AcceptLoop;
 import io.dunlin.common.threads.Loop;
@@ -14,16 +13,11 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/**
- * A manager's RPC server. Each connection has a virtual thread, which serves one call at a time. A connection that
- * carries Raft messages moves to a platform thread, which a heartbeat wakes at a fraction of the cost (docs/adr/0056).
- */
+/** A manager's RPC server. Each connection has a thread, which serves one call at a time. */
 public final class RpcServer implements Closeable {
     /** The maximum number of unauthenticated connections. A legitimate peer authenticates within milliseconds. */
     static final int MAX_UNAUTHENTICATED = 64;
@@ -34,12 +28,6 @@ public final class RpcServer implements Closeable {
     static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
     private static final Duration FRAME_TIMEOUT = Duration.ofSeconds(10);
-
-    /** The maximum number of connections that have a platform thread. Further ones stay on their virtual threads. */
-    static final int MAX_RAFT_THREADS = 16;
-
-    private static final byte RAFT_METHOD =
-            new ByteWriter().constant(RpcMethod.AGREE).toBytes()[0];
 
     /** The content type of a TLS handshake record, with which every RPC connection starts. */
     private static final int TLS_HANDSHAKE = 0x16;
@@ -53,7 +41,6 @@ public final class RpcServer implements Closeable {
             new UnauthenticatedConnections<>(MAX_UNAUTHENTICATED);
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final Quotas quotas = new Quotas(FRAME_TIMEOUT);
-    private final Semaphore raftThreads = new Semaphore(MAX_RAFT_THREADS);
     private volatile boolean isClosed;
 
     /** The server's port. Closing it ends a pending {@code accept}. */
@@ -209,47 +196,13 @@ public final class RpcServer implements Closeable {
             unauthenticated.remove(plain);
             link.timeout(IDLE_TIMEOUT);
             try (Quotas.Permit ticket = quotas.admit(client.get(), plain)) {
-                var calls = new Calls(link, handler, presented, ticket);
                 while (true) {
-                    if (calls.serveNext() && client.get().isManager() && raftThreads.tryAcquire()) {
-                        try {
-                            calls.serveOnPlatformThread();
-                        } finally {
-                            raftThreads.release();
-                        }
-                    }
+                    int length = link.receiveLength(ticket.maxFrame());
+                    ticket.beginCall(length);
+                    link.send(reply(handler, presented, link.receiveBody(length)));
+                    ticket.endCall();
                 }
             }
-        }
-    }
-
-    /** The calls of one authenticated connection. */
-    private record Calls(Link link, Handler handler, Optional<X509Certificate> presented, Quotas.Permit ticket) {
-        /** Serves one call, and returns whether it carried Raft messages. */
-        boolean serveNext() throws IOException {
-            int length = link.receiveLength(ticket.maxFrame());
-            ticket.beginCall(length);
-            byte[] request = link.receiveBody(length);
-            link.send(reply(handler, presented, request));
-            ticket.endCall();
-            return length > 0 && request[0] == RAFT_METHOD;
-        }
-
-        /** Serves all further calls on a new thread, and throws the exception that ends the connection. */
-        void serveOnPlatformThread() throws IOException {
-            var failure = new CompletableFuture<IOException>();
-            Thread.ofPlatform().daemon().name("dunlin-raft-receiver").start(() -> {
-                try {
-                    while (true) {
-                        var _ = serveNext();
-                    }
-                } catch (IOException e) {
-                    failure.complete(e);
-                } catch (RuntimeException | Error e) {
-                    failure.completeExceptionally(e);
-                }
-            });
-            throw failure.join();
         }
     }
 

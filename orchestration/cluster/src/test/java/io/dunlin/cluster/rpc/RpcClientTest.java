@@ -57,31 +57,9 @@ class RpcClientTest {
     }
 
     @Test
-    void aManagersConnectionMovesToAPlatformThreadAfterARaftCall() throws Exception {
+    void anErrorInAHandlerEndsTheConnection() throws Exception {
         RootCa root = RootCa.create("swarm", Instant.now(), random);
         SSLContext tls = issue(root, List.of(root.certificatePem()));
-        byte[] raft = new ByteWriter().constant(RpcMethod.AGREE).toBytes();
-        var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (RpcServer server = RpcServer.open(supervisor, anyPort, () -> tls, ThreadReporter::new, Tunnels.NONE)) {
-            // Each connection is closed before the next one is opened, so the threads never run out.
-            for (int i = 0; i <= RpcServer.MAX_RAFT_THREADS; i++) {
-                try (var client = new RpcClient(() -> tls, () -> 0)) {
-                    assertThat(client.call(server.address(), REQUEST, TIMEOUT).string())
-                            .isEqualTo("ordinary");
-                    assertThat(client.call(server.address(), raft, TIMEOUT).string())
-                            .isEqualTo("ordinary");
-                    assertThat(client.call(server.address(), raft, TIMEOUT).string())
-                            .isEqualTo("platform");
-                }
-            }
-        }
-    }
-
-    @Test
-    void anErrorOnThePlatformThreadEndsTheConnection() throws Exception {
-        RootCa root = RootCa.create("swarm", Instant.now(), random);
-        SSLContext tls = issue(root, List.of(root.certificatePem()));
-        byte[] raft = new ByteWriter().constant(RpcMethod.AGREE).toBytes();
         var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         var calls = new AtomicLong();
         var connection = new AtomicReference<Thread>();
@@ -102,8 +80,8 @@ class RpcClientTest {
         };
         try (RpcServer server = RpcServer.open(supervisor, anyPort, () -> tls, () -> failing, Tunnels.NONE);
                 var client = new RpcClient(() -> tls, () -> 0)) {
-            var _ = client.call(server.address(), raft, TIMEOUT);
-            assertThatThrownBy(() -> client.call(server.address(), raft, TIMEOUT))
+            var _ = client.call(server.address(), REQUEST, TIMEOUT);
+            assertThatThrownBy(() -> client.call(server.address(), REQUEST, TIMEOUT))
                     .isInstanceOf(IOException.class);
             assertThat(Objects.requireNonNull(connection.get()).join(TIMEOUT)).isTrue();
         }
@@ -118,7 +96,12 @@ class RpcClientTest {
         var connection = new AtomicReference<Thread>();
         try (RpcServer former = RpcServer.open(
                         supervisor, anyPort, () -> tls, () -> new ThreadRecorder(connection), Tunnels.NONE);
-                RpcServer current = RpcServer.open(supervisor, anyPort, () -> tls, ThreadReporter::new, Tunnels.NONE);
+                RpcServer current = RpcServer.open(
+                        supervisor,
+                        anyPort,
+                        () -> tls,
+                        () -> new ThreadRecorder(new AtomicReference<>()),
+                        Tunnels.NONE);
                 var client = new RpcClient(() -> tls, now::get)) {
             var _ = client.call(former.address(), REQUEST, TIMEOUT);
             Thread first = Objects.requireNonNull(connection.get());
@@ -145,25 +128,6 @@ class RpcClientTest {
         public byte[] handle(Optional<X509Certificate> presented, byte[] request) {
             thread.set(Thread.currentThread());
             return new byte[0];
-        }
-    }
-
-    /** Treats every caller as a manager, and responds with the kind of thread that serves the call. */
-    private record ThreadReporter() implements RpcServer.Handler {
-        @Override
-        public Optional<RpcServer.Client> identify(Optional<X509Certificate> presented) {
-            return Optional.of(new RpcServer.Client("node", true));
-        }
-
-        @Override
-        public byte[] handle(Optional<X509Certificate> presented, byte[] request) {
-            Thread thread = Thread.currentThread();
-            return new ByteWriter()
-                    .string(
-                            thread.getName().equals("dunlin-rpc-connection")
-                                    ? "ordinary"
-                                    : thread.isVirtual() ? "virtual" : "platform")
-                    .toBytes();
         }
     }
 

@@ -18,6 +18,9 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 @SuppressWarnings("serial") // It is never serialized.
 public final class BargingLock extends ReentrantLock {
+    /** Whether a virtual thread that blocks inside a monitor keeps its carrier, as it does before JEP 491. */
+    public static final boolean MONITORS_PIN = Runtime.version().feature() < 24;
+
     private static final int SPINS = 200;
     private static final long MIN_PAUSE_NANOS = 10_000;
     private static final long MAX_PAUSE_NANOS = 1_000_000;
@@ -26,7 +29,7 @@ public final class BargingLock extends ReentrantLock {
 
     /** Returns such a lock if this JDK pins virtual threads, and otherwise a {@link RetryingLock}. */
     public static ReentrantLock ifNeeded() {
-        return BlockingThreads.MONITORS_PIN ? new BargingLock() : new RetryingLock();
+        return MONITORS_PIN ? new BargingLock() : new RetryingLock();
     }
 
     @Override

@@ -9,42 +9,24 @@ import java.util.concurrent.TimeUnit;
 /**
  * Creates the threads that run blocking code.
  *
- * <p>A virtual thread keeps its carrier while it computes and, before Java 24 (JEP 491), while it blocks inside a monitor.
- * A small container has only one carrier. These threads are therefore platform threads, unless the program
- * {@linkplain #VIRTUAL_PROPERTY allows} virtual ones and runs on Java 24 or later.
+ * <p>They are platform threads in every entrance (docs/adr/0133). The JDK loses a virtual thread for good if it begins a timed
+ * wait while the heap is full, and an application can keep all carriers busy.
  *
  * <p>An interrupt does not end a platform thread's call on a {@link java.net.Socket}. Close the socket instead.
  */
 public final class BlockingThreads {
-    /** Whether a virtual thread that blocks inside a monitor keeps its carrier. */
-    public static final boolean MONITORS_PIN = Runtime.version().feature() < 24;
-
-    /** The system property with which a program that runs nothing but nodes lets them use virtual threads. */
-    public static final String VIRTUAL_PROPERTY = "io.dunlin.virtualThreads";
-
     private static final long IDLE_SECONDS = 10;
-
-    private static final boolean AVOIDS_CARRIERS = MONITORS_PIN || !Boolean.getBoolean(VIRTUAL_PROPERTY);
 
     private BlockingThreads() {}
 
-    /** Returns whether a node must keep working while no virtual thread can run. */
-    public static boolean avoidsCarriers() {
-        return AVOIDS_CARRIERS;
-    }
-
-    /** Returns a builder of daemon threads. */
+    /** Returns a builder of daemon threads. Any thread of the application may start one, which must not retain its values. */
     public static Thread.Builder builder() {
-        return AVOIDS_CARRIERS ? Thread.ofPlatform().daemon() : Thread.ofVirtual();
+        return Thread.ofPlatform().daemon().inheritInheritableThreadLocals(false);
     }
 
-    /** Returns an executor with a limited number of platform threads, which end when idle. Further tasks are queued. */
+    /** Returns an executor with a limited number of threads, which end when idle. Further tasks are queued. */
     public static ExecutorService pool(String name, int maxThreads) {
-        var factory = Thread.ofPlatform()
-                .daemon()
-                .name(name)
-                .inheritInheritableThreadLocals(false)
-                .factory();
+        var factory = builder().name(name).factory();
         var pool = new ThreadPoolExecutor(
                 maxThreads, maxThreads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         pool.allowCoreThreadTimeOut(true);

@@ -89,7 +89,7 @@ final class SupervisedTimer extends ScheduledThreadPoolExecutor {
 
         Shift(Runnable worker) {
             this.worker = worker;
-            this.loop = supervisor.platformLoop(name, Loop.OnFailure.RESTART, this::step);
+            this.loop = supervisor.loop(name, Loop.OnFailure.RESTART, this::step);
             var _ = loop.wakeWith(() -> execute(() -> {}));
         }
 

@@ -49,10 +49,10 @@ public final class Supervisor {
      * @param log receives each failure with the name of its thread. It may throw while the heap is full
      */
     public Supervisor(LongSupplier nanoClock, BiConsumer<String, Throwable> log) {
-        this(nanoClock, log, detached(BlockingThreads.builder()));
+        this(nanoClock, log, BlockingThreads.builder().factory());
     }
 
-    /** Creates a supervisor whose threads, except the platform loops and timers, come from a simulation's factory. */
+    /** Creates a supervisor whose threads come from a simulation's factory. */
     public Supervisor(LongSupplier nanoClock, BiConsumer<String, Throwable> log, ThreadFactory threads) {
         this.threads = threads;
         this.nanoClock = nanoClock;
@@ -84,11 +84,6 @@ public final class Supervisor {
         return owner instanceof Supervised supervised ? supervised.supervisor() : standalone();
     }
 
-    /** Any thread of the application may be the first to need one of the node's, which must not retain its values. */
-    private static ThreadFactory detached(Thread.Builder builder) {
-        return builder.inheritInheritableThreadLocals(false).factory();
-    }
-
     /** Returns whether a failure is an {@link OutOfMemoryError}, or directly wraps one, as the JDK's own errors may. */
     public static boolean isOutOfMemory(Throwable failure) {
         return failure instanceof OutOfMemoryError || failure.getCause() instanceof OutOfMemoryError;
@@ -99,12 +94,7 @@ public final class Supervisor {
         return new Loop(this, threads, name, policy, step);
     }
 
-    /** Returns an unstarted loop on a platform daemon thread, for work that must never wait for a carrier. */
-    public Loop platformLoop(String name, Loop.OnFailure policy, Loop.Step step) {
-        return new Loop(this, detached(Thread.ofPlatform().daemon()), name, policy, step);
-    }
-
-    /** Returns an executor with one platform thread, which starts with the first task and is replaced if it fails. */
+    /** Returns an executor with one thread, which starts with the first task and is replaced if it fails. */
     public ScheduledThreadPoolExecutor timer(String name) {
         return new SupervisedTimer(this, name);
     }

@@ -17,7 +17,7 @@ final class FullHeapProgram {
     public static void main(String[] arguments) throws InterruptedException {
         var program = new FullHeapProgram();
         var supervisor = new Supervisor(System::nanoTime, (thread, failure) -> System.out.println(thread + failure));
-        Loop loop = supervisor.platformLoop("filler", Loop.OnFailure.RESTART, program::step);
+        Loop loop = supervisor.loop("filler", Loop.OnFailure.RESTART, program::step);
         loop.start();
         loop.thread().join();
         program.hoard = null;

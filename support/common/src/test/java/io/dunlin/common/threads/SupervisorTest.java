@@ -45,7 +45,7 @@ class SupervisorTest {
 
     /** Starts a loop that takes its steps from the script, and waits until it is in the first. */
     private Loop start(Loop.OnFailure policy) throws InterruptedException {
-        Loop loop = supervisor.platformLoop("scripted", policy, () -> {
+        Loop loop = supervisor.loop("scripted", policy, () -> {
             steps.release();
             return script.take().run();
         });

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * connected, so the kernel filters out other senders and reports ICMP port unreachable errors. While waiting for a UDP
  * response, each query holds a receive buffer. The buffer is sized to the query's EDNS payload size, at most 4 KiB.
  *
- * <p>The sockets belong to channels, so that an interrupt ends a query on a platform thread too.
+ * <p>The sockets belong to channels, so that an interrupt ends a query.
  */
 public final class SocketExchange implements Exchange {
     private static final int NANOS_PER_MILLI = 1_000_000;

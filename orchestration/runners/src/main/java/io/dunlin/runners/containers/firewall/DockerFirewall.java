@@ -99,9 +99,9 @@ public final class DockerFirewall implements FilteredSockets.Firewall {
         firewall.update();
         node.health().include(firewall::problems);
         firewall.nftables.start(node.supervisor(), () -> !node.networks().isEmpty());
-        // A platform thread stays in the node's network namespace. An interrupt would abort a running program.
+        // An interrupt would abort a running program.
         node.supervisor()
-                .platformLoop("dunlin-docker-firewall", Loop.OnFailure.RESTART, () -> firewall.step(nanoClock))
+                .loop("dunlin-docker-firewall", Loop.OnFailure.RESTART, () -> firewall.step(nanoClock))
                 .wakeWith(firewall.wakeUp::set)
                 .start();
     }
