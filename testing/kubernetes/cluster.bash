@@ -4,6 +4,7 @@
 readonly NODES=(1 2)
 # Both ranges are within 10.0.0.0/16, as in many clouds. Node N has the pods 10.0.10N.0/24.
 readonly SERVICE_RANGE=10.0.0.0/20 POD_RANGE=10.0.96.0/20 CLUSTER_DNS=10.0.0.10 API_SERVICE=10.0.0.1
+readonly CONTROLLER_FLAGS=(--kubeconfig=kubeconfig --leader-elect=false --secure-port=0)
 
 # Both clients use the kubeconfig in the current directory, which names the default namespace.
 kubectl() {
@@ -64,14 +65,23 @@ interrupt_api_server() ( # SECONDS
     start_api_server
 )
 
+start_controllers() {
+    # After an outage of the API server, the nodes must not count as lost.
+    start_on 1 controllers kube-controller-manager "${CONTROLLER_FLAGS[@]}" --root-ca-file=api.crt --node-monitor-grace-period=10m \
+        --flex-volume-plugin-dir=/var/lib/volume-plugins
+}
+
+restart_controllers() (
+    cd "$work" || exit
+    stop_on 1 controllers
+    start_controllers
+)
+
 start_control_plane() {
-    local common=(--kubeconfig=kubeconfig --leader-elect=false --secure-port=0)
     start_on 1 etcd etcd --data-dir=/run/etcd
     start_api_server
-    # After an outage of the API server, the nodes must not count as lost.
-    start_on 1 controllers kube-controller-manager "${common[@]}" --root-ca-file=api.crt --node-monitor-grace-period=10m \
-        --flex-volume-plugin-dir=/var/lib/volume-plugins
-    start_on 1 scheduler kube-scheduler "${common[@]}"
+    start_controllers
+    start_on 1 scheduler kube-scheduler "${CONTROLLER_FLAGS[@]}"
 }
 
 start_dns() {

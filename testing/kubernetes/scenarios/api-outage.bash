@@ -29,7 +29,9 @@ await_balanced
 require_no_more_failures_than_control "the outage"
 ! grep misdirected calls || fail "calls were misdirected"
 
-# The controllers and CoreDNS reconnect with a backoff. Until then, the next scenario's Services would have no names.
+# The next scenario's Services need names. CoreDNS reconnects with a backoff. So does each cache of the controllers, and while
+# that of the EndpointSlices is stale, a new Service can be put off for minutes.
+once restart_controllers
 { service later later 'clusterIP: None, ports: [{port: 8080}]' && MODE=none server later 1; } | apply
 await_rollout
 await "a new Service to resolve" fetch later http://later:8080/
