@@ -31,6 +31,8 @@ public final class OwnProgram {
     private static List<String> java(List<String> classOptions, Class<?> main, String... arguments) {
         var all = new ArrayList<>(List.of(
                 JAVA, "--enable-native-access=ALL-UNNAMED", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx160m"));
+        // Hosts with their own PID namespaces share /tmp. A JVM whose PID's file there is in use warns on standard output.
+        all.add("-XX:-UsePerfData");
         all.addAll(classOptions);
         all.add(main.getName());
         all.addAll(List.of(arguments));
