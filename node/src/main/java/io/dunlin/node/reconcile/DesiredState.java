@@ -202,10 +202,10 @@ public record DesiredState(String node, List<DesiredNetwork> networks, Rules rul
                 networks().stream().filter(each -> !each.name().equals(network)).toList());
     }
 
-    /** Removes a network if it was created by a command and has neither endpoints nor published ports. */
+    /** Removes a network that a command or the swarm has added, unless it has endpoints or published ports. */
     public DesiredState release(String network) {
         boolean isUsed = network(network)
-                .filter(existing -> existing.origin().equals(Origin.COMMAND)
+                .filter(existing -> List.of(Origin.COMMAND, Origin.SWARM).contains(existing.origin())
                         && existing.endpoints().isEmpty())
                 .isEmpty();
         if (isUsed) {

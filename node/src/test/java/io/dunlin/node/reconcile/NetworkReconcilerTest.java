@@ -8,6 +8,7 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import java.io.IOException;
@@ -38,6 +39,24 @@ class NetworkReconcilerTest {
                 return earlier.refersTo(null);
             });
             assertThat(network.services().all()).hasSize(2);
+        }
+    }
+
+    @Test
+    void aNetworkThatHasOutlivedItsPublishedPortsIsLeftWithItsLastUser() throws IOException {
+        try (var node = OverlayNode.start(NodeConfig.named("a").dataPath("127.0.157.2"));
+                var loop = new ReconcileLoop(Supervisor.standalone())) {
+            var reconciler = NetworkReconciler.shared(node, loop, _ -> {});
+            var web = new OfferedService(ServiceSpec.named("web"), List.of(PublishedPort.tcp(28157, 80)), List.of());
+            var _ = reconciler.change(state -> state.withSwarmServices(Map.of("backend", List.of(web))));
+            reconciler.hold("backend", "tasks");
+            var _ = reconciler.change(state -> state.withSwarmServices(Map.of()));
+            assertThat(node.networks()).hasSize(1);
+
+            reconciler.release("backend", "tasks");
+            var _ = reconciler.change(state -> state.release("backend"));
+
+            assertThat(node.networks()).isEmpty();
         }
     }
 
