@@ -28,6 +28,7 @@ import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmNetwork;
 import io.dunlin.swarm.SwarmNetworkSpec;
 import io.dunlin.swarm.SwarmService;
+import io.dunlin.swarm.health.NodeLiveness;
 import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.scheduler.Observed;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
@@ -92,7 +93,8 @@ class GeneratedSpecsPropertyTest {
         var platform = new MemoryPlatform((_, _) -> true);
         manager = new MemoryMember(managers, platform, host, "manager", "198.18.0.1", Role.MANAGER);
         worker = new MemoryMember(managers, platform, host, "worker", "198.18.0.2", Role.WORKER);
-        swarm = new ManagedSwarm(manager.part, host, manager.node, Map::of);
+        swarm = new ManagedSwarm(
+                manager.part, host, manager.node, NodeLiveness.of(manager.part, host, manager.node), Map::of);
         swarm.createNetwork(SwarmNetworkSpec.named("backend").subnet("10.0.0.0/22"));
         swarm.createSecret("known", new byte[] {1});
         RouteTable routes =

@@ -27,6 +27,7 @@ import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.swarm.assembly.NetworkAgent;
 import io.dunlin.swarm.assembly.SystemHost;
+import io.dunlin.swarm.health.NodeLiveness;
 import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
@@ -122,7 +123,7 @@ class InvalidServicesTest {
                                 NodeConfig.named("m").dataPath(ADDRESS), part, gossip.config(ADDRESS, ADDRESS)),
                         NodeOptions.DEFAULT,
                         new MemoryPlatform((_, _) -> true));
-        swarm = new ManagedSwarm(part, host, node, Map::of);
+        swarm = new ManagedSwarm(part, host, node, NodeLiveness.of(part, host, node), Map::of);
         swarm.createNetwork(SwarmNetworkSpec.named("backend"));
         services = new NetworkAgent(
                 node.supervisor(), part, NetworkReconciler.shared(node, upkeep, log::add), false, log::add);

@@ -22,6 +22,7 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.swarm.assembly.SystemHost;
+import io.dunlin.swarm.health.NodeLiveness;
 import io.dunlin.swarm.health.SwarmProblems;
 import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.overlay.SwarmGossip;
@@ -62,7 +63,7 @@ class NetworkMigrationTest {
                                 NodeConfig.named("m").dataPath(ADDRESS), manager, gossip.config(ADDRESS, ADDRESS)),
                         NodeOptions.DEFAULT,
                         new MemoryPlatform((_, _) -> true));
-        node.health().include(new SwarmProblems(manager, host, node));
+        node.health().include(new SwarmProblems(manager, host, NodeLiveness.of(manager, host, node)));
     }
 
     @AfterEach
@@ -85,7 +86,7 @@ class NetworkMigrationTest {
     @Test
     void healthAndRefusedChangesNameAManagerThatBlocksTheRaise() throws IOException {
         commit(new Command.AddNode(NodeEntry.of("x", "lost", Role.MANAGER, ClusterState.MIN_LEVEL - 1, 0), ""));
-        Swarm swarm = new ManagedSwarm(manager, host, node, Map::of);
+        Swarm swarm = new ManagedSwarm(manager, host, node, NodeLiveness.of(manager, host, node), Map::of);
 
         assertThat(node.health().problems())
                 .anyMatch(each ->

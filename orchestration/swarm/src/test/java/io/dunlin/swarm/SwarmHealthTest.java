@@ -8,6 +8,7 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.Problem;
 import io.dunlin.node.ServiceSpec;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -91,6 +92,14 @@ class SwarmHealthTest {
         await(() -> problems(node).toString(), () -> problems(node).isEmpty());
     }
 
+    private List<SwarmTask> tasks() {
+        try {
+            return manager.swarm().allTasks();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private void create(String name, TaskSpec spec, Replicas replicas) throws IOException {
         manager.swarm()
                 .createService(ServiceDefinition.of(ServiceSpec.named(name))
@@ -136,6 +145,19 @@ class SwarmHealthTest {
         awaitProblem(manager, Problem.SERVICE, "service backend/web", "1 of 1 tasks are in a crash loop");
         assertThat(manager.swarm().tasks(null, "web").getFirst().why()).contains("failed 2 times in a row");
         assertThat(problems(manager).toString()).doesNotContain("hunter2");
+    }
+
+    @Test
+    void aTaskThatHasBeenReplacedIsNotSaidToRestart() throws IOException {
+        create("web", BROKEN, Replicas.of(1));
+        await(() -> tasks().stream().anyMatch(task -> task.why().contains("restarting in")));
+
+        manager.swarm().updateTasks(null, "web", GOOD, Replicas.of(1));
+        await(() -> tasks().stream().anyMatch(task -> task.result().isPresent()));
+
+        assertThat(tasks())
+                .filteredOn(task -> task.result().isPresent())
+                .allSatisfy(task -> assertThat(task.why()).doesNotContain("restarting"));
     }
 
     @Test

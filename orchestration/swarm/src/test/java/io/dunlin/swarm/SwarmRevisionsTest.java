@@ -16,6 +16,7 @@ import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.swarm.SwarmException.Reason;
 import io.dunlin.swarm.assembly.SystemHost;
+import io.dunlin.swarm.health.NodeLiveness;
 import io.dunlin.swarm.manage.Ingress;
 import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.overlay.SwarmGossip;
@@ -57,7 +58,7 @@ class SwarmRevisionsTest {
                                 NodeConfig.named("m").dataPath(ADDRESS), member, gossip.config(ADDRESS, ADDRESS)),
                         NodeOptions.DEFAULT,
                         new MemoryPlatform((_, _) -> true));
-        swarm = new ManagedSwarm(member, host, node, Map::of);
+        swarm = new ManagedSwarm(member, host, node, NodeLiveness.of(member, host, node), Map::of);
         Ingress.create(member.requireManager(), host);
     }
 

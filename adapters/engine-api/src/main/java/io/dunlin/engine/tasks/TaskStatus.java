@@ -25,9 +25,6 @@ record TaskStatus(String desired, String state, String message, String error) {
     private static final Pattern UNPLACED = Pattern.compile("^[0-9]+ of [0-9]+ tasks have no suitable node: (.*)");
     private static final Pattern EXIT = Pattern.compile("^(?:ended with )?exit code (-?[0-9]+)");
 
-    /** The end of a message that is not true of a task that has been stopped. */
-    private static final Pattern RESTARTING = Pattern.compile("; restarting in [0-9]+ ms$");
-
     /**
      * Maps a task's status.
      *
@@ -69,9 +66,7 @@ record TaskStatus(String desired, String state, String message, String error) {
     }
 
     private static String error(SwarmTask task) {
-        String why =
-                task.isDesired() ? task.why() : RESTARTING.matcher(task.why()).replaceFirst("");
-        return EXIT.matcher(why)
+        return EXIT.matcher(task.why())
                 .replaceFirst(exit -> exit.group(1).equals("0") ? "task: exit (0)" : "task: non-zero exit ($1)");
     }
 

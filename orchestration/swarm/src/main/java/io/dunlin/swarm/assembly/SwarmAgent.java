@@ -8,6 +8,7 @@ import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.TaskRunner;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.health.NodeLiveness;
 import io.dunlin.swarm.health.SwarmProblems;
 import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.manage.TaskRules;
@@ -82,9 +83,10 @@ public final class SwarmAgent implements AutoCloseable {
                 settings.startsTasks(),
                 networks,
                 settings.log());
-        this.swarm = new ManagedSwarm(membership, host, node, tasks::containerHealth);
+        var liveness = NodeLiveness.of(membership, host, node);
+        this.swarm = new ManagedSwarm(membership, host, node, liveness, tasks::containerHealth);
         this.orchestrator = new Orchestrator(membership, host, node, settings.log());
-        node.health().include(new SwarmProblems(membership, host, node));
+        node.health().include(new SwarmProblems(membership, host, liveness));
         node.health().include(() -> FailureLog.asProblems(networks.failures()));
         node.health().include(() -> FailureLog.asProblems(tasks.failures()));
         node.health().include(() -> FailureLog.asProblems(orchestrator.failures()));

@@ -127,7 +127,7 @@ final class ServiceProblems {
             Optional<String> unplaced,
             long nowMillis) {
         if (ProgressCodec.update(service).filter(UpdateProgress::isPaused).isPresent()) {
-            return Optional.of("a new task has failed");
+            return Optional.of("a new task has failed (another update resumes it)");
         }
         List<TaskEntry> updated =
                 tasks.stream().filter(task -> task.run().equals(desired.run())).toList();

@@ -8,8 +8,6 @@ import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Role;
-import io.dunlin.node.OverlayNode;
-import io.dunlin.node.PeerStatus;
 import io.dunlin.node.Problem;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,7 +23,8 @@ import java.util.stream.Collectors;
  * Reports the health problems of a swarm from the perspective of one node. A worker checks only its own connectivity to
  * the other nodes; a manager also checks the quorum, all nodes and all services.
  */
-public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) implements Supplier<List<Problem>> {
+public record SwarmProblems(ClusterMember member, Host host, Supplier<NodeLiveness> liveness)
+        implements Supplier<List<Problem>> {
     private static final String SELF = "this node";
 
     @Override
@@ -38,15 +37,12 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
         if (!problem.isEmpty()) {
             problems.add(new Problem(Problem.MANAGER, SELF, problem));
         }
-        Set<String> peers = node.peers().all().stream()
-                .filter(peer -> peer.state() != PeerStatus.State.FAILED)
-                .map(PeerStatus::name)
-                .collect(Collectors.toSet());
+        NodeLiveness peers = liveness.get();
         Optional<? extends ClusterStore> manager = member.manager();
         if (manager.isPresent()) {
             problems.addAll(managerProblems(manager.get(), peers));
         } else {
-            member.assignments().ifPresent(news -> problems.addAll(workerProblems(news.view(), peers)));
+            member.assignments().ifPresent(news -> problems.addAll(workerProblems(news.view(), peers.alive())));
         }
         return List.copyOf(problems);
     }
@@ -67,7 +63,7 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
         return problems;
     }
 
-    private List<Problem> managerProblems(ClusterStore manager, Set<String> peers) {
+    private List<Problem> managerProblems(ClusterStore manager, NodeLiveness peers) {
         // A stopped manager's copy of the cluster state is stale, so skip the remaining checks. The cause has already
         // been reported.
         if (manager.isStopped()) {
@@ -78,12 +74,13 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
         try {
             return manager.read(state -> {
                 var problems = new ArrayList<>(quorumProblems(state, unreachable, hasLeader));
-                problems.addAll(nodeProblems(state, peers));
+                long now = host.clock().millis();
+                problems.addAll(nodeProblems(state, peers, now));
                 problems.addAll(outdatedManagers(state));
                 problems.addAll(migrationProblems(state));
                 Set<String> down =
-                        down(state, peers).stream().map(NodeEntry::id).collect(Collectors.toSet());
-                problems.addAll(ServiceProblems.of(state, down, host.clock().millis()));
+                        peers.down(state, now).stream().map(NodeEntry::id).collect(Collectors.toSet());
+                problems.addAll(ServiceProblems.of(state, down, now));
                 return List.copyOf(problems);
             });
         } catch (IOException e) {
@@ -123,13 +120,18 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
         return problems;
     }
 
-    private List<Problem> nodeProblems(ClusterState state, Set<String> peers) {
+    private static List<Problem> nodeProblems(ClusterState state, NodeLiveness peers, long nowMillis) {
         var problems = new ArrayList<Problem>();
         String ifRunning = state.removals() == 0
                 ? ""
                 : " if it is gone for good. If it is running, let it reach a manager: the gossip key has been rotated,"
                         + " and a node that has missed the new key is locked out until it does";
-        down(state, peers).stream()
+        peers.connecting(state, nowMillis).stream()
+                .filter(each -> !state.temporaryNodes().contains(each.id()))
+                .map(state.nodeNames()::displayName)
+                .forEach(
+                        name -> problems.add(new Problem(Problem.WAITING, "node " + name, "it has not connected yet")));
+        peers.down(state, nowMillis).stream()
                 .filter(each -> !state.temporaryNodes().contains(each.id())) // It is starting, or is removed soon.
                 .map(state.nodeNames()::displayName)
                 .forEach(name -> problems.add(new Problem(
@@ -139,7 +141,7 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
         // Gossip lists a removed node until it has left or failed, which needs no operator.
         Set<String> known = new HashSet<>(state.removed());
         state.nodes().forEach(each -> known.add(each.name()));
-        peers.stream()
+        peers.alive().stream()
                 .filter(name -> !known.contains(name))
                 .sorted()
                 .forEach(
@@ -175,12 +177,6 @@ public record SwarmProblems(ClusterMember member, Host host, OverlayNode node) i
                         "node " + name,
                         "its version keeps the swarm's networks from being encrypted: upgrade it, or remove it with"
                                 + " \"overlay-node node rm " + name + "\""))
-                .toList();
-    }
-
-    private List<NodeEntry> down(ClusterState state, Set<String> peers) {
-        return state.nodes().stream()
-                .filter(each -> !each.id().equals(member.node()) && !peers.contains(each.name()))
                 .toList();
     }
 }

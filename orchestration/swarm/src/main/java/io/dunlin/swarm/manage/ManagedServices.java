@@ -24,6 +24,7 @@ import io.dunlin.swarm.ServiceDefinition;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.TaskSpec;
 import io.dunlin.swarm.UpdateStatus;
+import io.dunlin.swarm.health.NodeLiveness;
 import io.dunlin.swarm.manage.TaskSummaries.Summary;
 import io.dunlin.swarm.overlay.FailureLog;
 import io.dunlin.swarm.service.stored.ParsedService;
@@ -91,8 +92,8 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
         Listing listing;
         if (manager.isPresent()) {
             manager.get().catchUp();
-            Set<String> failedPeers = summaries.failedPeers();
-            listing = manager.get().read(state -> list(state, filter, failedPeers));
+            NodeLiveness peers = summaries.liveness();
+            listing = manager.get().read(state -> list(state, filter, peers));
         } else {
             listing = list(member.assignments().orElseThrow().view(), filter);
         }
@@ -115,7 +116,8 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
                 .filter(Assignments::isLargeSwarm)
                 .flatMap(Assignments::allocations)
                 .orElse(List.of());
-        Set<String> failed = networks.isEmpty() ? Set.of() : summaries.failedPeers();
+        Set<String> failed =
+                networks.isEmpty() ? Set.of() : summaries.liveness().failed();
         var recipients = new HashMap<String, List<String>>();
         for (NetworkAllocations network : networks) {
             recipients.put(
@@ -129,10 +131,10 @@ record ManagedServices(ClusterMember member, OverlayNode node, TaskSummaries sum
         return recipients;
     }
 
-    private Listing list(ClusterState state, Predicate<ServiceEntry> filter, Set<String> failedPeers) {
+    private Listing list(ClusterState state, Predicate<ServiceEntry> filter, NodeLiveness peers) {
         cache.trim(state.services());
         List<ServiceEntry> entries = state.services().stream().filter(filter).toList();
-        Map<String, Summary> byId = summaries.of(state, entries, failedPeers);
+        Map<String, Summary> byId = summaries.of(state, entries, peers);
         return new Listing(
                 entries.stream()
                         .map(each -> new Listed(

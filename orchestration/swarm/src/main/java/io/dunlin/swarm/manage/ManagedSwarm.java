@@ -27,6 +27,7 @@ import io.dunlin.swarm.SwarmToken;
 import io.dunlin.swarm.SwarmTokenSpec;
 import io.dunlin.swarm.SwarmWatch;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.health.NodeLiveness;
 import io.dunlin.swarm.service.stored.ParsedServices;
 import io.dunlin.swarm.watch.SwarmWatches;
 import java.io.IOException;
@@ -62,14 +63,18 @@ public final class ManagedSwarm implements Swarm {
      * @param member the node's membership, which must already have received its assignments from the managers
      */
     public ManagedSwarm(
-            ClusterMember member, Host host, OverlayNode node, Supplier<Map<String, HealthReport>> containerHealth) {
+            ClusterMember member,
+            Host host,
+            OverlayNode node,
+            Supplier<NodeLiveness> liveness,
+            Supplier<Map<String, HealthReport>> containerHealth) {
         this.member = member;
         this.containerHealth = containerHealth;
         this.nodes = new ManagedNodes(member, host, node);
         this.networks = new ManagedNetworks(member, host, node);
         this.secrets = new ManagedSecrets(member, host);
         var parsed = new ParsedServices();
-        var summaries = new TaskSummaries(host, node, parsed);
+        var summaries = new TaskSummaries(host, liveness, parsed);
         this.tasks = new ManagedTasks(member, summaries, parsed);
         this.services = new ManagedServices(member, node, summaries, parsed);
         this.configs = new ManagedConfigs(member, host);

@@ -8,6 +8,7 @@ import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.swarm.Revision;
 import io.dunlin.swarm.SwarmTask;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.health.NodeLiveness;
 import io.dunlin.swarm.manage.TaskSummaries.Summary;
 import io.dunlin.swarm.service.stored.ParsedService;
 import io.dunlin.swarm.service.stored.ParsedServices;
@@ -22,14 +23,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Lists the tasks of a swarm's services. Thread-safe. */
 record ManagedTasks(ClusterMember member, TaskSummaries summaries, ParsedServices parsed) {
+    /** The end of a message that is not true of a task that has been stopped. */
+    private static final Pattern RESTARTING = Pattern.compile("; restarting in [0-9]+ ms$");
+
     private static final Comparator<TaskEntry> BY_SLOT =
             Comparator.comparingInt(TaskEntry::slot).thenComparing(TaskEntry::sinceMillis, Comparator.reverseOrder());
 
@@ -73,12 +77,12 @@ record ManagedTasks(ClusterMember member, TaskSummaries summaries, ParsedService
 
     /** Returns the pending, current and finished tasks of the services whose IDs match. */
     List<SwarmTask> all(Predicate<String> isListed) throws IOException {
-        Set<String> failedPeers = summaries.failedPeers();
+        NodeLiveness peers = summaries.liveness();
         return list(state -> {
             List<ServiceEntry> services = state.services().stream()
                     .filter(service -> isListed.test(service.id()))
                     .toList();
-            Map<String, Summary> byId = summaries.of(state, services, failedPeers);
+            Map<String, Summary> byId = summaries.of(state, services, peers);
             return Stream.concat(
                             services.stream()
                                     .flatMap(service ->
@@ -139,7 +143,7 @@ record ManagedTasks(ClusterMember member, TaskSummaries summaries, ParsedService
                 parsed.task(task.run()).orElse(ParsedService.UNREADABLE_TASK),
                 state(task),
                 Instant.ofEpochMilli(task.sinceMillis()),
-                task.text(),
+                task.isWanted() ? task.text() : RESTARTING.matcher(task.text()).replaceFirst(""),
                 task.slot(),
                 SwarmTask.Health.valueOf(task.details().health().name()),
                 task.details().failures(),

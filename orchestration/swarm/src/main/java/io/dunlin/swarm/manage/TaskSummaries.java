@@ -7,8 +7,7 @@ import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.TaskEntry;
 import io.dunlin.cluster.state.TaskPhase;
 import io.dunlin.cluster.state.TaskResult;
-import io.dunlin.node.OverlayNode;
-import io.dunlin.node.PeerStatus;
+import io.dunlin.swarm.health.NodeLiveness;
 import io.dunlin.swarm.scheduler.plan.TaskCounts;
 import io.dunlin.swarm.scheduler.plan.TaskPlanner;
 import io.dunlin.swarm.service.stored.ParsedServices;
@@ -19,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ final class TaskSummaries {
     private static final Duration MAX_AGE = Duration.ofSeconds(1);
 
     private final Host host;
-    private final OverlayNode node;
+    private final Supplier<NodeLiveness> liveness;
     private final ParsedServices parsed;
     private volatile @Nullable Cached cached;
 
@@ -41,27 +41,24 @@ final class TaskSummaries {
         static final Summary NONE = new Summary(0, new TaskCounts(0, 0), List.of(), "");
     }
 
-    private record Inputs(ClusterState state, long changes, Set<String> failedPeers) {}
+    private record Inputs(ClusterState state, long changes, NodeLiveness peers) {}
 
     private record Cached(Inputs inputs, long computedAt, Map<String, Summary> byService) {}
 
-    TaskSummaries(Host host, OverlayNode node, ParsedServices parsed) {
+    TaskSummaries(Host host, Supplier<NodeLiveness> liveness, ParsedServices parsed) {
         this.host = host;
-        this.node = node;
+        this.liveness = liveness;
         this.parsed = parsed;
     }
 
-    /** Returns the names of the nodes that are down. Call it before reading the cluster state, because it takes locks. */
-    Set<String> failedPeers() {
-        return node.peers().all().stream()
-                .filter(peer -> peer.state() == PeerStatus.State.FAILED)
-                .map(PeerStatus::name)
-                .collect(Collectors.toSet());
+    /** Call this before reading the cluster state, because it takes locks. */
+    NodeLiveness liveness() {
+        return liveness.get();
     }
 
     /** Returns the summaries of at least those of the given services that have tasks, keyed by service ID. */
-    Map<String, Summary> of(ClusterState state, Collection<ServiceEntry> services, Set<String> failedPeers) {
-        var inputs = new Inputs(state, state.changes(), failedPeers);
+    Map<String, Summary> of(ClusterState state, Collection<ServiceEntry> services, NodeLiveness peers) {
+        var inputs = new Inputs(state, state.changes(), peers);
         Cached last = cached;
         long now = host.nanoClock().getAsLong();
         if (last != null && last.inputs().equals(inputs) && now - last.computedAt() < MAX_AGE.toNanos()) {
@@ -71,17 +68,15 @@ final class TaskSummaries {
         // Services affect each other's placement only if they compete for resources.
         if (services.size() < state.services().size()
                 && services.stream().noneMatch(ReplicasCodec::reservesResources)) {
-            return compute(state, services, failedPeers);
+            return compute(state, services, peers);
         }
-        Map<String, Summary> all = compute(state, state.services(), failedPeers);
+        Map<String, Summary> all = compute(state, state.services(), peers);
         cached = new Cached(inputs, now, all);
         return all;
     }
 
-    private Map<String, Summary> compute(
-            ClusterState state, Collection<ServiceEntry> services, Set<String> failedPeers) {
-        Set<String> down = state.nodes().stream()
-                .filter(each -> failedPeers.contains(each.name()))
+    private Map<String, Summary> compute(ClusterState state, Collection<ServiceEntry> services, NodeLiveness peers) {
+        Set<String> down = peers.down(state, host.clock().millis()).stream()
                 .map(NodeEntry::id)
                 .collect(Collectors.toSet());
         TaskPlanner.Step step = TaskPlanner.preview(

@@ -10,6 +10,7 @@ import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.TaskSpec;
+import io.dunlin.swarm.health.NodeLiveness;
 import io.dunlin.swarm.manage.ManagedSwarm;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +40,10 @@ final class RecordingUser {
         Object run() throws IOException;
     }
 
-    /** @param node any node. A listing asks it only for backends and failed peers, and it has neither */
+    /** @param node any node. A listing asks it only for backends, and it has none */
     RecordingUser(RecordingManager manager, OverlayNode node, Transcript transcript, Choices choose) {
-        this.swarm = new ManagedSwarm(manager, manager.host, node, Map::of);
+        var noneHasFailed = new NodeLiveness("", Set.of(), Set.of(), true);
+        this.swarm = new ManagedSwarm(manager, manager.host, node, () -> noneHasFailed, Map::of);
         this.manager = manager;
         this.transcript = transcript;
         this.choose = choose;
