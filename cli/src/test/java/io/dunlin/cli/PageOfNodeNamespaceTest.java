@@ -47,7 +47,7 @@ class PageOfNodeNamespaceTest {
             browser.awaitTrue("text('#health') === 'Healthy' && one('#notice').hidden");
 
             browser.open("?q=<img src=x>&node=<img src=x>")
-                    .awaitText("#selected, #panel", "Node <img src=x>", "Nothing here matches");
+                    .awaitText("#selected, #panel", "Node <img src=x>", "This node knows no node <img src=x>.");
             assertThat(browser.evaluate("all('img').length"))
                     .as("only the logo")
                     .isEqualTo("1");
@@ -63,6 +63,7 @@ class PageOfNodeNamespaceTest {
         browser.awaitText(".rows", "10.0.0.80", "1 of 1 healthy");
         browser.press("/nobody");
         assertThat(browser.evaluate("[rows().length, location.search]")).isEqualTo("0,?q=nobody&list=services");
+        browser.awaitText("#panel", "Nothing here matches");
         browser.press(Browser.ESCAPE);
 
         assertThat(browser.evaluate("fetch('v1/status', {method: 'POST'}).then(it => it.status)"))

@@ -25,9 +25,8 @@ public final class ListenAddress {
         var address = TypedAddress.parse(text, 0);
         boolean isIpv6 = address.host().contains(":");
         if (address.port() == 0 && !text.endsWith(isIpv6 ? "]:0" : ":0")) {
-            throw new IllegalArgumentException(
-                    "\"" + Excerpt.of(text) + "\": the port is missing: expected an address such as "
-                            + (isIpv6 ? "[::1]:9464" : "127.0.0.1:9464"));
+            throw new IllegalArgumentException("\"" + Excerpt.of(text) + "\": the port is missing: expected "
+                    + (isIpv6 ? "[HOST]:PORT" : "HOST:PORT") + ", or only a port for loopback");
         }
         return address;
     }

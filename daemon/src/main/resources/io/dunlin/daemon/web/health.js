@@ -30,8 +30,13 @@ export function drawHealth(now) {
   write(at('notice'), stale.map(describeAge).join(' '));
   document.body.classList.toggle('stale', node.isStale);
   drawProblems(level === 'good'
-    ? [{level, what: 'No problems', why: `${counted(now.hosts.length, 'node')} and ${counted(now.endpoints.length, 'endpoint')} are up`}]
+    ? [{level, what: 'No problems', why: describeHealthy(now)}]
     : problems);
+}
+
+function describeHealthy({hosts, endpoints}) {
+  const others = hosts.length > 1 ? ' Other nodes report their own problems, such as a full disk, on their own pages.' : '';
+  return `${counted(hosts.length, 'node')} and ${counted(endpoints.length, 'endpoint')} are up.${others}`;
 }
 
 function unknown(source) {

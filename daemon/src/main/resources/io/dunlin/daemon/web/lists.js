@@ -229,9 +229,16 @@ export function drawLists(now) {
   const sorted = shown.found.sort((one, other) => (isDescending ? order(other, one) : order(one, other)) || compare(shown.key(one), shown.key(other)));
   reconcile(rows, sorted.slice(0, MAX_ROWS), shown.key, makeRow, drawRow);
   const note = sorted.length > MAX_ROWS ? `${counted(sorted.length - MAX_ROWS, 'more row')}: search or sort to see them.` : shown.note?.(now) ?? '';
-  write(nothing, sorted.length || note ? note : filter.search || filter.selected ? 'Nothing here matches the filter.' : 'No entries.');
+  write(nothing, sorted.length || note ? note : describeEmpty(now));
   nothing.hidden = !nothing.textContent;
   fit();
+}
+
+function describeEmpty(now) {
+  if (filter.selected && !LISTS.some(list => list.items(now).some(row => row.relations.has(filter.selected)))) {
+    return `This node knows no ${filter.selected.replace('=', ' ')}.`;
+  }
+  return filter.search || filter.selected ? 'Nothing here matches the filter.' : 'No entries.';
 }
 
 function fit() {

@@ -124,7 +124,7 @@ function makeService() {
   return html('li', {},
     html('div', {class: 'title'}, html('strong'), html('span')),
     html('p', {class: 'allowed'}),
-    html('div', {class: 'suggestion'}, html('span', {class: 'quiet'}, 'To admit the calls seen:'), makeCommand()),
+    html('div', {class: 'suggestion'}, html('span', {class: 'quiet'}), makeCommand()),
     html('ul', {class: 'notes quiet'}));
 }
 
@@ -135,6 +135,7 @@ function drawService(element, service) {
   set(title.children[1], 'class', 'state ' + service.state);
   write(allowed, `In ${service.network}, allows ${service.rules.length ? service.rules.join(', ') : 'everyone'}`);
   suggestion.hidden = !service.command;
+  write(suggestion.children[0], service.rules.length ? 'To admit the calls seen:' : 'To admit only the calls seen, and refuse all others:');
   drawCommand(suggestion.children[1], service.command);
   drawTexts(notes, service.notes);
 }

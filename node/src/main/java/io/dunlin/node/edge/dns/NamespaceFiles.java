@@ -157,7 +157,7 @@ final class NamespaceFiles {
             errors.record(alarmName(namespace), e);
         } catch (IOException e) {
             unwritten.add(namespace);
-            errors.raise(alarmName(namespace), String.valueOf(e.getMessage()));
+            errors.raise(alarmName(namespace), e.getMessage() == null ? e.toString() : e.getMessage());
             if (!retries.isShutdown()) {
                 var _ = retries.schedule(() -> retry(namespace), RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             }
