@@ -31,7 +31,7 @@ public final class OwnProgram {
     private static List<String> java(List<String> classOptions, Class<?> main, String... arguments) {
         var all = new ArrayList<>(List.of(
                 JAVA, "--enable-native-access=ALL-UNNAMED", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx160m"));
-        // Hosts with their own PID namespaces share /tmp. A JVM whose PID's file there is in use warns on standard output.
+        // PID namespaces share /tmp, and a JVM warns on standard output if its PID's file is in use.
         all.add("-XX:-UsePerfData");
         all.addAll(classOptions);
         all.add(main.getName());
