@@ -10,17 +10,19 @@ sources() { # PATTERN...
 
 # Fails unless each class has a report with tests, none of them skipped, so that neither a tag nor a missing program can
 # silently remove a test from CI. The exceptions are a kernel that answers no ping on its own loopback, which is not our
-# failure (docs/adr/0009), a machine without CPU quotas, and features that JDK 17 does not have.
+# failure (docs/adr/0009), a machine without CPU quotas, features that JDK 17 does not have, and those that only the step
+# newest-docker can test.
 require_ran() { # REPORT_SUFFIX SOURCES
-    local source class report
+    local source class report excuses='kernel answers no IPv4 echo request|JDK 17 has no |no control group for CPU quotas'
     is_debian_root || return 0
+    [ "$1" = newest-docker ] || excuses+="|Docker's CLI needs API"
     [ -n "$2" ] || fail "no test classes were selected"
     for source in $2; do
         class=${source#*/src/test/java/}
         class=${class%.java}
         report=${source%%/src/test/java/*}/target/surefire-reports/TEST-${class//\//.}${1:+-$1}.xml
         grep -qs '<testcase' "$report" || fail "$class did not run"
-        if grep '<skipped' "$report" | grep -Ev 'kernel answers no IPv4 echo request|JDK 17 has no |no control group for CPU quotas'; then
+        if grep '<skipped' "$report" | grep -Ev "$excuses"; then
             fail "tests of $class were skipped, although their requirements are installed"
         fi
     done
