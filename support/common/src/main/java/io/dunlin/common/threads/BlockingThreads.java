@@ -19,14 +19,19 @@ public final class BlockingThreads {
 
     private BlockingThreads() {}
 
-    /** Returns a builder of daemon threads. Any thread of the application may start one, which must not retain its values. */
+    /** Returns a builder of daemon threads. */
     public static Thread.Builder builder() {
-        return Thread.ofPlatform().daemon().inheritInheritableThreadLocals(false);
+        return Thread.ofPlatform().daemon();
+    }
+
+    /** Any thread of the application may be the first to need a lasting thread, which must not retain its values. */
+    static Thread.Builder detached() {
+        return builder().inheritInheritableThreadLocals(false);
     }
 
     /** Returns an executor with a limited number of threads, which end when idle. Further tasks are queued. */
     public static ExecutorService pool(String name, int maxThreads) {
-        var factory = builder().name(name).factory();
+        var factory = detached().name(name).factory();
         var pool = new ThreadPoolExecutor(
                 maxThreads, maxThreads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         pool.allowCoreThreadTimeOut(true);

@@ -49,7 +49,7 @@ public final class Supervisor {
      * @param log receives each failure with the name of its thread. It may throw while the heap is full
      */
     public Supervisor(LongSupplier nanoClock, BiConsumer<String, Throwable> log) {
-        this(nanoClock, log, BlockingThreads.builder().factory());
+        this(nanoClock, log, BlockingThreads.detached().factory());
     }
 
     /** Creates a supervisor whose threads come from a simulation's factory. */
