@@ -28,7 +28,7 @@ class ReleaseTest {
     void keepsEveryRelease() {
         assertThat(Release.all())
                 .map(Release::name)
-                .contains("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0");
+                .contains("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0");
     }
 
     @Test
@@ -45,7 +45,9 @@ class ReleaseTest {
                         "swarm-8",
                         "0.5.0",
                         "fresh-0.7.0",
-                        "snapshot-0.7.0");
+                        "snapshot-0.7.0",
+                        "lagging-0.8.0",
+                        "0.8.0");
     }
 
     @ParameterizedTest

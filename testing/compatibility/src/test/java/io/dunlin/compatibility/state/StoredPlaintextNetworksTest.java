@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Starts a node with each release's pools file, in which the network "plain" is not encrypted. */
+/** Starts a node with the pools file of each release before 0.8.0, in which the network "plain" is not encrypted. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class StoredPlaintextNetworksTest {
     private static final String ADDRESS = "127.0.77.1";
@@ -35,7 +35,9 @@ class StoredPlaintextNetworksTest {
             IpamConfig.of().pool("10.20.0.0/16", 26).pool("10.30.0.0/16", 26);
 
     static List<Release> releases() {
-        return Release.all();
+        return Release.all().stream()
+                .takeWhile(release -> !release.name().equals("0.8.0"))
+                .toList();
     }
 
     @ParameterizedTest

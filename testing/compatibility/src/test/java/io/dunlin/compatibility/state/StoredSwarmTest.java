@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.cli.Main;
 import io.dunlin.cluster.manager.Backup;
 import io.dunlin.cluster.state.ClusterState;
+import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.SecretEntry;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.compatibility.ChildJvm;
@@ -56,7 +57,8 @@ class StoredSwarmTest {
         try (var manager = start(MANAGER)) {
             manager.await("node host1 is ready");
             // The worker is down, and is recorded with its old version.
-            await(() -> state().level() == ClusterState.MIN_LEVEL);
+            await(() -> state().level() >= ClusterState.MIN_LEVEL);
+            boolean isMigrated = state().level() == ClusterState.NEWEST_LEVEL;
             found.addAll(swarm());
             try (var worker = start(WORKER)) {
                 worker.await("node host2 is ready");
@@ -66,7 +68,7 @@ class StoredSwarmTest {
                 assertThat(swarm())
                         .as("swarm of %s after its migration", stored)
                         .isEqualTo(before.stream()
-                                .map(line -> line.replace(" encrypted false ", " encrypted true "))
+                                .map(line -> isMigrated ? line : line.replace(" encrypted false ", " encrypted true "))
                                 .toList());
             }
         }
@@ -86,6 +88,14 @@ class StoredSwarmTest {
         assertThat(Backup.read(directory.resolve(BACKUP)).state().level()).isEqualTo(1);
         assertThat(new StoredSwarm(Path.of("stored", "snapshot-0.7.0")).files().resolve("host1/manager/snapshot"))
                 .isNotEmptyFile();
+    }
+
+    @Test
+    void theArchiveHasASwarmThatAnOldWorkerKeepsInFormatNine() throws IOException {
+        copy(new StoredSwarm(Path.of("stored", "lagging-0.8.0")));
+        ClusterState backup = Backup.read(directory.resolve(BACKUP)).state();
+        assertThat(backup.level()).isEqualTo(9);
+        assertThat(backup.networks()).anyMatch(NetworkEntry::awaitsEncryption);
     }
 
     @Test
@@ -175,7 +185,7 @@ class StoredSwarmTest {
                             .put("file", directory.resolve(BACKUP).toString())
                             .put("advertise", Loopback.address(3))
                             .put("listen", Loopback.address(3)));
-            await(() -> state("host3").level() == ClusterState.MIN_LEVEL);
+            await(() -> state("host3").level() >= ClusterState.MIN_LEVEL);
             var lines = new ArrayList<>(List.of("the backup is of swarm " + restored.path("swarm")));
             lines.addAll(networks("host3"));
             return lines;
