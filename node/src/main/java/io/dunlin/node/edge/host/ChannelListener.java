@@ -47,6 +47,6 @@ final class ChannelListener implements ListeningSocket {
 
     @Override
     public void close() throws IOException {
-        channel.close();
+        sockets.unbind(channel);
     }
 }

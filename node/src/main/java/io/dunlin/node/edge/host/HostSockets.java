@@ -222,6 +222,18 @@ public final class HostSockets implements EventLoop {
     }
 
     /**
+     * Closes a registered channel, and frees its port before it returns. The JDK alone would keep the socket bound until the
+     * next select, so that binding the port again in the same turn would fail. Must be called on the event loop's thread.
+     */
+    public void unbind(SelectableChannel channel) throws IOException {
+        channel.close();
+        if (selector.isOpen()) {
+            selector.selectNow(this::ready); // Handlers are only queued here, so none runs inside its caller.
+            isWakeupPending.set(false); // The select has consumed any wakeup.
+        }
+    }
+
+    /**
      * Registers a native socket that has no JDK channel. The socket is polled until it is {@linkplain #release
      * released}. Must be called on the event loop's thread.
      */

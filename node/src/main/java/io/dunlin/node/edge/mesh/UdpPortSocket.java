@@ -17,7 +17,7 @@ import java.nio.channels.SelectionKey;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link PortSocket} backed by a kernel UDP socket. */
-record UdpPortSocket(DatagramChannel channel, int number) implements PortSocket {
+record UdpPortSocket(HostSockets sockets, DatagramChannel channel, int number) implements PortSocket {
     static @Nullable UdpPortSocket open(
             HostSockets sockets, TaskLane lane, InetAddress address, int number, EventLoop.Handler owner)
             throws IOException {
@@ -28,7 +28,7 @@ record UdpPortSocket(DatagramChannel channel, int number) implements PortSocket 
             ReceiveBuffers.enlarge(channel);
             int chosen = ((InetSocketAddress) channel.getLocalAddress()).getPort();
             var _ = sockets.register(channel, SelectionKey.OP_READ, lane, owner);
-            return new UdpPortSocket(channel, chosen);
+            return new UdpPortSocket(sockets, channel, chosen);
         } catch (BindException e) {
             channel.close();
             if (SocketError.EADDRNOTAVAIL.isCauseOf(e)) {
@@ -65,6 +65,6 @@ record UdpPortSocket(DatagramChannel channel, int number) implements PortSocket 
 
     @Override
     public void close() throws IOException {
-        channel.close();
+        sockets.unbind(channel);
     }
 }

@@ -40,7 +40,6 @@ class PortOpeningTest {
                 port.openIfServing();
                 return true;
             });
-            // The JDK releases a closed channel's socket in the next select, which this call waits for.
             int number = loop.call(port::number);
             assertThatThrownBy(() -> new Socket(LOOPBACK.toInetAddress(), number).close())
                     .isInstanceOf(ConnectException.class);
