@@ -231,27 +231,12 @@ class PodNamespaceTest {
         assertThat(job.awaitExit()).isZero();
     }
 
-    @ParameterizedTest
-    @CsvSource({"newest, permissive, 202 unknown", "newest, strict, pod web is strict"})
-    void aCallerOfAReleaseCountsAsOneWithoutTheLabel(ReleasedJars release, String mode, String result)
-            throws IOException {
-        prepare(mode);
-        Files.copy(lab.readableCopy(release.agent()), jarOf(client), REPLACE_EXISTING);
-        Child server = member(web, mode).start();
-        Child caller = member(client, "strict").start();
-        listenWithAll(server, "0.0.0.0");
-
-        assertThat(ask(caller, "call socket " + WEB + ":8080 /")).contains(result);
-
-        assertThat(server.awaitLine("too old to prove")).endsWith("(upgrade step \"Upgrade through permissive\")");
-    }
-
     /** The pods are strict, so that a failure to pair cannot hide behind the kernel's path. */
     @ParameterizedTest
-    @ValueSource(strings = "newest")
-    void aCurrentPodCallsOneOfARelease(ReleasedJars release) throws IOException {
+    @CsvSource({"newest, true", "newest, false"})
+    void aCurrentPodPairsWithOneOfARelease(ReleasedJars release, boolean isServerOld) throws IOException {
         prepare("strict");
-        Files.copy(lab.readableCopy(release.agent()), jarOf(web), REPLACE_EXISTING);
+        Files.copy(lab.readableCopy(release.agent()), jarOf(isServerOld ? web : client), REPLACE_EXISTING);
         Child server = member(web, "strict,allow-from=client:8080").start();
         Child caller = member(client, "strict").start();
         listenWithAll(server, "0.0.0.0");
