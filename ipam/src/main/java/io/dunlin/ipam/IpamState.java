@@ -24,6 +24,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedCollection;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -337,6 +339,21 @@ public final class IpamState {
         return plan(subnet)
                 .map(plan -> addresses.getOrDefault(subnet, newAddresses(plan)))
                 .map(pool -> pool.pool().usage().getFirst());
+    }
+
+    /**
+     * Lists a subnet's addresses that are in quarantine, each with the requester that may have it back. That requester is
+     * anonymous if nobody may.
+     *
+     * @hidden
+     */
+    public Stream<Map.Entry<Address, Requester>> inQuarantine(Subnet subnet) {
+        SubnetAddresses pool = addresses.get(subnet);
+        return pool == null
+                ? Stream.empty()
+                : pool.pool().numbers().quarantine().entries().stream()
+                        .flatMap(entry -> LongStream.rangeClosed(entry.first, entry.last)
+                                .mapToObj(number -> Map.entry(pool.valueOf(number), entry.requester)));
     }
 
     /**

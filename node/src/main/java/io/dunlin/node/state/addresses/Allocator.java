@@ -172,12 +172,15 @@ final class Allocator {
         }
         Binding asked = theirs == null ? null : theirs.binding();
         AddressSet given = gift != null && gift.round() == message.round() ? gift.addresses() : AddressSet.EMPTY;
-        return new Addresses(id, state(asked == null ? null : declared(asked.holder())), given, false, remembered);
+        return new Addresses(id, state(asked == null ? null : declared(asked.holder(), message.from())), given, false, remembered);
     }
 
-    private @Nullable Binding declared(String service) {
-        Holding holding = share.holding(service);
-        return holding == null || holding.numbers().isEmpty()
+    /** Returns the virtual IP that a service has on this host, or else the one that it had on the host that asks. */
+    private @Nullable Binding declared(String service, String asker) {
+        Holding holding = Objects.requireNonNullElseGet(
+                share.holding(service),
+                () -> new Holding(sightings.former(id.vni(), asker, service).intersect(subnet), null));
+        return holding.numbers().isEmpty()
                 ? null
                 : new Binding(
                         service,

@@ -1,15 +1,9 @@
 package io.dunlin.node.state.addresses;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.ipam.Address;
-import io.dunlin.ipam.Command.ClaimAddress;
 import io.dunlin.ipam.IpamState;
 import io.dunlin.ipam.MalformedStateException;
-import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Requester;
-import io.dunlin.ipam.Result.Refused;
-import io.dunlin.ipam.Subnet;
-import io.dunlin.ipam.Usage;
 import io.dunlin.ipam.UsageListener;
 import io.dunlin.node.state.addresses.AddressMessage.Host;
 import io.dunlin.node.state.addresses.Share.Holding;
@@ -22,16 +16,24 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
  * Reads the versions 1 and 2 of the state file, from the time when each network had an owner. The networks are kept. The node's
  * own addresses become held, and those of other nodes remembered. Every node that the file names is listed as a host, the
- * node counts as joined, and its shares start empty. A string has a length of one byte.
+ * node counts as joined, and its shares start empty.
+ *
+ * <p>A node that stopped in an orderly way released its addresses, and got them back from the quarantine at its next start. An
+ * address in quarantine therefore counts as its last holder's, whom the pools name as {@code NODE/HOLDER}.
+ *
+ * <p>A string has a length of one byte.
  * <pre>
  * "DUNLINAL" │ version (1)
  * networks: count (4), each: name, length (2), {@link NetworkRecord}
@@ -46,13 +48,21 @@ final class LedgerMigration {
     /** The founding of every migrated cluster, and the stamp of its addresses. */
     private static final Precedence MIGRATED = new Precedence(1, 1);
 
-    /** How many addresses of a subnet are tested for a quarantine. */
-    private static final int MAX_PROBES = 1 << 16;
+    /** The most addresses of a subnet that are kept from its quarantine. */
+    private static final int MAX_QUARANTINED = 1 << 16;
 
     private final String self;
     private final RecordReader in;
     private final StoredState out;
     private final Map<String, NetworkRecord> networks = new TreeMap<>();
+    private final Set<Holder> allocated = new HashSet<>();
+
+    private record Holder(String network, String node, String name) {
+        /** Returns a key that is the same for all nodes that declare one service. */
+        Holder key() {
+            return HolderNames.isVips(name) ? new Holder(network, "", name) : this;
+        }
+    }
 
     private LedgerMigration(String self, RecordReader in, StoredState out) {
         this.self = self;
@@ -84,7 +94,8 @@ final class LedgerMigration {
             String node = name();
             String holder = StoredState.holder(in.string());
             in.raw(Long.BYTES);
-            put(network, node, holder);
+            allocated.add(new Holder(network, node, holder).key());
+            put(new Holder(network, node, holder), addresses());
         });
         try {
             keepQuarantines(IpamState.read(
@@ -95,7 +106,7 @@ final class LedgerMigration {
             throw new IOException(e.getMessage(), e);
         }
         if (version == 2) {
-            forEachInNetwork(network -> put(network, self, StoredState.holder(in.string())));
+            forEachInNetwork(network -> put(new Holder(network, self, StoredState.holder(in.string())), addresses()));
             forEachInNetwork(_ -> list(name()));
         }
     }
@@ -123,44 +134,54 @@ final class LedgerMigration {
         }
     }
 
-    private void put(String network, String node, String holder) {
-        NetworkRecord record = Optional.ofNullable(networks.get(network)).orElseThrow();
+    private List<IpAddress> addresses() {
         var addresses = new ArrayList<IpAddress>();
         for (long left = in.number(1); left > 0; left--) {
             addresses.add(new IpAddress(in.number(4) << 32 | in.number(4), in.number(4) << 32 | in.number(4)));
         }
-        list(node);
-        if (!node.equals(self)) {
-            out.putAbsent(new StoredState.Absent(record.vni(), node, holder, AddressSet.of(addresses)));
-            return;
+        return addresses;
+    }
+
+    private void put(Holder holder, List<IpAddress> addresses) {
+        NetworkRecord record =
+                Optional.ofNullable(networks.get(holder.network())).orElseThrow();
+        boolean isOwn = holder.node().equals(self);
+        if (!isOwn) {
+            list(holder.node());
+            out.putAbsent(new StoredState.Absent(record.vni(), holder.node(), holder.name(), AddressSet.of(addresses)));
         }
-        for (Cidr subnet : record.subnets()) {
-            out.shareFile(network, subnet)
-                    .putHolding(holder, new Holding(AddressSet.within(subnet, addresses), MIGRATED));
+        // The file names only one of the nodes that declare a service, so this node may be another.
+        if (isOwn || HolderNames.isVips(holder.name())) {
+            for (Cidr subnet : record.subnets()) {
+                out.shareFile(holder.network(), subnet)
+                        .putHolding(holder.name(), new Holding(AddressSet.within(subnet, addresses), MIGRATED));
+            }
         }
     }
 
-    /** The pools do not list their quarantines, so each address is tried. */
     private void keepQuarantines(IpamState pools) {
-        long now = pools.latestMillis();
+        var returning = new LinkedHashMap<Holder, List<IpAddress>>();
         networks.forEach((network, record) -> {
-            for (Cidr range : record.subnets()) {
-                Subnet subnet = IpamAddresses.subnet(range);
-                long count = pools.usage(subnet, now).map(Usage::inQuarantine).orElse(0L);
-                List<AddressSet> released = AddressSet.allocatable(range)
-                        .numbers()
-                        .limit(MAX_PROBES)
-                        .filter(number -> pools.apply(new ClaimAddress(
-                                        new Requester(" " + number),
-                                        subnet,
-                                        IpamAddresses.address(AddressSet.address(range, number)),
-                                        now))
-                                instanceof Refused<Address>(Refusal.InQuarantine _))
-                        .limit(count)
-                        .mapToObj(AddressSet::of)
-                        .toList();
-                out.shareFile(network, range).putReleased(HolderNames.UNNAMED, AddressSet.union(released));
+            for (Cidr subnet : record.subnets()) {
+                var unnamed = new ArrayList<IpAddress>();
+                pools.inQuarantine(IpamAddresses.subnet(subnet))
+                        .limit(MAX_QUARANTINED)
+                        .forEach(each -> lastHolder(network, each.getValue())
+                                .map(holder -> returning.computeIfAbsent(holder, _ -> new ArrayList<>()))
+                                .orElse(unnamed)
+                                .add(IpamAddresses.ip(each.getKey())));
+                out.shareFile(network, subnet).putReleased(HolderNames.UNNAMED, AddressSet.within(subnet, unnamed));
             }
         });
+        returning.forEach(this::put);
+    }
+
+    /** Returns who may have an address back, unless that holder has got another one since. */
+    private Optional<Holder> lastHolder(String network, Requester requester) {
+        String[] names = requester.name().split("/", 2);
+        return names.length < 2
+                ? Optional.empty()
+                : Optional.of(new Holder(network, StoredState.name(names[0]), StoredState.holder(names[1])))
+                        .filter(holder -> !allocated.contains(holder.key()));
     }
 }

@@ -137,7 +137,7 @@ final class Requests {
         for (Request request : all()) {
             if (!request.isService() && !request.isPrepared && !request.hasDevice) {
                 request.former = sightings
-                        .former(id.vni(), request.holder)
+                        .former(id.vni(), context.self(), request.holder)
                         .intersect(AddressSet.allocatable(id.range()))
                         .first();
             }

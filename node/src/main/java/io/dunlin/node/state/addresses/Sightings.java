@@ -266,10 +266,10 @@ final class Sightings {
                                 && !(HolderNames.isVips(holder) && holder.equals(row.getKey())));
     }
 
-    /** Returns the addresses that other hosts have seen with a holder on this one, before it lost its state. */
-    AddressSet former(Vni vni, String holder) {
-        Absence own = absences.get(new Key(vni, context.self()));
-        return own == null ? AddressSet.EMPTY : own.byHolder.getOrDefault(holder, AddressSet.EMPTY);
+    /** Returns the addresses that have vanished with a holder on a host. This host learns its own from the others. */
+    AddressSet former(Vni vni, String node, String holder) {
+        Absence absence = absences.get(new Key(vni, node));
+        return absence == null ? AddressSet.EMPTY : absence.byHolder.getOrDefault(holder, AddressSet.EMPTY);
     }
 
     /** Summarizes the vanished addresses. The former ones are those of the given node, if there is one. */

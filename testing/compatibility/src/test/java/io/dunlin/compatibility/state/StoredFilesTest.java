@@ -8,6 +8,7 @@ import io.dunlin.ipsec.rotation.internal.KeyRing;
 import io.dunlin.ipsec.rotation.internal.KeyRingFile;
 import io.dunlin.node.state.addresses.StoredAddresses;
 import io.dunlin.node.syntax.files.KeyFileReader;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +47,10 @@ class StoredFilesTest {
         Path expected = release.folder().resolve("state.txt");
         List<String> lines = Files.readAllLines(expected);
         List<String> found = new ArrayList<>(List.of(lines.getFirst()));
+        Set<IpAddress> released = lines.stream()
+                .filter(line -> line.endsWith(" is in quarantine"))
+                .map(line -> IpAddress.parse(line.replace(" is in quarantine", "").strip()))
+                .collect(Collectors.toSet());
         found.add("gossip.key");
         KeyFileReader.read(copy(release, "gossip.key")).keys().forEach(key -> found.add("  " + key.fingerprint()));
         for (int host = 1; host <= 2; host++) {
@@ -51,7 +58,7 @@ class StoredFilesTest {
             found.add(node + ".ring");
             addKeys(copy(release, node + ".ring"), found);
             found.add(node + ".pools");
-            var pools = new StoredAddresses(copy(release, node + ".pools"), node);
+            var pools = new StoredAddresses(copy(release, node + ".pools"), node, released);
             List<String> migrated = pools.lines();
             assertThat(pools.lines()).as("the rewritten file").isEqualTo(migrated);
             for (String line : migrated) {

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,11 +60,8 @@ class StoredPlaintextNetworksTest {
         try (var node = OverlayNode.start(config)) {
             OverlayNetwork network = node.network(NetworkSpec.named("plain"));
             assertThat(network.spec().isEncrypted()).isTrue();
-            if (before.stream().anyMatch(line -> line.startsWith("  host1.db of host1"))) { // 0.1.0 had released it.
-                Endpoint db = network.attach(EndpointSpec.named("host1.db").inMemory());
-                assertThat(before)
-                        .contains("  host1.db of host1 has " + db.spec().addresses());
-            }
+            Endpoint db = network.attach(EndpointSpec.named("host1.db").inMemory());
+            assertThat(before).contains("  host1.db of host1 has " + db.spec().addresses());
         }
 
         assertThat(describe(file))
@@ -74,7 +72,7 @@ class StoredPlaintextNetworksTest {
 
     /** Returns the networks without their dates, and the allocations. */
     private static List<String> describe(Path file) throws IOException {
-        return new StoredAddresses(file, "host1")
+        return new StoredAddresses(file, "host1", Set.of())
                 .lines().stream()
                         .filter(line -> line.startsWith("network ") || line.contains(" has "))
                         .map(line -> line.replaceFirst(", since .*", ""))

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -16,8 +17,9 @@ import java.util.TreeMap;
  *
  * @param file the pools file, with mode 600
  * @param node the name of the node that wrote the file
+ * @param released the addresses to list as in quarantine, although the migration keeps them for their last holders
  */
-public record StoredAddresses(Path file, String node) {
+public record StoredAddresses(Path file, String node, Set<IpAddress> released) {
     public List<String> lines() throws IOException {
         var disk = new StateFile(file);
         var store = new StoredState(disk, new ErrorLog(node));
@@ -37,15 +39,22 @@ public record StoredAddresses(Path file, String node) {
             StoredState.Content content, String name, NetworkRecord record, Cidr subnet, List<String> lines) {
         StoredState.StoredShare share = content.share(name, subnet);
         var holders = new TreeMap<String, String>();
-        share.holdings.forEach((holder, holding) -> holders.put(
-                node + " " + holder, holder + " of " + node + " has " + addresses(subnet, holding.numbers())));
-        content.absent().stream()
-                .filter(each -> each.vni().equals(record.vni()))
-                .forEach(each -> holders.put(
-                        each.node() + " " + each.holder(),
-                        each.holder() + " of " + each.node() + " has " + addresses(subnet, each.addresses())));
+        var inQuarantine = new ArrayList<>(share.released.values());
+        var holdings = new ArrayList<>(content.absent());
+        share.holdings.forEach(
+                (holder, holding) -> holdings.add(new StoredState.Absent(record.vni(), node, holder, holding.numbers())));
+        holdings.removeIf(each -> !each.vni().equals(record.vni()));
+        for (StoredState.Absent each : holdings) {
+            List<IpAddress> addresses = addresses(subnet, each.addresses());
+            if (released.containsAll(addresses)) {
+                inQuarantine.add(each.addresses());
+            } else {
+                holders.put(
+                        each.node() + " " + each.holder(), each.holder() + " of " + each.node() + " has " + addresses);
+            }
+        }
         holders.values().forEach(line -> lines.add("  " + line));
-        addresses(subnet, AddressSet.union(List.copyOf(share.released.values())))
+        addresses(subnet, AddressSet.union(inQuarantine))
                 .forEach(address -> lines.add("  " + address + " is in quarantine"));
     }
 
