@@ -17,10 +17,12 @@ module io.dunlin.common {
     exports io.dunlin.common.host to
             io.dunlin.cluster,
             io.dunlin.daemon,
+            io.dunlin.docker,
             io.dunlin.engine,
             io.dunlin.ipsec,
             io.dunlin.node,
             io.dunlin.overlay,
+            io.dunlin.runners,
             io.dunlin.swarm,
             io.dunlin.vxlan;
     exports io.dunlin.common.http to

@@ -1,5 +1,6 @@
 package io.dunlin.cli;
 
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.daemon.api.ControlPath;
 import io.dunlin.daemon.config.EngineApiSetting;
 import io.dunlin.daemon.config.ListenAddress;
@@ -210,6 +211,9 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
         awaitListeners(plan, progress);
         if (plan.isEmpty()) {
             settings.checkTlsPort();
+        }
+        if (state != null && Files.isDirectory(state)) {
+            PrivateFiles.claimDirectory(state);
         }
         NodeHost host = host(plan, progress);
         var ports = new MonitoringPorts(metrics(plan), ui(plan));

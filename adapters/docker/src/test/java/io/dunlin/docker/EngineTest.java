@@ -3,9 +3,11 @@ package io.dunlin.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dunlin.docker.dns.DockerForwarding;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineClient;
+import io.dunlin.docker.engine.StandIns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,16 +87,30 @@ class EngineTest {
         }
     }
 
-    @Test
-    void theHostNameOfATaskIsNotAnAlias(@TempDir Path run) throws IOException {
+    @ParameterizedTest
+    @CsvSource({"plain, false", "committed, true"})
+    void theHostNameOfATaskIsNotAnAliasButThatOfAContainerFromItsImageIs(
+            String image, boolean isAlias, @TempDir Path run) throws IOException {
         try (var daemon = new FakeDaemon(run)) {
+            daemon.answers.put("/images/plain/json", "{}");
+            daemon.answers.put("/images/committed/json", "{\"Config\":{\"Labels\":{\"dunlin.task\":\"t1\"}}}");
             daemon.answers.put("/containers/web/json", """
                     {"Id":"0123456789abcdef","State":{"Pid":7},"Config":{"Hostname":"h1-2","Labels":{"dunlin.task":"t1"}},
-                     "NetworkSettings":{"Networks":{"backend":{"NetworkID":"n1","Aliases":["0123456789ab","h1-2"]}}}}""");
-
+                     "NetworkSettings":{"Networks":{"backend":{"NetworkID":"n1","Aliases":["0123456789ab","h1-2"]}}},
+                     "Image":"%s"}""".formatted(image));
             var engine = new Engine(new EngineClient(run.resolve("docker.sock")));
 
-            assertThat(engine.container("web", Duration.ofSeconds(5))).isEqualTo(new Engine.Container(7, Map.of()));
+            assertThat(engine.container("web", Duration.ofSeconds(5)))
+                    .isEqualTo(new Engine.Container(7, isAlias ? Map.of("n1", List.of("h1-2")) : Map.of()));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'\"stand-in\":\"true\",', true", "'', false"})
+    void aNetworkIsTheNodesOnlyByItsOptionWhateverItsName(String option, boolean isOwn) throws IOException {
+        String network = "{\"Name\":\"dunlin-shop\",\"Driver\":\"dunlin\",\"Options\":{" + option + "\"name\":\"shop\"}}";
+
+        assertThat(StandIns.StandIn.of(new ObjectMapper().readTree(network)).orElseThrow().isAutomatic())
+                .isEqualTo(isOwn);
     }
 }

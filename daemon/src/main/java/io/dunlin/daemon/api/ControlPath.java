@@ -125,7 +125,7 @@ public final class ControlPath {
         try (var sockets = Files.newDirectoryStream(directory, "*.sock")) {
             for (Path socket : sockets) {
                 if (SocketFile.isStale(socket)) {
-                    Files.deleteIfExists(socket);
+                    SocketFile.deleteIfSocket(socket);
                 } else {
                     live.add(socket);
                 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.node.local.PrivateFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -96,7 +97,7 @@ final class CniState {
         attachments.forEach(each -> all.add(each.toJson()));
         Path directory = path.toAbsolutePath().getParent();
         if (directory != null) {
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
         }
         new PrivateFile(path, MAX_FILE_BYTES).write(Json.MAPPER.writeValueAsBytes(json));
     }

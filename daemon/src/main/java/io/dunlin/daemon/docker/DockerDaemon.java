@@ -1,5 +1,6 @@
 package io.dunlin.daemon.docker;
 
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.daemon.api.Route;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.swarm.ClusterMode;
@@ -14,7 +15,6 @@ import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.runners.containers.DockerDriver;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +39,7 @@ public record DockerDaemon(Path directory) implements Integration {
         if (plan.docker().isEmpty() || pools.stateFile() != null) {
             return plan;
         }
-        Files.createDirectories(directory);
+        PrivateFiles.createDirectories(directory);
         return plan.with(NodeSettings.POOLS, pools.stateFile(directory.resolve(GRANTS)));
     }
 

@@ -10,6 +10,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -34,6 +35,10 @@ public final class SocketFile implements AutoCloseable {
      * name as short as "/a".
      */
     public static final int TEMPORARY_PATH_OVERHEAD = 10;
+
+    // The file type in a mode, from inode(7).
+    private static final int S_IFMT = 0xf000;
+    private static final int S_IFSOCK = 0xc000;
 
     private final Path path;
     private final @Nullable Object key;
@@ -115,8 +120,7 @@ public final class SocketFile implements AutoCloseable {
         if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
-        if (!Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-                .isOther()) {
+        if (!isSocket(path)) {
             throw new SocketTakenException(
                     purpose.name() + " path " + path + " is occupied by a "
                             + (Files.isDirectory(path) ? "directory" : "file") + ": remove it, or specify another path",
@@ -125,12 +129,28 @@ public final class SocketFile implements AutoCloseable {
         try (var probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             probe.connect(UnixDomainSocketAddress.of(path));
         } catch (IOException e) {
-            return; // no process is listening, so the socket is stale
+            // Only a refusal proves that the socket is stale. Another user's, or a datagram socket, fails differently.
+            if (e instanceof ConnectException || !PrivateFiles.isPosix(path) || Files.notExists(path)) {
+                return;
+            }
+            throw new SocketTakenException(
+                    purpose.name() + " path " + path + " is occupied by a socket that may be in use (" + reason(e)
+                            + "): remove it, or specify another path",
+                    e);
         }
         throw new SocketTakenException(
                 "a running node listens on the " + purpose.name() + " " + path + ": stop it, or give this one "
                         + purpose.another(),
                 null);
+    }
+
+    /** Returns whether the file is a socket, rather than a pipe, a device or a link. Windows tells only that it is special. */
+    private static boolean isSocket(Path path) throws IOException {
+        if (path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+            return ((int) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS) & S_IFMT) == S_IFSOCK;
+        }
+        return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                .isOther();
     }
 
     /** Returns whether a socket file exists but refuses connections, as happens after its node was killed. */
@@ -142,6 +162,17 @@ public final class SocketFile implements AutoCloseable {
             return true;
         } catch (IOException e) {
             return false; // the socket may belong to another user, so do not treat it as stale
+        }
+    }
+
+    /** Deletes a {@linkplain #isStale stale} socket. Any other file also refuses connections, and stays. */
+    public static void deleteIfSocket(Path path) throws IOException {
+        try {
+            if (isSocket(path)) {
+                Files.delete(path);
+            }
+        } catch (NoSuchFileException e) {
+            // Another command has deleted it.
         }
     }
 

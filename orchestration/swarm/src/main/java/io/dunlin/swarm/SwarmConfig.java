@@ -68,7 +68,7 @@ public final class SwarmConfig {
      * Returns a configuration with default settings.
      *
      * @param node the overlay node's configuration, which must have a data-path address
-     * @param directory a dedicated directory for the node's swarm state. If it is missing, it is created with
+     * @param directory a dedicated directory for the node's swarm state. If it is missing or empty, it gets
      *     owner-only permissions, because it contains private keys
      */
     public static SwarmConfig of(NodeConfig node, Path directory) {

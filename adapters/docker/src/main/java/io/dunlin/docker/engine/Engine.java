@@ -17,9 +17,6 @@ public record Engine(EngineClient client) {
      */
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
-    /** The label of a container that runs a swarm task. Its value is the task's ID. */
-    public static final String TASK_LABEL = "dunlin.task";
-
     private static final int SHORT_ID = 12;
 
     /**
@@ -106,7 +103,11 @@ public record Engine(EngineClient client) {
         var aliases = new HashMap<String, List<String>>();
         // Docker turns a container's host name into an alias. A task's services are assigned by the swarm, and an alias
         // would replace that assignment.
-        if (container.path("Config").path("Labels").has(TASK_LABEL)) {
+        if (new TaskLabels(client, QUERY_TIMEOUT)
+                .isTask(
+                        container.path("Name").asText(),
+                        container.path("Config").path("Labels"),
+                        container.path("Image").asText())) {
             return new Container(pid, Map.of());
         }
         for (JsonNode each : container.path("NetworkSettings").path("Networks")) {

@@ -32,8 +32,9 @@ public record StandIns(EngineClient client) {
      * @param id Docker's ID
      * @param name Docker's name
      * @param overlay the name of the overlay network
+     * @param isAutomatic whether the node created this network, rather than a user
      */
-    public record StandIn(String id, String name, String overlay, boolean isInternal) {
+    public record StandIn(String id, String name, String overlay, boolean isInternal, boolean isAutomatic) {
         /** Reads a network of Docker's API. Returns empty if it has another driver. */
         public static Optional<StandIn> of(JsonNode network) {
             if (!network.path("Driver").asText().equals(DRIVER)) {
@@ -44,12 +45,8 @@ public record StandIns(EngineClient client) {
                     network.path("Id").asText(),
                     name,
                     network.path("Options").path("name").asText(name),
-                    network.path("Internal").asBoolean()));
-        }
-
-        /** Returns whether the node created this network, rather than a user. */
-        public boolean isAutomatic() {
-            return name.equals(PREFIX + overlay);
+                    network.path("Internal").asBoolean(),
+                    network.path("Options").path(OPTION).asBoolean()));
         }
 
         public boolean represents(String network) {
@@ -120,11 +117,11 @@ public record StandIns(EngineClient client) {
         }
         // Before version 25, Docker's check for duplicates is not atomic, and no container can start in a network
         // whose name is ambiguous.
-        if (of(overlay).stream().filter(StandIn::isAutomatic).count() > 1) {
+        if (of(overlay).stream().filter(each -> each.name().equals(PREFIX + overlay)).count() > 1) {
             delete(id);
             return Optional.empty();
         }
-        return Optional.of(new StandIn(id, PREFIX + overlay, overlay, isInternal));
+        return Optional.of(new StandIn(id, PREFIX + overlay, overlay, isInternal, true));
     }
 
     private void removeOutdated(StandIn standIn) throws IOException {

@@ -163,16 +163,4 @@ final class ManagerDirectory {
         return "It is the only manager, so restore a backup: \"overlay-node swarm leave --force\", then"
                 + " \"overlay-node swarm restore FILE\"";
     }
-
-    /** Removes a directory and its files, if it exists. */
-    static void remove(Path directory) throws IOException {
-        if (Files.exists(directory)) {
-            try (var files = Files.newDirectoryStream(directory)) {
-                for (Path file : files) {
-                    Files.delete(file);
-                }
-            }
-            Files.delete(directory);
-        }
-    }
 }

@@ -359,8 +359,7 @@ public final class Membership implements ClusterMember, Closeable {
             }
         }
         close();
-        ManagerDirectory.remove(setup.directory().resolve(MANAGER));
-        ManagerDirectory.remove(setup.directory().resolve(WORKER));
+        MembershipFiles.delete(setup.directory());
     }
 
     /** Removes a temporary node from the swarm. If no manager responds at once, the leader removes it later. */

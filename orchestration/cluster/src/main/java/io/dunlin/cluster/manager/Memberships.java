@@ -7,6 +7,7 @@ import io.dunlin.cluster.manager.JoinClient.Member;
 import io.dunlin.cluster.raft.DiskFiles;
 import io.dunlin.cluster.raft.ForceNewCluster;
 import io.dunlin.cluster.rpc.RejectedException;
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.ipam.IpamConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -57,8 +58,13 @@ public final class Memberships {
         boolean existed = exists(setup.directory());
         try (var undo = new Teardown()) {
             if (!existed) {
-                removeFiles(setup); // Delete the files left by an earlier attempt that was killed.
-                undo.add(() -> removeFiles(setup));
+                Optional<String> obstacle = MembershipFiles.obstacle(setup.directory());
+                if (obstacle.isPresent()) {
+                    throw new RejectedException(obstacle.get());
+                }
+                MembershipFiles.delete(setup.directory()); // An earlier attempt may have been killed.
+                PrivateFiles.claimDirectory(setup.directory());
+                undo.add(() -> MembershipFiles.delete(setup.directory()));
             }
             Manager manager = start.start(Membership.managerSetup(setup, book, advertise));
             undo.add(manager);
@@ -68,11 +74,6 @@ public final class Memberships {
             undo.cancel();
             return started;
         }
-    }
-
-    private static void removeFiles(Membership.Setup setup) throws IOException {
-        ManagerDirectory.remove(setup.directory().resolve(Membership.WORKER));
-        ManagerDirectory.remove(setup.directory().resolve(Membership.MANAGER));
     }
 
     /**
@@ -108,6 +109,10 @@ public final class Memberships {
                             + " the token that \"swarm join-token worker\" prints");
         }
         requireWritable(setup.directory());
+        Optional<String> obstacle = MembershipFiles.obstacle(setup.directory());
+        if (obstacle.isPresent()) {
+            throw new JoinAbortedException(obstacle.get());
+        }
         Admitted admitted = requestAdmission(managers, each -> JoinClient.join(token, each, setup, advertise, keys));
         try {
             return start(
@@ -155,9 +160,12 @@ public final class Memberships {
     private static void requireWritable(Path directory) throws JoinAbortedException {
         Path worker = directory.resolve(Membership.WORKER);
         boolean existed = Files.exists(worker);
-        try (var files = new DiskFiles(worker)) {
-            files.replace(PROBE, List.of(new byte[PROBE_BYTES]).iterator());
-            files.remove(PROBE);
+        try {
+            PrivateFiles.claimDirectory(directory);
+            try (var files = new DiskFiles(worker)) {
+                files.replace(PROBE, List.of(new byte[PROBE_BYTES]).iterator());
+                files.remove(PROBE);
+            }
             if (!existed) {
                 Files.delete(worker);
             }
@@ -240,7 +248,7 @@ public final class Memberships {
      */
     public static Membership forceNewCluster(Membership.Setup setup, String advertise) throws IOException {
         Path directory = setup.directory().resolve(Membership.MANAGER);
-        if (!Files.exists(directory)) {
+        if (!MembershipFiles.ofManager(directory).exist()) {
             throw new RejectedException(
                     "this node is not a manager: only a manager has the state that is needed to force a new cluster");
         }

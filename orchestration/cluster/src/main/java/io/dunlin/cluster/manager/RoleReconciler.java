@@ -130,7 +130,7 @@ final class RoleReconciler implements Closeable {
         if (current != null && view.raftId() != current.raftId() && isOutdated(current, view)) {
             stopManager();
             clearRaftId();
-            ManagerDirectory.remove(directory());
+            MembershipFiles.ofManager(directory()).delete();
             // Once a manager knows the leader, its Raft vote file is on disk, so its Raft ID can be recorded as used.
         } else if (current != null && current.leader().isPresent()) {
             recordRaftId(current.raftId());
@@ -159,7 +159,7 @@ final class RoleReconciler implements Closeable {
         if (view.raftId() == 0 || known.raftId() > 0 && view.raftId() > known.raftId()) {
             // The corrupt files can be deleted, because no other manager relies on the votes and log entries of the old
             // Raft ID.
-            ManagerDirectory.remove(directory());
+            MembershipFiles.ofManager(directory()).delete();
             corruption = null;
         } else if (host.isExpired(known.recheckAt())) {
             recordCorruption(known.finding());

@@ -1,7 +1,7 @@
 package io.dunlin.runners.containers;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.runners.containers.engine.Container;
+import io.dunlin.docker.engine.TaskLabels;
 import io.dunlin.runners.containers.engine.TaskEngine;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskOrder;
@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Translates a task's specification into the Engine API's request to create a container. {@link ContainerMounts} and
@@ -58,8 +59,9 @@ final class ContainerConfig {
     }
 
     private static void addLabels(TaskOrder task, int run, ObjectNode labels) throws IOException {
-        labels.put(Container.TASK_LABEL, task.id())
-                .put(Container.RUN_LABEL, Integer.toString(run))
+        labels.put(TaskLabels.TASK, task.id())
+                .put(TaskLabels.RUN, Integer.toString(run))
+                .put(TaskLabels.NONCE, UUID.randomUUID().toString())
                 .put("dunlin.service", task.service())
                 // Log collectors and dashboards group containers by these labels. The engine gives them no meaning.
                 .put("com.docker.swarm.node.id", task.nodeId())

@@ -1,7 +1,7 @@
 package io.dunlin.runners.containers;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.runners.containers.engine.Container;
+import io.dunlin.docker.engine.TaskLabels;
 import io.dunlin.runners.containers.engine.TaskEngine;
 import io.dunlin.runners.programs.SecretFiles;
 import io.dunlin.swarm.TaskMount;
@@ -117,9 +117,9 @@ record ContainerMounts(TaskEngine engine, TaskOrder task, int run) {
             engine.createVolume(mount.source(), mount, Map.of());
             return mount.source();
         }
-        String name = "dunlin-" + task.id() + "-" + run + "-" + index;
+        String name = TaskEngine.volumePrefix(task.id(), run) + index;
         engine.createVolume(
-                name, mount, Map.of(Container.TASK_LABEL, task.id(), Container.RUN_LABEL, Integer.toString(run)));
+                name, mount, Map.of(TaskLabels.TASK, task.id(), TaskLabels.RUN, Integer.toString(run)));
         return name;
     }
 }

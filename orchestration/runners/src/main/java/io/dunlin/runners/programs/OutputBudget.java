@@ -2,10 +2,8 @@ package io.dunlin.runners.programs;
 
 import io.dunlin.runners.output.OutputFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The disk quota for the log output of a node's program tasks, in bytes. The quota is divided equally among the tasks.
@@ -34,12 +32,9 @@ record OutputBudget(long total, long minShare, long maxShare) {
      * @param tasks the directory that contains one subdirectory per task
      */
     void enforce(Path tasks) throws IOException {
-        List<Path> all;
-        try (Stream<Path> listed = Files.list(tasks)) {
-            all = listed.filter(Files::isDirectory).toList();
-        }
-        for (Path task : all) {
-            new OutputFile(new TaskFiles(task).output()).trim(share(all.size()));
+        List<String> all = TaskFiles.tasksIn(tasks);
+        for (String task : all) {
+            new OutputFile(new TaskFiles(tasks.resolve(task)).output()).trim(share(all.size()));
         }
     }
 }

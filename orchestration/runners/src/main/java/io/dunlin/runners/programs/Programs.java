@@ -288,15 +288,9 @@ public record Programs(Path directory) implements TaskRunner {
 
     @Override
     public void sweep(Set<String> wanted, Set<String> finished) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return;
-        }
-        List<String> stale;
-        try (Stream<Path> tasks = Files.list(directory)) {
-            stale = tasks.map(each -> each.getFileName().toString())
-                    .filter(task -> !wanted.contains(task))
-                    .toList();
-        }
+        List<String> stale = TaskFiles.tasksIn(directory).stream()
+                .filter(task -> !wanted.contains(task))
+                .toList();
         IOException failure = null;
         for (String task : stale) {
             try {

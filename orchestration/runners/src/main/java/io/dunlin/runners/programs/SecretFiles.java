@@ -1,5 +1,6 @@
 package io.dunlin.runners.programs;
 
+import io.dunlin.common.host.OwnFiles;
 import io.dunlin.swarm.TaskConfig;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskOrder;
@@ -91,6 +92,6 @@ public record SecretFiles(String task) {
         if (!Files.getAttribute(directory, "unix:dev").equals(Files.getAttribute(ROOT, "unix:dev"))) {
             HostCommand.run("umount", "--lazy", directory.toString());
         }
-        new TaskFiles(directory).remove();
+        new OwnFiles(directory, _ -> true).delete(); // A service chooses the names.
     }
 }

@@ -1,11 +1,16 @@
 package io.dunlin.runners.programs;
 
+import io.dunlin.common.host.OwnFiles;
+import io.dunlin.common.host.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -14,6 +19,25 @@ import java.util.stream.Stream;
  * @param directory the task's own directory
  */
 record TaskFiles(Path directory) {
+    /** The form of the IDs that managers give to tasks. */
+    private static final Pattern ID = Pattern.compile("[0-9a-z]{25}");
+
+    private static final Pattern NAMES = Pattern.compile(
+            "(started|logger)(\\.new)?|status|output(\\.\\d+)?|hosts|resolv\\.conf|nsswitch\\.conf|mount");
+
+    /** Returns the IDs of the tasks that have a directory in {@code tasks}. Anything else in it belongs to a user. */
+    static List<String> tasksIn(Path tasks) throws IOException {
+        if (!Files.isDirectory(tasks)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(tasks)) {
+            return entries.filter(each -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS))
+                    .map(each -> each.getFileName().toString())
+                    .filter(ID.asMatchPredicate())
+                    .toList();
+        }
+    }
+
     Path status() {
         return directory.resolve("status");
     }
@@ -35,7 +59,8 @@ record TaskFiles(Path directory) {
      * in it.
      */
     void create() throws IOException {
-        Files.setPosixFilePermissions(Files.createDirectories(directory), PosixFilePermissions.fromString("rwx------"));
+        PrivateFiles.createDirectories(directory);
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
     }
 
     /** Returns the directory that is used as a temporary mount point while the task is launched. */
@@ -90,13 +115,6 @@ record TaskFiles(Path directory) {
     }
 
     void remove() throws IOException {
-        if (Files.isDirectory(directory)) {
-            try (Stream<Path> files = Files.list(directory)) {
-                for (Path file : files.toList()) {
-                    Files.deleteIfExists(file);
-                }
-            }
-            Files.deleteIfExists(directory);
-        }
+        new OwnFiles(directory, NAMES.asMatchPredicate()).delete();
     }
 }

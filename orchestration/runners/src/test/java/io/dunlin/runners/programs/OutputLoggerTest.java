@@ -177,7 +177,7 @@ class OutputLoggerTest {
     void allTasksTogetherStayWithinTheTotal() throws Exception {
         var all = new ArrayList<TaskFiles>();
         for (int i = 0; i < 8; i++) {
-            all.add(task("task" + i));
+            all.add(task("task%021d".formatted(i)));
             BUDGET.enforce(tasks);
             run(all.getLast(), lines(0, 36_000));
         }

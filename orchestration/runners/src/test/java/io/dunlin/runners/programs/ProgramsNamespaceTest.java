@@ -52,7 +52,7 @@ class ProgramsNamespaceTest {
             ls /sys/class/net | grep dunlin; grep -q /dunlin/ /proc/self/cgroup && echo limited
             """;
 
-    private final String id = "dlt" + ProcessHandle.current().pid() + "-programs";
+    private final String id = taskId(1);
     private Programs programs;
     private OverlayNode node;
     private List<OverlayNetwork> networks;
@@ -116,6 +116,10 @@ class ProgramsNamespaceTest {
             node.close();
             programs.sweep(Set.of());
         }
+    }
+
+    private static String taskId(int number) {
+        return "dlt%012dprograms%02d".formatted(ProcessHandle.current().pid(), number);
     }
 
     private Order order(TaskSpec spec) {
@@ -373,7 +377,7 @@ class ProgramsNamespaceTest {
                 .set(TaskOption.CONFIG, TaskConfig.parse("source=app,target=app.conf"));
         String look = "cat /proc/[0-9]*/root/run/configs/app.conf /proc/[0-9]*/environ 2>/dev/null"
                 + " | grep -a -o -e 'content of app' -e hunter2 | sort -u; echo end";
-        RunningTask first = programs.start(new Order(id + "-owner", owner, networks.subList(1, 2)));
+        RunningTask first = programs.start(new Order(taskId(3), owner, networks.subList(1, 2)));
         assertThat(probe(first, look).output()).isEqualTo("content of app\nhunter2\nend\n");
 
         TaskSpec other = shell(look + "; exec sleep 600").user("nobody");
@@ -435,7 +439,7 @@ class ProgramsNamespaceTest {
         RunningTask owner = programs.start(
                 order(shell("echo end; exec sleep 600").set(TaskOption.CONFIG, TaskConfig.parse("word"))));
         await(this::log, () -> log().equals("end\n"));
-        RunningTask other = programs.start(new Order(id + "2", shell("exec sleep 600"), networks));
+        RunningTask other = programs.start(new Order(taskId(2), shell("exec sleep 600"), networks));
 
         String read = "cat /proc/[0-9]*/root/run/configs/word 2>&-; true";
         assertThat(probe(owner, read).output().lines()).containsOnly("content of word");

@@ -9,6 +9,8 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -57,6 +59,28 @@ public final class PrivateFiles {
         } else if (!Files.isDirectory(directory)) {
             OwnerAcl acl = OwnerAcl.ofDirectory();
             acl.applyTo(Files.createDirectories(directory, acl));
+        }
+    }
+
+    /**
+     * Provides a private directory for a node's state: creates it, or restricts an empty one. A directory that others use
+     * keeps its permissions, which is one that has files or that everyone may write to.
+     */
+    public static void claimDirectory(Path directory) throws IOException {
+        createDirectories(directory);
+        if (!isPosix(directory)) {
+            return;
+        }
+        Set<PosixFilePermission> mode = Files.getPosixFilePermissions(directory);
+        if (DIRECTORY_MODE.containsAll(mode) || mode.contains(PosixFilePermission.OTHERS_WRITE)) {
+            return;
+        }
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            if (!files.iterator().hasNext()) {
+                Files.setPosixFilePermissions(directory, DIRECTORY_MODE);
+            }
+        } catch (FileSystemException e) {
+            // The directory belongs to another user, as a pod's volume does. The files in it are still private.
         }
     }
 

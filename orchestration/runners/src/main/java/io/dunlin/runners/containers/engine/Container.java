@@ -1,6 +1,5 @@
 package io.dunlin.runners.containers.engine;
 
-import io.dunlin.docker.engine.Engine;
 import java.util.regex.Pattern;
 
 /**
@@ -13,12 +12,6 @@ import java.util.regex.Pattern;
  * @param state the engine's state, such as {@code running} or {@code exited}
  */
 public record Container(String id, String name, String task, int run, long created, String state) {
-    /** The label that holds the task ID. */
-    public static final String TASK_LABEL = Engine.TASK_LABEL;
-
-    /** The label that holds the number of the run. Version 0.2.0 does not set it. */
-    public static final String RUN_LABEL = "dunlin.run";
-
     /** A task's own name cannot match, because it ends with a dot and a short ID without hyphens. */
     private static final Pattern RETIRED = Pattern.compile(".*-run\\d+");
 

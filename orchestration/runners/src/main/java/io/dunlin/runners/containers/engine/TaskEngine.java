@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.docker.engine.EngineClient;
 import io.dunlin.docker.engine.EngineException;
+import io.dunlin.docker.engine.TaskLabels;
 import io.dunlin.swarm.TaskMount;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * The Engine API calls for the containers and volumes of tasks. Thread-safe; all calls block.
  *
  * @param isPodman whether the engine is Podman, which implements most of Docker's API
+ * @param ownership keeps the containers of users out of every list, so that none is adopted, stopped or removed
  */
-public record TaskEngine(EngineClient client, boolean isPodman) {
+public record TaskEngine(EngineClient client, boolean isPodman, TaskLabels ownership) {
     public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     /** The timeout for creating or starting a container, which may copy an image's files into a volume. */
@@ -34,6 +36,10 @@ public record TaskEngine(EngineClient client, boolean isPodman) {
 
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration NO_TIMEOUT = Duration.ofDays(36_500);
+
+    public TaskEngine(EngineClient client, boolean isPodman) {
+        this(client, isPodman, new TaskLabels(client, REQUEST_TIMEOUT));
+    }
 
     public static ObjectNode object() {
         return JsonNodeFactory.instance.objectNode();
@@ -80,24 +86,28 @@ public record TaskEngine(EngineClient client, boolean isPodman) {
 
     /** Lists the containers of all tasks, including those that have exited. */
     public List<Container> all() throws IOException {
-        return labelled(Container.TASK_LABEL);
+        return labelled(TaskLabels.TASK);
     }
 
     /** Lists the containers of a task, from the first run to the last. */
     public List<Container> runs(String task) throws IOException {
-        return labelled(Container.TASK_LABEL + "=" + task);
+        return labelled(TaskLabels.TASK + "=" + task);
     }
 
     private List<Container> labelled(String label) throws IOException {
         var all = new ArrayList<Container>();
         for (JsonNode each : client.get("/containers/json?all=1&" + filter("label", label), REQUEST_TIMEOUT)) {
-            all.add(new Container(
-                    each.path("Id").asText(),
-                    each.path("Names").path(0).asText().replaceFirst("^/", ""),
-                    each.path("Labels").path(Container.TASK_LABEL).asText(),
-                    each.path("Labels").path(Container.RUN_LABEL).asInt(),
-                    each.path("Created").asLong(),
-                    each.path("State").asText()));
+            String name = each.path("Names").path(0).asText().replaceFirst("^/", "");
+            JsonNode labels = each.path("Labels");
+            if (ownership.isTask(name, labels, each.path("ImageID").asText())) {
+                all.add(new Container(
+                        each.path("Id").asText(),
+                        name,
+                        labels.path(TaskLabels.TASK).asText(),
+                        labels.path(TaskLabels.RUN).asInt(),
+                        each.path("Created").asLong(),
+                        each.path("State").asText()));
+            }
         }
         all.sort(Comparator.comparingInt(Container::run).thenComparingLong(Container::created));
         return all;
@@ -209,14 +219,19 @@ public record TaskEngine(EngineClient client, boolean isPodman) {
         }
     }
 
+    /** Returns how the name of a volume begins that stands in for an anonymous volume of a run. */
+    public static String volumePrefix(String task, int run) {
+        return "dunlin-" + task + "-" + run + "-";
+    }
+
     /** Removes the volumes that stand in for the anonymous volumes of a run with Podman. */
     public void removeVolumes(String task, int run) throws IOException {
         if (isPodman) {
-            // The run is compared here, because Podman 4 lists the volumes that match any one of several labels.
-            String volumes = "/volumes?" + filter("label", Container.TASK_LABEL + "=" + task);
+            String volumes = "/volumes?" + filter("label", TaskLabels.TASK + "=" + task);
             for (JsonNode volume : client.get(volumes, REQUEST_TIMEOUT).path("Volumes")) {
-                if (volume.path("Labels").path(Container.RUN_LABEL).asInt(-1) == run) {
-                    delete("/volumes/" + encoded(volume.path("Name").asText()));
+                String name = volume.path("Name").asText();
+                if (name.startsWith(volumePrefix(task, run))) {
+                    delete("/volumes/" + encoded(name));
                 }
             }
         }
