@@ -65,7 +65,8 @@ final class EndpointCommand extends CommandGroup {
             description = {
                 "Attach a workload to a network.",
                 "Creates an interface with an IP address in the workload's network namespace. As with endpoints in the configuration file, the node"
-                        + " waits for a namespace that does not exist yet, and reattaches one that is recreated."
+                        + " waits for a namespace that does not exist yet, and reattaches one that is recreated. Any other obstacle, such as a"
+                        + " full subnet, fails the command."
             },
             footer = {
                 "  overlay-node endpoint attach --network backend --name db --netns db --device eth0",

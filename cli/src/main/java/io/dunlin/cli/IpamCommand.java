@@ -57,8 +57,7 @@ final class IpamCommand extends CommandGroup {
             PoolsReply.Reclaimed reclaimed = node.send(new ReclaimAddresses(gone));
             return new Output(
                     reclaimed,
-                    List.of("released the addresses of " + reclaimed.endpoints() + " endpoints of node " + gone
-                            + (reclaimed.endpoints() == 0 ? ": if you expected any, check its name" : "")));
+                    List.of("released the addresses of " + reclaimed.endpoints() + " endpoints of node " + gone));
         }
     }
 }

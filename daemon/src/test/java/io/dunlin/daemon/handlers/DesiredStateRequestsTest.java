@@ -32,9 +32,12 @@ import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.io.Traffic;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests changes to a node's desired state, made by reloading its configuration and by commands. */
 class DesiredStateRequestsTest extends NodeUnderControl {
@@ -217,6 +220,30 @@ class DesiredStateRequestsTest extends NodeUnderControl {
                 .containsExactly(waiting);
         assertThat(ask(client -> client.send(new ListEndpoints(null))).endpoints())
                 .isEmpty();
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs network namespaces")
+    void anAttachThatHasNoEffectFailsAndLeavesNothingBehind() throws IOException {
+        ask(client -> client.sendAndWait(new CreateNetwork(
+                PlainRequests.networkJson(NetworkSpec.named("tiny").vni(7).subnet("10.9.0.0/30")))));
+        node.networks().getFirst().attach(EndpointSpec.named("a").inMemory());
+        EndpointSpec b = EndpointSpec.named("b");
+        Map<EndpointSpec, String> reasons = Map.of(
+                b,
+                "exhausted",
+                b.pid(Integer.MAX_VALUE),
+                "does not exist",
+                b.namespace(Files.createFile(directory.resolve("file")).toString()),
+                "is not a network namespace");
+
+        for (var each : reasons.entrySet()) {
+            var attach = new AttachEndpoint(null, EndpointJson.of(each.getKey(), false));
+            assertThatThrownBy(() -> ask(client -> client.sendAndWait(attach)))
+                    .hasMessageContainingAll("cannot attach endpoint \"b\"", each.getValue());
+            assertThat(ask(client -> client.send(new ListEndpoints(null))).endpoints())
+                    .isEmpty();
+        }
     }
 
     @Test

@@ -129,7 +129,8 @@ class NodeRequestsTest extends NodeUnderControl {
                     .containsExactly(tuple("10.0.0.0/24", "1", "253", "0"));
         }
         try (var client = ControlClient.connect(path)) {
-            assertThat(client.send(new ReclaimAddresses("gone")).endpoints()).isZero();
+            assertThatThrownBy(() -> client.send(new ReclaimAddresses("gone")))
+                    .hasMessageContaining("not a known host");
         }
         try (var client = ControlClient.connect(path)) {
             assertThatThrownBy(() -> client.send(new ReclaimAddresses("n")))

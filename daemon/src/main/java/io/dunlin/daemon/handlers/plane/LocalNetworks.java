@@ -12,6 +12,7 @@ import io.dunlin.node.reconcile.StateDiff;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.io.Traffic;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -51,11 +52,38 @@ public record LocalNetworks(NetworkReconciler reconciler, JoinPolicy joinPolicy)
     /** Attaches an in-memory endpoint with sockets for one request. The caller must {@link #detach} it. */
     public void attachTemporary(String network, String name) throws IOException {
         EndpointSpec spec = EndpointSpec.named(name).sockets();
-        attach(network, new DesiredNetwork.Endpoint(Origin.COMMAND, spec));
+        add(network, new DesiredNetwork.Endpoint(Origin.COMMAND, spec));
+    }
+
+    /**
+     * Attaches an endpoint, or lets it wait for a network namespace that does not exist yet.
+     *
+     * @throws BadInput if it cannot be attached now; it is then not in the desired state
+     */
+    public void attach(String network, DesiredNetwork.Endpoint endpoint) throws IOException {
+        boolean wasMissing = isNamespaceMissing(endpoint);
+        add(network, endpoint);
+        String failure = "cannot attach endpoint \"" + endpoint.name() + "\": ";
+        synchronized (reconciler) {
+            DesiredNetwork joined = reconciler
+                    .wanted()
+                    .network(network)
+                    .filter(each -> each.endpoints().contains(endpoint))
+                    .orElseThrow(() -> new BadInput(failure + "another request has detached it"));
+            String reason = waitsFor(joined.name(), endpoint.name());
+            if (reason != null && !wasMissing && !isNamespaceMissing(endpoint)) {
+                detach(network, endpoint.name());
+                throw new BadInput(failure + reason);
+            }
+        }
+    }
+
+    private static boolean isNamespaceMissing(DesiredNetwork.Endpoint endpoint) {
+        return endpoint.spec().place() instanceof EndpointSpec.Place.NamespacePath(var path) && Files.notExists(path);
     }
 
     /** Adds an endpoint to the desired state, and rolls the change back if attaching the endpoint fails permanently. */
-    public void attach(String network, DesiredNetwork.Endpoint endpoint) throws IOException {
+    private void add(String network, DesiredNetwork.Endpoint endpoint) throws IOException {
         reconciler.applyCommand(
                 desired -> joinPolicy.joinedNetwork(desired, network).attach(network, endpoint),
                 desired -> joinPolicy.left(desired.detach(network, endpoint.name()), network));

@@ -348,9 +348,23 @@ final class AddressProtocol implements AddressCluster.Watcher {
         networks.removeLeftovers();
     }
 
+    /** Returns whether another host is listed, has retired, or has left addresses behind. */
+    boolean knows(String node) {
+        return context.roster().peer(node) != null || sightings.remembers(node);
+    }
+
     /** Retires another host, and returns how many of its endpoints' addresses this one has forgotten. */
     int reclaim(String node) {
         context.now();
+        if (!knows(node)) {
+            List<String> missing =
+                    context.roster().missing().stream().map(peer -> peer.name).toList();
+            throw new RefusedException(
+                    RefusedException.Reason.NOT_FOUND,
+                    "node \"" + node
+                            + "\" is not a known host: check its name, and run this on a node that has a network"
+                            + (missing.isEmpty() ? "" : ". The missing hosts are " + missing));
+        }
         if (context.roster().peer(node) != null) {
             context.messenger().announceRetirement(node);
         }

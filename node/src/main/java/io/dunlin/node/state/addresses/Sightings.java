@@ -169,6 +169,11 @@ final class Sightings {
         network(key.vni()).absences.remove(key.node());
     }
 
+    /** Returns whether addresses have vanished with a host. */
+    boolean remembers(String node) {
+        return absences.keySet().stream().anyMatch(key -> key.node().equals(node));
+    }
+
     /** Forgets the addresses that have vanished with a host, and returns how many endpoints had them. */
     int reclaim(String node) {
         int endpoints = 0;

@@ -1,6 +1,7 @@
 package io.dunlin.node.state.addresses;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.ipam.IpamConfig;
 import io.dunlin.ipam.Subnet;
@@ -102,6 +103,16 @@ class AddressProtocolTest {
         assertThat(hosts.get(1).isWaiting()).isFalse();
         assertThat(hosts.get(1).protocol.context().roster().hasRetired("h2")).isTrue();
         assertThat(world.referee.takeovers).isZero();
+    }
+
+    @Test
+    void aReclaimOfAnUnknownHostIsRefusedButOneOfARetiredHostCanBeRepeated() {
+        AddressProtocol first = attached(3).getFirst().protocol;
+        world.kill("h2");
+        world.run(8);
+        assertThatThrownBy(() -> first.reclaim("hots2")).hasMessageContainingAll("hots2", "[h2]");
+        assertThat(first.reclaim("h2")).isOne();
+        assertThat(first.reclaim("h2")).isZero();
     }
 
     @Test

@@ -115,7 +115,9 @@ enum Scenario {
         // A retirement may have been lost, which only an operator or a takeover gets past.
         everyone.stream()
                 .filter(name -> !world.hosts.containsKey(name))
-                .forEach(name -> world.hosts.values().forEach(host -> host.protocol.reclaim(name)));
+                .forEach(name -> world.hosts.values().stream()
+                        .filter(host -> host.protocol.knows(name))
+                        .forEach(host -> host.protocol.reclaim(name)));
         world.hosts.values().forEach(host -> host.attach("a"));
         world.run(80);
         world.referee.checkNobodyWaits();
