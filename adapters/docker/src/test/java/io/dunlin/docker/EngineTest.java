@@ -108,9 +108,12 @@ class EngineTest {
     @ParameterizedTest
     @CsvSource({"'\"stand-in\":\"true\",', true", "'', false"})
     void aNetworkIsTheNodesOnlyByItsOptionWhateverItsName(String option, boolean isOwn) throws IOException {
-        String network = "{\"Name\":\"dunlin-shop\",\"Driver\":\"dunlin\",\"Options\":{" + option + "\"name\":\"shop\"}}";
+        String network =
+                "{\"Name\":\"dunlin-shop\",\"Driver\":\"dunlin\",\"Options\":{" + option + "\"name\":\"shop\"}}";
 
-        assertThat(StandIns.StandIn.of(new ObjectMapper().readTree(network)).orElseThrow().isAutomatic())
+        assertThat(StandIns.StandIn.of(new ObjectMapper().readTree(network))
+                        .orElseThrow()
+                        .isAutomatic())
                 .isEqualTo(isOwn);
     }
 }

@@ -117,7 +117,10 @@ public record StandIns(EngineClient client) {
         }
         // Before version 25, Docker's check for duplicates is not atomic, and no container can start in a network
         // whose name is ambiguous.
-        if (of(overlay).stream().filter(each -> each.name().equals(PREFIX + overlay)).count() > 1) {
+        if (of(overlay).stream()
+                        .filter(each -> each.name().equals(PREFIX + overlay))
+                        .count()
+                > 1) {
             delete(id);
             return Optional.empty();
         }

@@ -76,6 +76,9 @@ public final class TaskLabels {
     }
 
     private static List<String> identity(JsonNode labels) {
-        return List.of(labels.path(TASK).asText(), labels.path(RUN).asText(), labels.path(NONCE).asText());
+        return List.of(
+                labels.path(TASK).asText(),
+                labels.path(RUN).asText(),
+                labels.path(NONCE).asText());
     }
 }

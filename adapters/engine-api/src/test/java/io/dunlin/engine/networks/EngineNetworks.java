@@ -53,7 +53,8 @@ final class EngineNetworks {
     }
 
     ObjectNode addStandIn(String overlay) {
-        return add("{'Name':'dunlin-%s','Driver':'dunlin','Options':{'name':'%s'}}".formatted(overlay, overlay));
+        return add("{'Name':'dunlin-%s','Driver':'dunlin','Options':{'name':'%s','stand-in':'true'}}"
+                .formatted(overlay, overlay));
     }
 
     List<String> names() {

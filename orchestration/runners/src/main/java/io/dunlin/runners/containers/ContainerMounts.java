@@ -118,8 +118,7 @@ record ContainerMounts(TaskEngine engine, TaskOrder task, int run) {
             return mount.source();
         }
         String name = TaskEngine.volumePrefix(task.id(), run) + index;
-        engine.createVolume(
-                name, mount, Map.of(TaskLabels.TASK, task.id(), TaskLabels.RUN, Integer.toString(run)));
+        engine.createVolume(name, mount, Map.of(TaskLabels.TASK, task.id(), TaskLabels.RUN, Integer.toString(run)));
         return name;
     }
 }
