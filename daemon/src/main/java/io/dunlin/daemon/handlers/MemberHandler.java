@@ -38,15 +38,16 @@ record MemberHandler(Supplier<Swarm> swarm, Supplier<List<Problem>> problems) {
         SwarmRole role = parse(SwarmRole.class, "role", request.role());
         Availability availability = parse(Availability.class, "availability", request.availability());
         SwarmMember node = swarm.get().member(request.node());
-        Map<String, String> labels = updatedLabels(node, request);
+        String name = node.name();
+        var _ = updatedLabels(name, node.labels(), request); // Validates before anything is changed.
         if (role != null) {
             node = swarm.get().setRole(node.id(), role, request.force());
         }
-        if (availability != null && availability != node.availability()) {
+        if (availability != null) {
             node = swarm.get().setAvailability(node.id(), availability);
         }
-        if (!labels.equals(node.labels())) {
-            node = swarm.get().setLabels(node.id(), labels);
+        if (!request.labels().isEmpty() || !request.withoutLabels().isEmpty()) {
+            node = swarm.get().updateLabels(node.id(), labels -> updatedLabels(name, labels, request));
         }
         return NodesReply.of(node);
     }
@@ -55,12 +56,12 @@ record MemberHandler(Supplier<Swarm> swarm, Supplier<List<Problem>> problems) {
         return NodesReply.of(swarm.get().remove(request.node(), request.force()));
     }
 
-    private static Map<String, String> updatedLabels(SwarmMember node, UpdateNode request) {
-        var labels = new TreeMap<>(node.labels());
+    private static Map<String, String> updatedLabels(String node, Map<String, String> before, UpdateNode request) {
+        var labels = new TreeMap<>(before);
         labels.putAll(request.labels());
         for (String label : request.withoutLabels()) {
             if (labels.remove(label) == null) {
-                throw new BadInput("node " + node.name() + " has no label " + label + ": it has " + node.labels());
+                throw new BadInput("node " + node + " has no label " + label + ": it has " + before);
             }
         }
         return labels;

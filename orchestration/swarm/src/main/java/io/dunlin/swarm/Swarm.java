@@ -56,8 +56,17 @@ public interface Swarm {
     /** Activates, pauses or drains a node. */
     SwarmMember setAvailability(String node, Availability availability) throws IOException;
 
-    /** Replaces all labels of a node. */
+    /** Replaces all labels of a node. To change only some, use {@link #updateLabels}. */
     SwarmMember setLabels(String node, Map<String, String> labels) throws IOException;
+
+    /**
+     * Changes the labels of a node, without undoing a concurrent change.
+     *
+     * @param change gets a modifiable copy of the labels, and returns the new ones. It is called again if another change
+     *     comes first
+     * @since 0.9.0
+     */
+    SwarmMember updateLabels(String node, UnaryOperator<Map<String, String>> change) throws IOException;
 
     /**
      * Sets the role, the availability and all labels of a node in one step.

@@ -13,6 +13,7 @@ import io.dunlin.engine.json.Json;
 import io.dunlin.engine.json.JsonFields;
 import io.dunlin.engine.json.UnknownFields;
 import io.dunlin.swarm.Availability;
+import io.dunlin.swarm.ClusterSettings;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmException;
 import io.dunlin.swarm.SwarmRole;
@@ -49,7 +50,7 @@ public final class SwarmRoutes {
     private Response inspect() throws IOException {
         Swarm swarm = host.manager();
         SwarmAdministration administration = host.administration();
-        ObjectNode answer = SwarmJson.of(swarm, administration.settings());
+        ObjectNode answer = SwarmJson.of(swarm, administration);
         answer.putObject("JoinTokens")
                 .put("Worker", administration.joinToken(SwarmRole.WORKER))
                 .put("Manager", administration.joinToken(SwarmRole.MANAGER));
@@ -85,7 +86,7 @@ public final class SwarmRoutes {
         if (availability.isPresent()) {
             host.manager().setAvailability(id, availability.get());
         }
-        apply(spec, false);
+        apply(spec, host.administration().settings());
         return Response.json(200, Json.array().textNode(id));
     }
 
@@ -151,10 +152,12 @@ public final class SwarmRoutes {
             throw ApiException.badRequest("there is no unlock key to rotate: autolock is not supported by Dunlin");
         }
         synchronized (this) {
+            // The settings are read first, so that they are those of the checked version.
+            ClusterSettings before = host.administration().settings();
             if (host.manager().revision().index() != index) {
                 throw new SwarmException(SwarmException.Reason.OUT_OF_SEQUENCE, "update out of sequence");
             }
-            apply(spec, true);
+            apply(spec, before);
             if (request.flag("rotateWorkerToken")) {
                 host.administration().rotateJoinToken(SwarmRole.WORKER);
             }
@@ -165,15 +168,18 @@ public final class SwarmRoutes {
         return Response.empty(200);
     }
 
-    /** An update stores even an unchanged certificate lifetime, so that it advances the version as in Docker. */
-    private void apply(SwarmSpec spec, boolean isUpdate) throws IOException {
+    /**
+     * Stores the settings that differ from {@code before}. Clients send all of them, and storing an unchanged one would
+     * undo a concurrent change through another manager or the control API.
+     */
+    private void apply(SwarmSpec spec, ClusterSettings before) throws IOException {
         SwarmAdministration administration = host.administration();
-        if (spec.heartbeat().isPresent()) {
-            host.manager().setDispatcherHeartbeat(spec.heartbeat().get());
+        Duration heartbeat = spec.heartbeat().orElse(before.dispatcherHeartbeat());
+        if (!heartbeat.equals(before.dispatcherHeartbeat())) {
+            host.manager().setDispatcherHeartbeat(heartbeat);
         }
-        Duration current = administration.settings().certificateLifetime();
-        Duration lifetime = spec.certificateLifetime().orElse(current);
-        if (isUpdate || !lifetime.equals(current)) {
+        Duration lifetime = spec.certificateLifetime().orElse(before.certificateLifetime());
+        if (!lifetime.equals(before.certificateLifetime())) {
             administration.setCertificateLifetime(lifetime);
         }
         if (spec.rotatesRoot()) {

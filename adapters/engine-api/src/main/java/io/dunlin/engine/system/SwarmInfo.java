@@ -53,7 +53,7 @@ final class SwarmInfo {
                         members.stream()
                                 .filter(each -> each.role() == SwarmRole.MANAGER)
                                 .count())
-                .set("Cluster", SwarmJson.of(swarm, host.administration().settings()));
+                .set("Cluster", SwarmJson.of(swarm, host.administration()));
     }
 
     static String state(LocalNode local) {

@@ -4,6 +4,7 @@ import io.dunlin.daemon.api.reply.NetworksReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.api.spec.AccessChange;
 import io.dunlin.daemon.api.spec.NetworkJson;
+import io.dunlin.daemon.api.spec.PublishedChange;
 import io.dunlin.daemon.api.spec.ServiceChange;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.NetworkSpec;
@@ -16,6 +17,7 @@ import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -24,11 +26,33 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The control plane of a standalone node. Changes are applied to the node's own desired state, and are lost when the
- * node stops.
+ * node stops. Thread-safe.
  */
-public record StandaloneControlPlane(
-        NetworkReconciler reconciler, LocalNetworks localNetworks, LocalServices localServices)
-        implements ControlPlane {
+public final class StandaloneControlPlane implements ControlPlane {
+    private static final int SERVICE_LOCKS = 64;
+
+    private final NetworkReconciler reconciler;
+    private final LocalNetworks localNetworks;
+    private final LocalServices localServices;
+
+    /**
+     * Serialize the commands for one service, each of which takes several steps and may have to undo them. The
+     * reconciler's lock is not held meanwhile, because a step may wait for an address.
+     */
+    private final List<Object> serviceLocks =
+            Stream.generate(Object::new).limit(SERVICE_LOCKS).toList();
+
+    public StandaloneControlPlane(
+            NetworkReconciler reconciler, LocalNetworks localNetworks, LocalServices localServices) {
+        this.reconciler = reconciler;
+        this.localNetworks = localNetworks;
+        this.localServices = localServices;
+    }
+
+    private Object lockOf(String service) {
+        return serviceLocks.get(Math.floorMod(service.toLowerCase(Locale.ROOT).hashCode(), SERVICE_LOCKS));
+    }
+
     @Override
     public NetworksReply networks(@Nullable String name) {
         OverlayNode node = localServices.node();
@@ -85,6 +109,13 @@ public record StandaloneControlPlane(
             throws IOException {
         rejectTasks(settings.tasks() != null || settings.registryAuth() != null);
         rejectLabels(settings);
+        synchronized (lockOf(spec.name())) {
+            return create(network, spec, settings);
+        }
+    }
+
+    private ServicesReply.Service create(@Nullable String network, ServiceSpec spec, ServiceChange settings)
+            throws IOException {
         List<PublishedPort> published = settings.ports().added();
         OverlayNetwork overlay = localServices.network(network);
         String networkName = overlay.spec().name();
@@ -116,29 +147,22 @@ public record StandaloneControlPlane(
                     + " remove the service and create it again");
         }
         OverlayNetwork overlay = localServices.network(network);
-        String networkName = overlay.spec().name();
-        ServiceSpec spec = localServices.status(overlay, name).spec();
-        List<PublishedPort> before = reconciler.wanted().published(networkName, spec.name());
-        List<PublishedPort> after = change.ports().applyTo(spec.name(), before);
-        PublishedPort.check(spec, after);
-        if (!after.equals(before)) {
-            var _ = reconciler
-                    .wanted()
-                    .publish(networkName, spec.name(), after); // Validates before anything is changed.
+        synchronized (lockOf(name)) {
+            ServiceSpec spec = localServices.status(overlay, name).spec();
+            var ports = new PortUpdate(overlay.spec().name(), spec, change.ports());
+            var _ = ports.applyTo(reconciler.wanted()); // Validates before anything is changed.
+            // The rules come first, so that a new port is never open to clients that they exclude.
+            if (!change.access().equals(AccessChange.NONE)) {
+                changeAccess(overlay, spec.name(), change.access());
+            }
+            if (!change.ports().equals(PublishedChange.NONE)) {
+                reconciler.applyCommand(ports::applyTo, ports::undo);
+            }
+            return localServices.describe(overlay, spec.name());
         }
-        // The rules come first, so that a new port is never open to clients that they exclude.
-        if (!change.access().equals(AccessChange.NONE)) {
-            changeAccess(overlay, spec.name(), change.access());
-        }
-        if (!after.equals(before)) {
-            reconciler.applyCommand(
-                    desired -> desired.publish(networkName, spec.name(), after),
-                    desired -> desired.publish(networkName, spec.name(), before));
-        }
-        return localServices.describe(overlay, spec.name());
     }
 
-    /** Changes a service's rules for the whole cluster. The reconciler's lock keeps concurrent requests from losing a change. */
+    /** Changes a service's rules for the whole cluster. The reconciler's lock keeps a reload from coming in between. */
     private void changeAccess(OverlayNetwork overlay, String service, AccessChange change) {
         synchronized (reconciler) {
             AccessPolicy policy = change.applyTo(service, overlay.policies().get(service));
@@ -150,12 +174,14 @@ public record StandaloneControlPlane(
     @Override
     public boolean removeOrphanedRules(@Nullable String network, String name) {
         OverlayNetwork overlay = localServices.network(network);
-        if (overlay.services().status(name).isPresent()
-                || overlay.policies().get(name).isOpen()) {
-            return false;
+        synchronized (lockOf(name)) {
+            if (overlay.services().status(name).isPresent()
+                    || overlay.policies().get(name).isOpen()) {
+                return false;
+            }
+            overlay.policies().set(name, AccessPolicy.OPEN);
+            return true;
         }
-        overlay.policies().set(name, AccessPolicy.OPEN);
-        return true;
     }
 
     /**
@@ -164,6 +190,12 @@ public record StandaloneControlPlane(
      */
     @Override
     public ServicesReply.Service removeService(@Nullable String network, String name) {
+        synchronized (lockOf(name)) {
+            return remove(network, name);
+        }
+    }
+
+    private ServicesReply.Service remove(@Nullable String network, String name) {
         OverlayNetwork overlay = localServices.network(network);
         String networkName = overlay.spec().name();
         ServicesReply.Service before = localServices.describe(overlay, name);

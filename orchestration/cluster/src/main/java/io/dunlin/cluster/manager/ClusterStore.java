@@ -27,8 +27,8 @@ public interface ClusterStore {
     void catchUp() throws IOException;
 
     /**
-     * Repeats a query against the local replica until it returns a value. Use this to read back a committed change,
-     * because the replica may lag behind the leader.
+     * Repeats a query against the local replica until it returns a value. Use this only to wait for a committed
+     * change that no later one undoes. Any other is read back after {@link #changeAndCatchUp}.
      */
     <T> T find(Function<ClusterState, Optional<T>> query) throws IOException;
 
@@ -39,6 +39,14 @@ public interface ClusterStore {
      * @throws io.dunlin.cluster.rpc.RejectedException if there is no quorum
      */
     Outcome change(Command command) throws IOException;
+
+    /**
+     * Works like {@link #change}, and then waits until this manager's replica has the change, or the changes that made
+     * the command {@linkplain Outcome.Reason#STALE stale}. The default suits a replica that never lags.
+     */
+    default Outcome changeAndCatchUp(Command command) throws IOException {
+        return change(command);
+    }
 
     /**
      * Raises the swarm's state format level if {@link ClusterState#levelToRaise} says so. The outcome is a rejection if

@@ -482,28 +482,59 @@ public final class Manager implements ClusterStore, Closeable {
 
     @Override
     public <T> T find(Function<ClusterState, Optional<T>> query) throws IOException {
+        return poll(query).orElseThrow(Manager::notApplied);
+    }
+
+    private boolean awaitSettled(Request request) throws IOException {
+        return poll(state -> Optional.of(request).filter(state::isSettled)).isPresent();
+    }
+
+    private <T> Optional<T> poll(Function<ClusterState, Optional<T>> query) throws IOException {
         long deadline = setup.host().deadline(CATCH_UP_TIMEOUT);
         while (true) {
-            Optional<T> init = read(query);
-            if (init.isPresent()) {
-                return init.get();
-            }
-            if (setup.host().isExpired(deadline)) {
-                throw new IOException("the change is committed, but this manager has not applied it yet: try again");
+            Optional<T> found = read(query);
+            if (found.isPresent() || setup.host().isExpired(deadline)) {
+                return found;
             }
             setup.host().pause(POLL_INTERVAL);
         }
     }
 
+    private static IOException notApplied() {
+        return new IOException("the change is committed, but this manager has not applied it yet: try again");
+    }
+
     @Override
     public Outcome change(Command command) throws IOException {
+        return change(command, false);
+    }
+
+    @Override
+    public Outcome changeAndCatchUp(Command command) throws IOException {
+        return change(command, true);
+    }
+
+    private Outcome change(Command command, boolean catchesUp) throws IOException {
         Optional<Outcome> refusal = LevelUpgrade.prepare(this, command);
         if (refusal.isPresent()) {
             return refusal.get();
         }
         Request request = requests.next(command);
         try {
-            return proposer.commit(request);
+            Outcome outcome = proposer.commit(request);
+            if (catchesUp && outcome instanceof Outcome.Done && !awaitSettled(request)) {
+                throw notApplied();
+            }
+            if (catchesUp
+                    && outcome instanceof Outcome.Rejected rejected
+                    && rejected.reason() == Outcome.Reason.STALE) {
+                return awaitSettled(request)
+                        ? outcome
+                        : Outcome.rejected(
+                                Outcome.Reason.NOT_ALLOWED,
+                                "nothing was changed, because this manager lags behind the leader: use another manager");
+            }
+            return outcome;
         } finally {
             requests.complete(request);
         }

@@ -326,6 +326,11 @@ public final class ClusterState {
         return data.outcomes.hasApplied(node, number);
     }
 
+    /** Returns whether this very request has been applied, or can no longer be. */
+    public boolean isSettled(Request request) {
+        return data.outcomes.isSettled(request);
+    }
+
     public Duration certificateValidity() {
         return Duration.ofSeconds(data.trust.validitySeconds());
     }

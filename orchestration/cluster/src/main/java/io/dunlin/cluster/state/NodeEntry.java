@@ -52,7 +52,7 @@ public record NodeEntry(
         return new NodeEntry(id, name, role, raftId, availability, other, labels, sinceMillis);
     }
 
-    NodeEntry settings(Availability other, SortedMap<String, String> otherLabels) {
+    public NodeEntry settings(Availability other, SortedMap<String, String> otherLabels) {
         return new NodeEntry(id, name, role, raftId, other, level, otherLabels, sinceMillis);
     }
 

@@ -59,6 +59,12 @@ final class OutcomeCache {
         return client != null && !client.open.tailMap(number).isEmpty();
     }
 
+    /** Returns whether this very request has been applied, or can no longer be. */
+    boolean isSettled(Request request) {
+        Client client = clients.get(request.sender());
+        return client != null && (request.number() < client.answeredBelow || client.open.containsKey(request.number()));
+    }
+
     void removeNode(String client) {
         clients.remove(client);
     }

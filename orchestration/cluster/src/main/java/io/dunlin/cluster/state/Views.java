@@ -180,14 +180,14 @@ public final class Views {
 
     private static Predicate<String> affectedDirectly(ClusterState state, Command command) {
         return switch (command) {
-            case InitSwarm _,
-                    SetRole _,
-                    UpdateNode _,
-                    RemoveNode _,
-                    AddRoot _,
-                    RemoveRoot _,
-                    ReplaceRoot _,
-                    ScheduleKeys _ -> _ -> true;
+            case InitSwarm _, SetRole _, RemoveNode _, AddRoot _, RemoveRoot _, ReplaceRoot _, ScheduleKeys _ ->
+                _ -> true;
+            case UpdateNode update -> {
+                boolean changesRole = state.node(update.node())
+                        .filter(node -> node.role() != update.role())
+                        .isPresent();
+                yield _ -> changesRole;
+            }
             case Certified(var node) -> {
                 // When the last node switches to the new root CA, the old root CA is removed, which changes every
                 // node's view.

@@ -166,7 +166,10 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
             host.pause(RETRY_DELAY);
         }
         SubnetChoice.create(manager, entry, host.routes());
-        return manager.find(state -> state.network(entry.id()).map(each -> describe(state, each)));
+        return Commits.readBack(
+                manager,
+                "network " + entry.name(),
+                state -> state.network(entry.id()).map(each -> describe(state, each)));
     }
 
     private static boolean isHeldBack(ClusterState state, NetworkEntry network) {

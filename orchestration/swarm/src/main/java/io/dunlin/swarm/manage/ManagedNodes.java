@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Lists, updates and removes the nodes of a swarm. Membership comes from the cluster state, and liveness from gossip.
@@ -176,7 +177,8 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
         if (!isForced) {
             requireQuorum(manager, entry, role, role == Role.MANAGER ? "promote" : "demote");
         }
-        return change(manager, entry.id(), new Command.SetRole(entry.id(), role), after -> after.role() == role);
+        Commits.commit(manager, new Command.SetRole(entry.id(), role));
+        return readBack(manager, entry);
     }
 
     private void requireDialable(NodeEntry entry, Role role) {
@@ -200,24 +202,28 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
     }
 
     SwarmMember setAvailability(String name, Availability availability) throws IOException {
-        ClusterStore manager = member.requireManager();
         var desired = io.dunlin.cluster.state.Availability.valueOf(availability.name());
-        NodeEntry before = find(manager, name);
-        return change(
-                manager,
-                before.id(),
-                new Command.SetNode(before.id(), desired, new TreeMap<>(before.labels())),
-                after -> after.availability() == desired);
+        return modify(name, before -> before.settings(desired, before.labels()));
     }
 
-    SwarmMember setLabels(String name, Map<String, String> labels) throws IOException {
+    SwarmMember updateLabels(String name, UnaryOperator<Map<String, String>> change) throws IOException {
+        return modify(
+                name,
+                before -> before.settings(
+                        before.availability(), new TreeMap<>(change.apply(new TreeMap<>(before.labels())))));
+    }
+
+    /** Changes some settings of a node, and keeps the others as they are at the time of the commit. */
+    private SwarmMember modify(String name, UnaryOperator<NodeEntry> change) throws IOException {
         ClusterStore manager = member.requireManager();
-        NodeEntry before = find(manager, name);
-        return change(
-                manager,
-                before.id(),
-                new Command.SetNode(before.id(), before.availability(), new TreeMap<>(labels)),
-                after -> after.labels().equals(labels));
+        NodeEntry entry = find(manager, name);
+        Commits.update(manager, () -> {
+            Identity before = manager.read(state -> Identity.of(state, entry));
+            NodeEntry after = change.apply(before.entry());
+            return new Command.UpdateNode(
+                    entry.id(), before.revision().index(), after.role(), after.availability(), after.labels());
+        });
+        return readBack(manager, entry);
     }
 
     /** Replaces all settings of a node. */
@@ -233,19 +239,12 @@ record ManagedNodes(ClusterMember member, Host host, OverlayNode node) {
         requireDialable(entry, role);
         requireQuorum(manager, entry, role, role == Role.MANAGER ? "promote" : "demote");
         var stored = io.dunlin.cluster.state.Availability.valueOf(availability.name());
-        return change(
-                manager,
-                id,
-                new Command.UpdateNode(id, expectedIndex, role, stored, new TreeMap<>(labels)),
-                after -> after.role() == role
-                        && after.availability() == stored
-                        && after.labels().equals(labels));
+        Commits.commit(manager, new Command.UpdateNode(id, expectedIndex, role, stored, new TreeMap<>(labels)));
+        return readBack(manager, entry);
     }
 
-    private SwarmMember change(ClusterStore manager, String id, Command command, Predicate<NodeEntry> isDone)
-            throws IOException {
-        Commits.commit(manager, command);
-        return describe(manager, manager.find(state -> state.node(id).filter(isDone)));
+    private SwarmMember readBack(ClusterStore manager, NodeEntry entry) throws IOException {
+        return describe(manager, Commits.readBack(manager, "node " + entry.name(), state -> state.node(entry.id())));
     }
 
     SwarmMember remove(String name, boolean isForced) throws IOException {

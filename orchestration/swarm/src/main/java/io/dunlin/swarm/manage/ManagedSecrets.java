@@ -107,8 +107,7 @@ record ManagedSecrets(ClusterMember member, Host host) {
             return unchanged.get();
         }
         Commits.commit(manager, new Command.UpdateSecret(entry.id(), expectedIndex, new TreeMap<>(labels)));
-        return manager.find(
-                state -> current.apply(state).filter(each -> each.revision().index() != expectedIndex));
+        return Commits.readBack(manager, object, current);
     }
 
     /**
@@ -150,10 +149,13 @@ record ManagedSecrets(ClusterMember member, Host host) {
                 host.clock().millis(),
                 new TreeMap<>(labels));
         Commits.commit(manager, new Command.CreateSecret(entry));
-        return manager.find(state -> state.secrets()
-                .named(name)
-                .filter(each -> each.id().equals(entry.id()))
-                .map(each -> Stored.of(state, each)));
+        return Commits.readBack(
+                manager,
+                SecretEntry.describe(name),
+                state -> state.secrets()
+                        .named(name)
+                        .filter(each -> each.id().equals(entry.id()))
+                        .map(each -> Stored.of(state, each)));
     }
 
     SwarmSecret remove(String secret) throws IOException {

@@ -2,7 +2,6 @@ package io.dunlin.swarm.manage;
 
 import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.Host;
-import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.ServiceSpec;
@@ -137,7 +136,12 @@ public final class ManagedSwarm implements Swarm {
 
     @Override
     public SwarmMember setLabels(String node, Map<String, String> labels) throws IOException {
-        return nodes.setLabels(node, labels);
+        return nodes.updateLabels(node, _ -> labels);
+    }
+
+    @Override
+    public SwarmMember updateLabels(String node, UnaryOperator<Map<String, String>> change) throws IOException {
+        return nodes.updateLabels(node, change);
     }
 
     @Override
@@ -165,10 +169,7 @@ public final class ManagedSwarm implements Swarm {
 
     @Override
     public void setDispatcherHeartbeat(Duration period) throws IOException {
-        // Docker's clients send the current period with every update, which must not raise the format level.
-        if (!member.requireManager().read(ClusterState::heartbeat).equals(period)) {
-            Commits.commit(member.requireManager(), new Command.SetHeartbeat(period));
-        }
+        Commits.commit(member.requireManager(), new Command.SetHeartbeat(period));
     }
 
     @Override

@@ -102,8 +102,12 @@ record ManagedTokens(ClusterMember member, Host host) {
                 now,
                 now + spec.lifetime().toMillis());
         Commits.commit(manager, new Command.CreateToken(entry));
-        return manager.find(state ->
-                state.tokens().find(entry.id()).map(stored -> describe(state, stored, Optional.of(token.format()))));
+        return Commits.readBack(
+                manager,
+                "token " + spec.name(),
+                state -> state.tokens()
+                        .find(entry.id())
+                        .map(stored -> describe(state, stored, Optional.of(token.format()))));
     }
 
     private static List<String> networkNames(ClusterStore manager, SwarmTokenSpec spec) throws IOException {
@@ -129,7 +133,6 @@ record ManagedTokens(ClusterMember member, Host host) {
         SwarmToken before = find(token);
         ClusterStore manager = member.requireManager();
         Commits.commit(manager, new Command.RevokeToken(before.id()));
-        return manager.find(state ->
-                Optional.of(before).filter(_ -> state.tokens().find(before.id()).isEmpty()));
+        return before;
     }
 }

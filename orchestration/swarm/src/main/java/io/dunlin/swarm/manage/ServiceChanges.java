@@ -7,7 +7,6 @@ import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
 import io.dunlin.cluster.state.NetworkEntry;
-import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Revisions;
 import io.dunlin.cluster.state.ServiceEntry;
 import io.dunlin.cluster.state.ServiceVersions;
@@ -30,8 +29,6 @@ import io.dunlin.swarm.service.stored.Rollouts;
 import io.dunlin.swarm.service.stored.ServiceCodec;
 import io.dunlin.swarm.service.stored.TaskCodec;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -46,11 +43,6 @@ import java.util.function.UnaryOperator;
  * </ol>
  */
 record ServiceChanges(ClusterMember member, Host host) {
-    private static final int MAX_ATTEMPTS = 40;
-
-    /** The pause before a retry, in which a follower's replica can catch up. */
-    private static final Duration RETRY_DELAY = Duration.ofMillis(50);
-
     /** Computes a service's new ports and settings. */
     private interface Change {
         ServiceEntry apply(ServiceEntry before) throws IOException;
@@ -76,7 +68,8 @@ record ServiceChanges(ClusterMember member, Host host) {
         }
         Commits.commit(manager, new Command.CreateService(entry));
         String id = entry.id();
-        return manager.find(state -> state.service(id)).id();
+        return Commits.readBack(manager, "service " + entry.name(), state -> state.service(id))
+                .id();
     }
 
     /** Changes the definition of a service. An automatic rollback restores only the task specification. */
@@ -242,39 +235,12 @@ record ServiceChanges(ClusterMember member, Host host) {
         if (check.isPresent()) {
             check.get().await(manager, host, state -> Current.of(state, id).revision());
         }
-        for (int attempt = 1; ; attempt++) {
+        Commits.update(manager, () -> {
             Current current = manager.read(state -> Current.of(state, id));
             check.ifPresent(each -> each.require(current.revision().index()));
             ServiceEntry before = current.entry();
             ServiceEntry after = ServiceVersions.remember(before, change.apply(before), rollback);
-            Outcome outcome = Commits.propose(manager, Command.UpdateService.ifUnchanged(before, after));
-            if (outcome instanceof Outcome.Rejected rejected
-                    && rejected.reason() == Outcome.Reason.STALE
-                    && attempt < MAX_ATTEMPTS) {
-                pause(RETRY_DELAY);
-                continue;
-            }
-            Commits.requireAccepted(outcome);
-            // Wait for this manager's replica, so that the caller reads its own change. The scheduler may already have
-            // changed the service again.
-            var _ = manager.find(state -> state.service(id)
-                    .filter(now -> !now.hasSettingsOf(before)
-                            || !now.ports().equals(before.ports())
-                            || isApplied(after, now)));
-            return;
-        }
-    }
-
-    private static boolean isApplied(ServiceEntry change, ServiceEntry now) {
-        return now.hasSettingsOf(change) && PortCodec.has(now, PortCodec.of(change));
-    }
-
-    private void pause(Duration time) throws InterruptedIOException {
-        try {
-            host.pause().sleep(time);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted before the service was updated");
-        }
+            return Command.UpdateService.ifUnchanged(before, after);
+        });
     }
 }
