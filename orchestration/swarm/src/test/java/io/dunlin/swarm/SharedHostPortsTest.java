@@ -162,7 +162,8 @@ class SharedHostPortsTest {
         int plans = swarm.read(ClusterState::taskPlans);
         var plan = new Command.PlanTasks(plans, List.of(started), List.of(), new TreeMap<>(), List.of(update));
         swarm.commit(swarm.leader, plan);
-        return PortCodec.has(swarm.read(state -> state.service("two")).orElseThrow(), List.of(ON_HOST));
+        return PortCodec.of(swarm.read(state -> state.service("two")).orElseThrow())
+                .equals(List.of(ON_HOST));
     }
 
     @Test

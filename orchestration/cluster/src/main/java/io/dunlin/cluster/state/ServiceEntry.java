@@ -185,10 +185,6 @@ public record ServiceEntry(
         return settings.containsKey(JOB);
     }
 
-    public boolean hasSettingsOf(ServiceEntry other) {
-        return settings.equals(other.settings);
-    }
-
     /** Returns whether this is another service, and both publish the same fixed port in host mode. */
     public boolean sharesHostPortWith(ServiceEntry other) {
         return !id.equals(other.id) && ports.stream().anyMatch(other::hasHostPort);

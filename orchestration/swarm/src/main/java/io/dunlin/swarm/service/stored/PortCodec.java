@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Converts a service's published ports to and from the service's entry in the cluster state. The managers assign the
@@ -89,18 +88,5 @@ public final class PortCodec {
             case UDP -> IpProtocol.UDP;
             case SCTP -> IpProtocol.SCTP;
         };
-    }
-
-    /**
-     * Returns whether the service publishes exactly the requested ports, ignoring automatically assigned port numbers.
-     */
-    public static boolean has(ServiceEntry service, List<PublishedPort> requested) {
-        List<PublishedPort> ports = of(service);
-        return ports.size() == requested.size()
-                && IntStream.range(0, requested.size()).allMatch(i -> isSame(requested.get(i), ports.get(i)));
-    }
-
-    private static boolean isSame(PublishedPort requested, PublishedPort actual) {
-        return actual.equals(requested.published() == 0 ? requested.at(actual.published()) : requested);
     }
 }

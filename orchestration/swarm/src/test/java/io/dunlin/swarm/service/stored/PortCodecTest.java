@@ -28,11 +28,4 @@ class PortCodecTest {
         assertThat(PortCodec.of(kept)).isEqualTo(ports);
         assertThat(PortCodec.set(kept, ports("8080:80")).settings()).isEmpty();
     }
-
-    @Test
-    void aServiceHasWhatWasAskedForWhicheverNumberWasChosen() {
-        ServiceEntry kept = PortCodec.set(SERVICE, ports("published=30000,target=80,proxy=v1"));
-        assertThat(PortCodec.has(kept, ports("target=80,proxy=v1"))).isTrue();
-        assertThat(PortCodec.has(kept, ports("target=80"))).isFalse();
-    }
 }
