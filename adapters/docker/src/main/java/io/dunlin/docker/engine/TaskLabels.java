@@ -23,10 +23,10 @@ public final class TaskLabels {
     public static final String RUN = "dunlin.run";
 
     /**
-     * The label that holds a random value. A task can restart from an image that was committed from itself, and the
-     * number of a run is used again once its container has been removed.
+     * The label that holds the ID of the image. An image cannot contain its own ID, so this label differs from the
+     * image's even if a task restarts from an image that was committed from itself.
      */
-    public static final String NONCE = "dunlin.nonce";
+    public static final String IMAGE = "dunlin.image";
 
     /** The name that the node gives a container. The group is the start of the task ID. */
     private static final Pattern NAME = Pattern.compile(".*\\.([0-9a-z]+)(-run\\d+)?");
@@ -79,6 +79,6 @@ public final class TaskLabels {
         return List.of(
                 labels.path(TASK).asText(),
                 labels.path(RUN).asText(),
-                labels.path(NONCE).asText());
+                labels.path(IMAGE).asText());
     }
 }

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * Translates a task's specification into the Engine API's request to create a container. {@link ContainerMounts} and
@@ -61,7 +60,7 @@ final class ContainerConfig {
     private static void addLabels(TaskOrder task, int run, ObjectNode labels) throws IOException {
         labels.put(TaskLabels.TASK, task.id())
                 .put(TaskLabels.RUN, Integer.toString(run))
-                .put(TaskLabels.NONCE, UUID.randomUUID().toString())
+                .put(TaskLabels.IMAGE, "") // ContainerLaunch sets it when the image is available.
                 .put("dunlin.service", task.service())
                 // Log collectors and dashboards group containers by these labels. The engine gives them no meaning.
                 .put("com.docker.swarm.node.id", task.nodeId())

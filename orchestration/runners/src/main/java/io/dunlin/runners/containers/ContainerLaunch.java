@@ -5,6 +5,7 @@ import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.docker.DockerPlugin;
+import io.dunlin.docker.engine.TaskLabels;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.runners.containers.engine.Container;
 import io.dunlin.runners.containers.engine.ContainerState;
@@ -50,7 +51,10 @@ final class ContainerLaunch {
      */
     RunningTask start(Consumer<String> log) throws IOException {
         ObjectNode config = ContainerConfig.of(task, run, engine);
-        new Images(engine).provide(task, log);
+        var images = new Images(engine);
+        images.provide(task, log);
+        config.withObjectProperty("Labels")
+                .put(TaskLabels.IMAGE, images.id(config.path("Image").asText()));
         try {
             undo.push(() -> host.removeFiles(task.id()));
             new SecretFiles(task.id()).write(task);

@@ -94,10 +94,10 @@ class ContainerRemovalTest {
         }
     }
 
-    /** Turns {@code task/run/nonce} into labels. Earlier releases set only the first one or two. */
+    /** Turns {@code task/run/image} into labels. Earlier releases set only the first one or two. */
     private static String labels(String values) {
         String[] parts = values.split("/", -1);
-        List<String> keys = List.of("dunlin.task", "dunlin.run", "dunlin.nonce");
+        List<String> keys = List.of("dunlin.task", "dunlin.run", "dunlin.image");
         return IntStream.range(0, values.isEmpty() ? 0 : parts.length)
                 .mapToObj(i -> "\"" + keys.get(i) + "\": \"" + parts[i] + "\"")
                 .collect(Collectors.joining(", ", "{", "}"));

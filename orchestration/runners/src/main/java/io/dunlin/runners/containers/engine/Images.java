@@ -50,6 +50,11 @@ public record Images(TaskEngine engine) {
         }
     }
 
+    /** Returns the ID of a local image, or an empty string if there is none. */
+    public String id(String image) throws IOException {
+        return inspect("", image).map(each -> each.path("Id").asText()).orElse("");
+    }
+
     private Optional<JsonNode> inspect(String api, String image) throws IOException {
         String path = api + "/images/" + encoded(image).replace("%2F", "/") + "/json";
         return EngineException.ifKnown(() -> engine.client().get(path, REQUEST_TIMEOUT));
