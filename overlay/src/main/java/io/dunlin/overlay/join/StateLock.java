@@ -1,14 +1,10 @@
 package io.dunlin.overlay.join;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.WRITE;
-
+import io.dunlin.common.host.LockFile;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.settings.Progress;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 
 /**
@@ -26,32 +22,24 @@ final class StateLock {
      */
     static void acquire(Path directory, Progress progress, Resources resources)
             throws IOException, InterruptedException {
-        FileChannel file;
-        try {
-            file = FileChannel.open(directory.resolve("lock"), CREATE, WRITE);
-        } catch (IOException e) {
-            warn(directory, e);
-            return;
-        }
-        resources.add(file);
-        while (isHeldByAnother(file, directory)) {
+        while (!tryAcquire(directory, resources)) {
             progress.retryAfter("another program is using the state directory " + directory
                     + ": stop it, or give each program a directory of its own");
         }
     }
 
-    private static boolean isHeldByAnother(FileChannel file, Path directory) {
+    /** Returns false if another program holds the lock. */
+    private static boolean tryAcquire(Path directory, Resources resources) throws IOException {
+        LockFile lock;
         try {
-            return file.tryLock() == null;
-        } catch (OverlappingFileLockException _) {
-            return true; // The holder is in this JVM.
-        } catch (IOException e) {
-            warn(directory, e);
+            lock = LockFile.acquire(directory.resolve("lock"));
+        } catch (LockFile.HeldException _) {
             return false;
+        } catch (IOException e) {
+            LOG.warn("cannot lock the state directory {}: {}", directory, OneLine.reason(e));
+            return true;
         }
-    }
-
-    private static void warn(Path directory, IOException cause) {
-        LOG.warn("cannot lock the state directory {}: {}", directory, OneLine.reason(cause));
+        resources.add(lock);
+        return true;
     }
 }
