@@ -13,7 +13,8 @@ import java.util.function.Predicate;
  *
  * <p>Each channel chooses its network when it binds or connects. An overlay address is reached only through the
  * overlay, even if the endpoint has been closed. Any other address, including loopback, is reached through a channel of
- * the JDK. A listener on the wildcard address accepts connections from both networks on the same port.
+ * the JDK. A listener on the wildcard address accepts connections only from the overlay, unless
+ * {@link #withWildcardOnHost} opens it to the host.
  */
 public final class HostAccess {
     private final Predicate<InetAddress> isOverlay;
@@ -30,12 +31,12 @@ public final class HostAccess {
      * @param isOverlay tests whether an address is in the overlay's subnets. It must be thread-safe and must not block
      */
     public static HostAccess except(Predicate<InetAddress> isOverlay) {
-        return new HostAccess(Objects.requireNonNull(isOverlay, "isOverlay"), true);
+        return new HostAccess(Objects.requireNonNull(isOverlay, "isOverlay"), false);
     }
 
     /**
-     * Returns a copy that specifies whether a listener on the wildcard address also listens on the host, which is the
-     * default. If it does not, connections from the same endpoint to that port on loopback still reach the listener.
+     * Returns a copy that specifies whether a listener on the wildcard address also listens on the host, where no
+     * access rule guards it. By default it does not, and connections from the same endpoint to that port on loopback still reach the listener.
      */
     public HostAccess withWildcardOnHost(boolean listensOnHost) {
         return new HostAccess(isOverlay, listensOnHost);

@@ -257,7 +257,7 @@ class DatagramRoutingTest {
     void aDatagramFromTheHostWithAnOverlaySourceAddressIsDropped() throws IOException {
         InetAddress claimed = IpAddress.parse("127.0.188.77").toInetAddress();
         DatagramChannel server =
-                open(provider(HostAccess.except(claimed::equals))).bind(null);
+                open(provider(HostAccess.except(claimed::equals).withWildcardOnHost(true))).bind(null);
         DatagramChannel impostor = open(SelectorProvider.provider()).bind(new InetSocketAddress(claimed, 0));
         send(impostor, "forged", at(LOOPBACK, server));
         exchange(onHost, server, LOOPBACK);

@@ -1,6 +1,5 @@
 package io.dunlin.nio.stream;
 
-import static io.dunlin.nio.stream.TwoWorkloads.ACCESS;
 import static io.dunlin.nio.stream.TwoWorkloads.HOST;
 import static io.dunlin.nio.stream.TwoWorkloads.WEB;
 import static io.dunlin.nio.stream.TwoWorkloads.WEB6;
@@ -94,9 +93,9 @@ class NetworkChoiceTest {
     }
 
     @Test
-    void aListenerThatIsKeptOffTheHostIsReachedThroughLoopbackByItsOwnEndpointOnly() throws IOException {
+    void byDefaultAWildcardListenerIsReachedThroughLoopbackByItsOwnEndpointOnly() throws IOException {
         SelectorProvider provider =
-                OverlaySelectorProvider.of(workloads.webEndpoint.socketHost(), ACCESS.withWildcardOnHost(false));
+                OverlaySelectorProvider.of(workloads.webEndpoint.socketHost(), HostAccess.except(TwoWorkloads::isOverlay));
         ServerSocketChannel listener =
                 workloads.own(provider.openServerSocketChannel()).bind(new InetSocketAddress(16_161));
         InetSocketAddress loopback = at(InetAddress.getLoopbackAddress(), listener);

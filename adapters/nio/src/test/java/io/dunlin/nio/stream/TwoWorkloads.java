@@ -27,7 +27,7 @@ final class TwoWorkloads implements AutoCloseable {
     static final InetAddress WEB = IpAddress.parse("10.0.0.3").toInetAddress();
     static final InetAddress WEB6 = IpAddress.parse("fd00:1::3").toInetAddress();
     static final InetAddress HOST = IpAddress.parse("127.0.161.9").toInetAddress();
-    static final HostAccess ACCESS = HostAccess.except(TwoWorkloads::isOverlay);
+    static final HostAccess ACCESS = HostAccess.except(TwoWorkloads::isOverlay).withWildcardOnHost(true);
 
     /** The two ends of a connection, in blocking mode. */
     record Pair(SocketChannel client, SocketChannel server) {}
@@ -57,7 +57,7 @@ final class TwoWorkloads implements AutoCloseable {
     }
 
     /** Only loopback is the host's, so no test can send traffic to another machine. */
-    private static boolean isOverlay(InetAddress address) {
+    static boolean isOverlay(InetAddress address) {
         return !address.isLoopbackAddress() && !address.isAnyLocalAddress();
     }
 

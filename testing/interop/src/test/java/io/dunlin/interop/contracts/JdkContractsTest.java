@@ -138,7 +138,7 @@ class JdkContractsTest {
     }
 
     private static Network withHostAccess(SocketStack sockets, InetAddress address) {
-        HostAccess access = HostAccess.except(ENDPOINT::equals);
+        HostAccess access = HostAccess.except(ENDPOINT::equals).withWildcardOnHost(true);
         return new Network(
                 sockets.socketFactory(),
                 sockets.serverSocketFactory(),
