@@ -207,9 +207,12 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
-     * Detaches the endpoint. If it has sockets, they are drained first: this method waits up to the
-     * {@linkplain NodeOptions#drainTimeout(Duration) drain timeout} for closed connections to deliver their pending data, and
-     * then resets the remaining connections. Idempotent.
+     * Detaches the endpoint. If it has sockets, they are drained first: this method waits for closed connections to deliver
+     * their pending data, and then resets the remaining connections. It waits while a peer makes progress, and gives up on
+     * one that has read nothing for 150 seconds, unless a {@linkplain NodeOptions#drainTimeout(Duration) drain timeout} is
+     * set. Idempotent.
+     *
+     * @throws IOException if data is discarded although its peer may be alive. The endpoint is detached anyway
      */
     @Override
     public void close() throws IOException {

@@ -94,14 +94,20 @@ public final class MemoryCluster implements AutoCloseable {
         hosts.setCutOff(name, false);
     }
 
-    /** Stops all nodes. */
+    /** Stops all nodes. It does not wait for undelivered data, because every reader stops too. */
     @Override
     public synchronized void close() throws IOException {
         try {
             MemoryHosts.closeAll(
-                    nodes.values().stream().<Closeable>map(node -> node::close).toList());
+                    nodes.values().stream().<Closeable>map(node -> () -> stop(node)).toList());
         } finally {
             nodes.clear();
+        }
+    }
+
+    private static void stop(OverlayNode node) throws IOException {
+        try (node) {
+            node.parts().sockets.discardAll();
         }
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Additional node settings that are not part of {@link NodeConfig}. Immutable; each setter returns a modified copy.
  */
 public final class NodeOptions {
-    /** The defaults: no advertised address, the default gateway rules, and a drain timeout of 5 seconds. */
+    /** The defaults: no advertised address, the default gateway rules, and no drain timeout. */
     public static final NodeOptions DEFAULT = new NodeOptions(Settings.NONE);
 
     private final Settings settings;
@@ -41,8 +41,8 @@ public final class NodeOptions {
     /**
      * Sets the drain timeout. When an endpoint, a network or the node is closed, it waits up to this long for peers to
      * acknowledge data still pending on closed {@linkplain Endpoint#socketFactory sockets}. Connections that take
-     * longer are reset. The default of 5 seconds leaves time to send the resets before a container runtime kills the
-     * process.
+     * longer are reset, and {@code close} then throws an {@link java.io.IOException}. The JVM's exit waits as long. Without
+     * a timeout, both wait while a peer makes progress, and give up on one that has read nothing for 150 seconds.
      *
      * @param timeout the maximum wait per {@code close} call; zero resets all connections immediately
      * @throws IllegalArgumentException if the timeout is negative
@@ -53,10 +53,21 @@ public final class NodeOptions {
 
     /**
      * Returns the drain timeout, which limits how long {@code close} waits for peers to acknowledge pending socket
-     * data.
+     * data. If none is set, returns how long it waits for a peer that reads nothing.
      */
     public Duration drainTimeout() {
         return settings.get(NodeSettings.DRAIN_TIMEOUT);
+    }
+
+    /**
+     * Leaves the delivery of socket data at the JVM's exit to the Java agent, which does it after all shutdown hooks.
+     *
+     * @since 0.9.0
+     * @hidden
+     */
+    @SuppressWarnings("InvalidBlockTag")
+    public NodeOptions withoutExitHook() {
+        return with(NodeSettings.WITHOUT_EXIT_HOOK, true);
     }
 
     /**

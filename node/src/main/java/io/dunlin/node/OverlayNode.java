@@ -6,6 +6,7 @@ import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.ipsec.rotation.internal.KeyProtection;
 import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.assembly.NodeAssembly;
+import io.dunlin.node.background.ExitHook;
 import io.dunlin.node.background.Limits;
 import io.dunlin.node.background.NodeClosing;
 import io.dunlin.node.diagnosis.explain.Explainer;
@@ -13,6 +14,7 @@ import io.dunlin.node.edge.firewall.FilteredSockets;
 import io.dunlin.node.managers.Managers;
 import io.dunlin.node.network.AttachedNetwork;
 import io.dunlin.node.platform.Platform;
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.node.state.keys.ClusterKeys;
 import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.services.ServiceWatches;
@@ -47,6 +49,7 @@ public final class OverlayNode implements AutoCloseable {
     private final NodeAssembly node;
     private final NodeFlows flows;
     private final NodeHealth report = new NodeHealth();
+    private final ExitHook exitHook;
     private volatile boolean isClosed;
 
     /**
@@ -117,6 +120,10 @@ public final class OverlayNode implements AutoCloseable {
         }
         report.preempt(() ->
                 isClosed ? Optional.of(new Problem(Problem.FATAL, "this node", "it is closed")) : watches.blockage());
+        this.exitHook = new ExitHook(config.name(), node.sockets::deliverBeforeExit);
+        if (!options.settings().get(NodeSettings.WITHOUT_EXIT_HOOK)) {
+            exitHook.register();
+        }
     }
 
     /**
@@ -500,20 +507,23 @@ public final class OverlayNode implements AutoCloseable {
     }
 
     /**
-     * Drains closed {@linkplain Endpoint#socketFactory sockets}: waits up to the {@linkplain NodeOptions#drainTimeout(Duration)
-     * drain timeout} for peers to acknowledge all pending data. Open sockets are not affected. {@link #close} does this
-     * automatically. Call this method before any other action that disconnects the node from its peers.
+     * Drains closed {@linkplain Endpoint#socketFactory sockets}: waits as {@link #close} does for peers to acknowledge
+     * all pending data, but resets nothing, and leaves it to {@code close} to report what is missing. Open sockets are not
+     * affected. Call this method before any other action that disconnects the node from its peers.
      */
     public void drainSockets() {
         node.sockets.drain(node.networks.endpoints());
     }
 
     /**
-     * Closes the node. First drains the sockets of all endpoints as {@link Endpoint#close} does, with a single shared
-     * timeout, and then stops the networks, gossip and the workers, in that order. Leaving a gossip cluster takes up to
+     * Closes the node. First drains the sockets of all endpoints as {@link Endpoint#close} does, all at the same
+     * time, and then stops the networks, gossip and the workers, in that order. Leaving a gossip cluster takes up to
      * a second, also on an interrupted thread. A node that still has {@linkplain EndpointOptions#persistent persistent}
      * endpoints does not leave, because it is expected to restart. Idempotent. If a {@link ServiceWatcher} calls this
      * method, it returns at once, and another thread closes the node.
+     *
+     * @throws IOException if data of a closed socket is discarded although its peer may be alive, or a device cannot be
+     *     closed. The node is closed anyway
      */
     @Override
     public void close() throws IOException {
@@ -522,6 +532,7 @@ public final class OverlayNode implements AutoCloseable {
                 node.close();
             } finally {
                 isClosed = true;
+                exitHook.remove();
             }
         });
     }

@@ -76,8 +76,8 @@ import org.jspecify.annotations.Nullable;
  * host, and cannot reach any host's own address, so their traffic never leaves in clear text. The JDK's sockets are not
  * affected.
  *
- * <p>Thread-safe. Several instances can share a JVM. Close each before the JVM exits, so that it delivers the remaining
- * data of its sockets and leaves the cluster.
+ * <p>Thread-safe. Several instances can share a JVM. Close each before the JVM exits, so that it ends its connections
+ * and leaves the cluster. Otherwise, the exit only waits until the written data has arrived.
  */
 public final class Overlay implements Closeable {
     private final Member member;
@@ -229,9 +229,12 @@ public final class Overlay implements Closeable {
     }
 
     /**
-     * Leaves the cluster and stops the node. Closed sockets first deliver their remaining data, for up to the
-     * {@linkplain NodeOptions#drainTimeout(Duration) drain timeout}, and open ones are reset. Idempotent. If a
+     * Leaves the cluster and stops the node. Closed sockets first deliver their remaining data, and open ones are
+     * reset. The delivery continues while a peer makes progress, and gives up on one that has read nothing for 150 seconds,
+     * unless a {@linkplain NodeOptions#drainTimeout(Duration) drain timeout} is set. Idempotent. If a
      * {@link io.dunlin.node.ServiceWatcher} calls this method, it returns at once, and another thread closes the overlay.
+     *
+     * @throws IOException if data is discarded although its peer may be alive. The overlay is closed anyway
      */
     @Override
     public void close() throws IOException {

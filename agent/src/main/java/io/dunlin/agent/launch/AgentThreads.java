@@ -13,11 +13,11 @@ final class AgentThreads {
     /** The start loads classes in deep recursions, so it does not depend on the application's {@code -Xss}. */
     private static final long STACK_BYTES = 1 << 20;
 
-    /** Bounds the exit if the node hangs. The node's own limits, for draining and for leaving, add up to less. */
+    /** Bounds the exit if the node hangs. The data is delivered before, and leaving the cluster takes less. */
     static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
-    /** Bounds the exit if a peer reads the remaining data very slowly. */
-    static final Duration DELIVERY_TIMEOUT = Duration.ofMinutes(10);
+    /** The limit of the delivery, which decides for itself when to give up on a peer. */
+    static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
     /** The application neither counts nor interrupts the threads of this group as its own. */
     private final ThreadGroup group =

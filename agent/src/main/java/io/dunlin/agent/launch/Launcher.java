@@ -170,7 +170,7 @@ public final class Launcher {
             Console.mute();
             starter.interrupt();
         }
-        threads.runBounded("delivering the remaining data", node::deliver, AgentThreads.DELIVERY_TIMEOUT);
+        threads.runBounded("delivering the remaining data", node::deliver, AgentThreads.UNLIMITED);
         threads.runBounded("stopping the node", node::close, AgentThreads.STOP_TIMEOUT);
     }
 

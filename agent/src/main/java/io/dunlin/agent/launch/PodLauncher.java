@@ -36,9 +36,6 @@ import java.util.function.BiFunction;
  * </ol>
  */
 final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddress, Optional<Map<String, Object>>> {
-    /** The kubelet limits an exit, by the pod's grace period, deadline or liveness probe. */
-    private static final Duration UNTIL_KILLED = Duration.ofNanos(Long.MAX_VALUE);
-
     private final PodOptions options;
     private final Instrumentation instrumentation;
     private final Path directory;
@@ -139,7 +136,7 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
                 .get();
         jvm.runBeforeShutdownHooks(() -> onExit("draining", PodMember::drain, AgentThreads.STOP_TIMEOUT));
         jvm.runAfterShutdownHooks(() -> {
-            onExit("delivering the remaining data", PodMember::deliver, UNTIL_KILLED);
+            onExit("delivering the remaining data", PodMember::deliver, AgentThreads.UNLIMITED);
             onExit("stopping the node", PodMember::close, AgentThreads.STOP_TIMEOUT);
         });
         patches.activateOnFirstSocket(this::overlay);

@@ -24,6 +24,7 @@ import io.dunlin.node.Reachability;
 import io.dunlin.node.reconcile.DesiredNetwork;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.node.settings.Settings;
 import io.dunlin.node.state.records.BackendAdmission;
 import io.dunlin.overlay.attach.Member;
@@ -139,18 +140,23 @@ public final class AgentNode {
                 options.tokenFile().map(path -> Secret.tokenFile(path, DefaultListener.PLAIN)),
                 options.state(),
                 options.networkSettings(file.flatMap(ConfigFile::network).or(options::network)),
-                options.node(),
+                withoutExitHook(options.node()),
                 UnaryOperator.identity(),
                 plan.map(each -> new ConfiguredNode(
                         options.config().orElseThrow(),
                         each.location(),
-                        each.values(),
+                        withoutExitHook(each.values()),
                         Optional.ofNullable(each.settings().get("gossip.keyFile"))
                                 .map(options.config().orElseThrow()::resolveSibling),
                         !each.associations().equals(SecurityAssociations.NONE))),
                 false,
                 options.wording(),
                 DefaultListener.PLAIN);
+    }
+
+    /** The agent {@linkplain #deliver delivers} the remaining data itself, after the application's shutdown hooks. */
+    private static Settings withoutExitHook(Settings node) {
+        return node.with(NodeSettings.WITHOUT_EXIT_HOOK, true);
     }
 
     /** Returns the JVM's endpoint. The labels of the agent's options replace those of the file by key. */
@@ -275,12 +281,8 @@ public final class AgentNode {
     /** Closes the application's connections, and waits as long as their peers keep accepting the remaining data. */
     public void deliver() {
         Member.Attached parts = attached;
-        try {
-            if (parts != null) {
-                new Delivery(parts.network(), parts.endpoint()).run(options.timeout());
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        if (parts != null) {
+            new Delivery(parts.endpoint()).run(options.waitLimit());
         }
     }
 

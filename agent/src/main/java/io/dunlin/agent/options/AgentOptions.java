@@ -20,7 +20,6 @@ import io.dunlin.overlay.ready.PortCheck;
 import io.dunlin.overlay.ready.ReadinessCheck;
 import io.dunlin.overlay.ready.UrlCheck;
 import io.dunlin.overlay.settings.NetworkSettings;
-import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.RuleMode;
 import io.dunlin.overlay.settings.Wording;
 import io.dunlin.vxlan.wire.Cidr;
@@ -204,11 +203,6 @@ public record AgentOptions(
         var _ = BadInput.validated(
                 values.source(Option.SUBNET) + ": ",
                 () -> networkSettings(network).spec(network.orElse("default")));
-    }
-
-    /** Returns the {@link #waitLimit}, or its default. */
-    public Duration timeout() {
-        return waitLimit.orElse(Progress.DEFAULT_LIMIT);
     }
 
     /** Returns how messages name the options. */

@@ -412,8 +412,8 @@ public final class PodMember implements Closeable {
     }
 
     /** Closes the program's connections, and waits until their data has arrived, or their peers are gone. */
-    public void deliver() throws InterruptedException {
-        new Delivery(node.network(), node.endpoint()).runWithoutLimit();
+    public void deliver() {
+        new Delivery(node.endpoint()).runWithoutLimit();
     }
 
     @Override

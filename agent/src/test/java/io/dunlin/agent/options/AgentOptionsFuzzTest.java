@@ -6,6 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.dunlin.node.syntax.TypedAddress;
 import io.dunlin.overlay.input.BadInput;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 
 class AgentOptionsFuzzTest {
@@ -24,7 +25,7 @@ class AgentOptionsFuzzTest {
         try {
             AgentOptions options = AgentOptions.parse(flag, environment);
             options.join().forEach(member -> TypedAddress.parse(member, 1));
-            assertThat(options.timeout().isNegative()).isFalse();
+            assertThat(options.waitLimit().filter(Duration::isNegative)).isEmpty();
         } catch (BadInput e) {
             assertThat(e.getMessage()).isNotBlank().doesNotContain("\n");
         }

@@ -14,7 +14,6 @@ import io.dunlin.node.syntax.TypedAddress;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.settings.RuleMode;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +30,7 @@ class AgentOptionsTest {
         assertThat(options.join()).isEmpty();
         assertThat(options.encryption()).isEqualTo(Encryption.DEFAULT);
         assertThat(options.host()).isEqualTo(new HostPolicy(true, Exposure.LOOPBACK, Set.of()));
-        assertThat(options.timeout()).isEqualTo(Duration.ofSeconds(30));
+        assertThat(options.waitLimit()).isEmpty();
         assertThat(options.log()).isEqualTo(Console.Level.WARN);
     }
 

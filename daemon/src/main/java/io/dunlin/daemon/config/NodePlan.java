@@ -10,6 +10,7 @@ import io.dunlin.node.settings.Settings;
 import io.dunlin.node.settings.ValueType;
 import io.dunlin.overlay.input.InterfaceAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,8 +58,9 @@ public record NodePlan(
         return NodeConfig.of(values);
     }
 
+    /** Returns the options of a daemon's node, which waits for its relays only so long that a restart stays short. */
     public NodeOptions options() {
-        return NodeOptions.of(values);
+        return NodeOptions.of(values).drainTimeout(Duration.ofSeconds(20));
     }
 
     /**

@@ -66,7 +66,6 @@ import io.dunlin.node.network.services.ServicePolicies;
 import io.dunlin.node.network.sockets.DialedNames;
 import io.dunlin.node.network.sockets.NetworkSockets;
 import io.dunlin.node.network.sockets.NodeSockets;
-import io.dunlin.node.network.sockets.OpenSockets;
 import io.dunlin.node.packet.NodeEncryption;
 import io.dunlin.node.packet.NodeRoutes;
 import io.dunlin.node.packet.NodeWarmUp;
@@ -288,7 +287,7 @@ public final class NodeAssembly {
             multicast.deleteAbandonedDevices();
             this.isolated = new IsolatedEndpoints(lock, services.isolation(), names);
             var hosts = new SocketHosts(nanoClock, entropy, bufferBudget, env.supervisor());
-            this.sockets = new NodeSockets(name, hosts, new OpenSockets(name), options.drainTimeout());
+            this.sockets = new NodeSockets(name, hosts, table::getAcquire, options);
             flowTable.keepWhileOpen(sockets.open());
             var health = new HealthChecks(
                     lock,
@@ -476,7 +475,7 @@ public final class NodeAssembly {
             var dialed = new DialedNames(state, catalog, services.holders(), env.nanoClock());
             var stacks = new NetworkSockets(
                     sockets.hosts().forNetwork(shares.buffers()),
-                    sockets.open(),
+                    sockets,
                     state,
                     catalog,
                     remotes,
@@ -664,7 +663,12 @@ public final class NodeAssembly {
 
     /** Stops the node. The steps that wait for other threads come first, without the lock. Idempotent. */
     public void close() throws IOException {
-        sockets.shutDown(networks.endpoints());
+        try (Closeable _ = this::stop) {
+            sockets.shutDown(networks.endpoints());
+        }
+    }
+
+    private void stop() throws IOException {
         env.supervisor().close();
         boolean keepsDevices =
                 networks.endpoints().stream().anyMatch(each -> each.options().isPersistent());

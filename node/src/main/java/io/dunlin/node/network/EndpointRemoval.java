@@ -84,7 +84,14 @@ public final class EndpointRemoval {
     /** Drains the endpoint's sockets, and then detaches it. Idempotent. */
     public void close(Attachment endpoint) throws IOException {
         endpoint.stopBackgroundWork();
-        sockets.shutDown(List.of(endpoint));
+        try {
+            sockets.shutDown(List.of(endpoint));
+        } finally {
+            detachAndClose(endpoint);
+        }
+    }
+
+    private void detachAndClose(Attachment endpoint) throws IOException {
         try {
             detach(List.of(endpoint));
         } finally {

@@ -259,8 +259,11 @@ public final class NodeNetworks {
 
     /** Drains the sockets of a network's endpoints, detaches them in reverse order, and removes the network. */
     public void close(AttachedNetwork network) throws IOException {
-        sockets.shutDown(network.state().endpoints());
-        closeWithoutDraining(network);
+        try {
+            sockets.shutDown(network.state().endpoints());
+        } finally {
+            closeWithoutDraining(network);
+        }
     }
 
     /** Closes a network that has no endpoints yet. */

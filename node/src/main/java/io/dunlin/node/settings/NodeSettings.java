@@ -22,6 +22,7 @@ import io.dunlin.node.NodeConfig.SocketKind;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.PortPolicy;
 import io.dunlin.tcp.BufferBudget;
+import io.dunlin.tcp.sockets.internal.DrainLimit;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.internal.VxlanHeader;
 import java.nio.file.Path;
@@ -260,7 +261,8 @@ public final class NodeSettings {
 
     public static final Setting<Duration> DRAIN_TIMEOUT = row(
                     NODE_OPTIONS, "drainTimeout", ValueType.<Duration>object().checked(ValueRules::checkDrainTimeout))
-            .byDefault(Duration.ofSeconds(5), "`5s`");
+            .lazyDefault(() -> DrainLimit.DEFAULT.stall());
+    public static final Setting<Boolean> WITHOUT_EXIT_HOOK = row(NODE_OPTIONS, "withoutExitHook", BOOLEAN).byDefault(false);
     public static final Setting<Long> BUFFER_LIMIT = row(
             NODE_OPTIONS, "bufferLimit", ValueType.<Long>object().checked(bytes -> new BufferBudget(bytes).limit()));
     public static final Setting<Boolean> SHARED_HEAP =

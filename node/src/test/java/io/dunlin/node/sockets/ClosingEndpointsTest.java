@@ -198,7 +198,9 @@ class ClosingEndpointsTest {
             peers.add(writeAndClose(attach(10 + i)));
         }
         long start = System.nanoTime();
-        near.close();
+        assertThatThrownBy(near::close)
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll("of 20 connection(s)", "the drain timeout of 1 s has expired");
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isBetween(timeout, timeout.multipliedBy(endpoints / 2));
         peers.forEach(ClosingEndpointsTest::assertReset);
     }

@@ -449,7 +449,7 @@ public final class TcpConnection {
     }
 
     /** Returns the oldest unacknowledged sequence number (SND.UNA). */
-    int acknowledgedByPeer() {
+    public int acknowledgedByPeer() {
         return sender.unacknowledged();
     }
 

@@ -61,6 +61,7 @@ class ThreadsArchitectureTest {
             entry("lb.dns.upstream.Forwarder", PER_REQUEST),
             entry("tcp.sockets.internal.NeighborCheck", PER_REQUEST),
             entry("nio.async.HandlerThreads", "the threads run the application's completion handlers"),
+            entry("node.background.ExitHook", "the thread is a shutdown hook"),
             entry("node.background.NodeClosing", "the thread must keep the JVM alive while it closes the node"),
             entry("node.diagnosis.explain.Explainer", AWAITED),
             entry("node.diagnosis.explain.PublishedPortCheck", AWAITED),

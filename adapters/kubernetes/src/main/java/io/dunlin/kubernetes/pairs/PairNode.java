@@ -50,6 +50,9 @@ public final class PairNode implements DataPath, Closeable {
     private static final int IPV4_AND_UDP_HEADERS = 28;
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(100);
 
+    /** Bounds the close of a JVM that gives its port to another. At an exit, the agent has delivered all data before. */
+    private static final Duration WITHDRAWAL_TIMEOUT = Duration.ofSeconds(5);
+
     private final OverlayNode node;
     private final OverlayNetwork network;
     private final Endpoint endpoint;
@@ -78,8 +81,8 @@ public final class PairNode implements DataPath, Closeable {
                 .port(own.getPort())
                 .workers(1); // One worker is enough for one endpoint.
         // A pod has no setting with which to refuse padding.
-        OverlayNode node = OverlayNode.start(
-                config, NodeOptions.DEFAULT.selfAssigning().sharedHeap().padding(0));
+        NodeOptions options = NodeOptions.DEFAULT.selfAssigning().sharedHeap().padding(0);
+        OverlayNode node = OverlayNode.start(config, options.drainTimeout(WITHDRAWAL_TIMEOUT).withoutExitHook());
         try {
             var started = new PairNode(node);
             node.supervisor()

@@ -14,7 +14,7 @@ import io.dunlin.vxlan.io.MemoryDevice;
 /** Starts the socket stacks of one network's endpoints. Thread-safe, and does not take the node's lock. */
 public record NetworkSockets(
         SocketHosts hosts,
-        OpenSockets openSockets,
+        NodeSockets node,
         NetworkState network,
         ServiceCatalog services,
         StaticRemotes remotes,
@@ -23,11 +23,11 @@ public record NetworkSockets(
         DialedNames dialed) {
     public SocketStack open(EndpointSpec spec, EndpointOptions options, MemoryDevice device, EndpointGroups groups) {
         var names = new EndpointNames(network, services, remotes, isolated, causes, spec.name());
-        var routes = new EndpointRoutes(network, causes, dialed, options);
+        var routes = new EndpointRoutes(node, network, services, causes, dialed, options);
         SocketStack host = network.options().hasMulticast()
                 ? hosts.open(spec.name(), device, spec.addresses(), names, routes, groups)
                 : hosts.open(spec.name(), device, spec.addresses(), names, routes);
-        openSockets.add(network.vni(), spec.name(), host);
+        node.open().add(network.vni(), spec.name(), host);
         return host;
     }
 }

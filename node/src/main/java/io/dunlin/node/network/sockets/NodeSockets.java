@@ -1,19 +1,29 @@
 package io.dunlin.node.network.sockets;
 
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.node.NodeOptions;
 import io.dunlin.node.network.endpoints.Attachment;
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;
+import io.dunlin.tcp.sockets.internal.Drain;
+import io.dunlin.tcp.sockets.internal.DrainLimit;
 import io.dunlin.tcp.sockets.internal.SocketHosts;
 import io.dunlin.tcp.sockets.internal.SocketStack;
+import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.Vni;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Drains, probes and resets the connections of a node's endpoints. Thread-safe.
@@ -22,30 +32,113 @@ import java.util.function.Consumer;
  * that lock cannot deadlock. Callers still avoid holding the lock, so that the node stays responsive while connections
  * drain.
  */
-public record NodeSockets(String node, SocketHosts hosts, OpenSockets open, Duration drainTimeout) {
+public final class NodeSockets {
     private static final PrintableLog LOG = PrintableLog.of(NodeSockets.class);
 
-    /**
-     * Waits up to the drain timeout for the endpoints' closed connections to deliver their pending data. Open sockets
-     * are not affected.
-     */
+    /** Bounds the wait for what outside clients have sent to published ports, so that a node can restart in time. */
+    private static final Duration INGRESS_TIMEOUT = Duration.ofSeconds(20);
+
+    private final String node;
+    private final SocketHosts hosts;
+    private final Supplier<ForwardingTable> routes;
+    private final OpenSockets open;
+    private final DrainLimit limit;
+
+    public NodeSockets(String node, SocketHosts hosts, Supplier<ForwardingTable> routes, NodeOptions options) {
+        this.node = node;
+        this.hosts = hosts;
+        this.routes = routes;
+        this.open = new OpenSockets(node);
+        this.limit = options.settings().has(NodeSettings.DRAIN_TIMEOUT)
+                ? DrainLimit.NONE.atMost(options.drainTimeout())
+                : DrainLimit.DEFAULT;
+    }
+
+    public SocketHosts hosts() {
+        return hosts;
+    }
+
+    public OpenSockets open() {
+        return open;
+    }
+
+    /** Returns whether the data path has a route to an address. Does not block. */
+    boolean isRouted(Vni vni, IpAddress address) {
+        return routes.get().route(vni.value(), address.high(), address.low()) != null;
+    }
+
+    /** Waits for the endpoints' closed connections to deliver their pending data. No connection is affected. */
     public void drain(List<Attachment> endpoints) {
-        hosts.drain(hostsOf(endpoints), drainTimeout);
+        awaitClosed(drainOfPrograms(endpoints), drainOfIngress(endpoints));
     }
 
     /**
      * Waits for the endpoints' closed connections to deliver their remaining data, and resets all other connections.
      * Must be called before the endpoints are detached, because detaching removes their routes.
+     *
+     * @throws IOException if a program's data is discarded although its peer may be alive. The sockets are shut down anyway
      */
-    public void shutDown(List<Attachment> endpoints) {
-        int truncated = hosts.shutDown(hostsOf(endpoints), drainTimeout);
-        if (truncated > 0) {
-            LOG.warn(
-                    "node {}: reset {} closed connection(s) with data that the peer had not acknowledged within the drain timeout of {} ms",
-                    node,
-                    truncated,
-                    drainTimeout.toMillis());
+    public void shutDown(List<Attachment> endpoints) throws IOException {
+        Drain programs = drainOfPrograms(endpoints);
+        Drain ingress = drainOfIngress(endpoints);
+        awaitClosed(programs, ingress);
+        programs.awaitLast();
+        Optional<Drain.Undelivered> lost = programs.undelivered();
+        programs.undeliverable()
+                .ifPresent(data -> LOG.warn(
+                        "node {}: discarded {}, because the peer is gone or is being closed too", node, data));
+        ingress.undelivered()
+                .ifPresent(data -> LOG.warn(
+                        "node {}: discarded {}, which a published port's backend has not read in time", node, data));
+        hosts.shutDown(hostsOf(endpoints));
+        if (lost.isPresent()) {
+            throw new IOException(describe(lost.get()));
         }
+    }
+
+    /** Resets the connections of all programs without delivering their data, because all of their peers end too. */
+    public void discardAll() {
+        hosts.shutDown(open.stacks());
+    }
+
+    /**
+     * Waits for everything that programs have written so far, because the JVM is exiting. It ends no connection, because
+     * other shutdown hooks may be using them, and does not need the node's lock, which the exiting thread may hold.
+     */
+    public void deliverBeforeExit() {
+        Drain drain = newDrain(open.stacks(), limit);
+        drain.awaitWritten();
+        drain.awaitClosed();
+        drain.awaitFins();
+        drain.undelivered().ifPresent(data -> LOG.warn("{}", describe(data)));
+    }
+
+    private String describe(Drain.Undelivered data) {
+        return "node " + node + ": gave up delivering " + data + ", because " + limit.reason()
+                + ": make the peer read, or set a longer NodeOptions.drainTimeout";
+    }
+
+    private static void awaitClosed(Drain programs, Drain ingress) {
+        programs.awaitClosed();
+        ingress.awaitClosed();
+        programs.awaitFins();
+        ingress.awaitFins();
+    }
+
+    private Drain drainOfPrograms(List<Attachment> endpoints) {
+        return newDrain(hostsOf(endpoints.stream().filter(each -> !isIngress(each)).toList()), limit);
+    }
+
+    private Drain drainOfIngress(List<Attachment> endpoints) {
+        return newDrain(hostsOf(endpoints.stream().filter(this::isIngress).toList()), limit.atMost(INGRESS_TIMEOUT));
+    }
+
+    private Drain newDrain(List<SocketStack> stacks, DrainLimit drainLimit) {
+        return new Drain(stacks, drainLimit, stall -> LOG.warn("node {} is {}", node, stall));
+    }
+
+    private boolean isIngress(Attachment endpoint) {
+        return endpoint.name().equals(EndpointRecord.ingressName(node));
     }
 
     /** Returns the addresses to which the endpoints are connected or connecting, each with its silence in nanoseconds. */

@@ -8,7 +8,7 @@ import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Tells the load balancer which idle connections still have a socket in this JVM. Thread-safe. */
+/** The socket stacks of a node's programs. Tells the load balancer which idle connections still have a socket. Thread-safe. */
 public final class OpenSockets implements FlowTable.ClientSockets {
     private record Stack(Vni vni, SocketStack host) {}
 
@@ -25,6 +25,10 @@ public final class OpenSockets implements FlowTable.ClientSockets {
         if (!endpoint.equals(ingress)) {
             stacks.add(new Stack(vni, host));
         }
+    }
+
+    List<SocketStack> stacks() {
+        return stacks.stream().map(Stack::host).toList();
     }
 
     @Override

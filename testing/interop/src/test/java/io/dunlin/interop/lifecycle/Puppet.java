@@ -29,7 +29,7 @@ public final class Puppet {
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final BufferedReader INPUT = new BufferedReader(new InputStreamReader(System.in, UTF_8));
 
-    /** Longer than the drain timeout of a node. */
+    /** Longer than the time after which a drain considers a peer gone. */
     private static final int STALL_SECONDS = 8;
 
     private static final AtomicInteger readDelaySeconds = new AtomicInteger();

@@ -23,6 +23,14 @@ public interface Routes {
     }
 
     /**
+     * Returns whether the address is in a directly attached subnet, and packets to it have nowhere to go. An endpoint whose
+     * node is only suspected to have failed keeps its route. The caller holds the socket stack's lock, so this must not block.
+     */
+    default boolean isVacant(IpAddress address) {
+        return false;
+    }
+
+    /**
      * Returns why a connection attempt has failed, if that is known. The caller may hold the socket stack's lock or be
      * an event loop, so this must neither wait nor take a lock whose holder may use the stack.
      */

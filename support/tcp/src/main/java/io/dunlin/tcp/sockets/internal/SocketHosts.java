@@ -11,19 +11,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Creates a node's socket stacks ({@link SocketStack}) and shuts them down gracefully. All of the stacks share the
- * node's memory limits. Thread-safe.
+ * Creates a node's socket stacks ({@link SocketStack}) and shuts them down. All of the stacks share the node's memory
+ * limits. Thread-safe.
  *
- * <p>A kernel keeps sending buffered data after a program has exited, but a user-space TCP stack cannot.
- * {@link #shutDown} therefore performs these steps while the node's workers and routes still exist:
+ * <p>After a {@link Drain}, and while the node's workers and routes still exist, {@link #shutDown} performs these steps:
  * <ol>
- *   <li>For every connection whose output is shut down, wait until the peer has acknowledged all data. Sockets remain
- *       usable during this step.
- *   <li>Wait briefly for the FINs of those connections to be acknowledged.
  *   <li>Mark all socket stacks as closed, so that socket operations fail.
  *   <li>Reset the remaining connections in batches, and wait until a worker has sent the RSTs.
  *   <li>Keep processing packets for a short time, because a peer that missed a segment accepts a RST only after a
@@ -31,12 +26,6 @@ import java.util.random.RandomGenerator;
  * </ol>
  */
 public final class SocketHosts {
-    /**
-     * How long to wait for FINs to be acknowledged; long enough for two retransmissions. It is separate from the drain
-     * timeout, because by this point the peer has already acknowledged all data.
-     */
-    private static final Duration FIN_TIMEOUT = Duration.ofSeconds(1);
-
     /** The timeout for sending the RSTs during shutdown. It expires only if a data path worker is stuck. */
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
@@ -164,45 +153,10 @@ public final class SocketHosts {
     }
 
     /**
-     * Drains the given socket stacks. For every connection whose output is shut down, waits until the peer has
-     * acknowledged the remaining data and the FIN. Returns immediately if there are no such connections. The wait is
-     * uninterruptible, and the interrupt status is preserved.
-     *
-     * @param timeout the total timeout for all the given socket stacks
+     * Closes the sockets of the given stacks, and resets their remaining connections. When this method returns, the RSTs
+     * have been sent and the packet devices can be closed.
      */
-    public void drain(List<SocketStack> hosts, Duration timeout) {
-        var data = new Deadline(nanoClock, timeout);
-        hosts.forEach(host -> awaitNone(host, SocketHosts::hasUndeliveredData, data));
-        var fins = new Deadline(nanoClock, Math.min(data.remaining(), FIN_TIMEOUT.toNanos()));
-        hosts.forEach(host -> awaitNone(host, TcpSockets::isFinUnacknowledged, fins));
-    }
-
-    private static boolean hasUndeliveredData(TcpConnection connection) {
-        return TcpSockets.isFinUnacknowledged(connection) && connection.unacknowledgedBytes() > 0;
-    }
-
-    private static void awaitNone(SocketStack host, Predicate<TcpConnection> isPending, Deadline deadline) {
-        host.lock();
-        try {
-            for (TcpConnection connection : host.tcp().connections()) {
-                while (isPending.test(connection) && !host.isDetached() && !deadline.isExpired()) {
-                    host.awaitActivity(deadline);
-                }
-            }
-        } finally {
-            host.unlock();
-        }
-    }
-
-    /**
-     * {@linkplain #drain Drains} the given socket stacks, closes their sockets and resets the remaining connections.
-     * When this method returns, the RSTs have been sent and the packet devices can be closed.
-     *
-     * @param drainTimeout the total drain timeout for all the given socket stacks
-     * @return the number of closed connections that were reset with unacknowledged data
-     */
-    public int shutDown(List<SocketStack> hosts, Duration drainTimeout) {
-        drain(hosts, drainTimeout);
+    public void shutDown(List<SocketStack> hosts) {
         hosts.forEach(SocketStack::markClosed);
         var flush = new Deadline(nanoClock, FLUSH_TIMEOUT);
         var resets = new Resets();
@@ -210,7 +164,6 @@ public final class SocketHosts {
         if (resets.sent > 0) {
             pause(hosts.getFirst(), CHALLENGE_TIME);
         }
-        return resets.truncated;
     }
 
     private static void pause(SocketStack host, Duration time) {
@@ -225,19 +178,15 @@ public final class SocketHosts {
         }
     }
 
-    /**
-     * Resets the remaining connections during shutdown, and counts the RSTs sent and the connections that lost data.
-     */
+    /** Resets the remaining connections during shutdown, and counts the RSTs sent. */
     private static final class Resets {
         private int sent;
-        private int truncated;
 
         void send(SocketStack host, Deadline flush) {
             host.lock();
             try {
                 for (TcpConnection connection : host.tcp().connections()) {
                     boolean hasPeer = connection.isConnected() && connection.state() != TcpState.TIME_WAIT;
-                    truncated += hasUndeliveredData(connection) ? 1 : 0;
                     connection.abort();
                     if (hasPeer && ++sent % RESETS_PER_FLUSH == 0) {
                         host.flush(flush);

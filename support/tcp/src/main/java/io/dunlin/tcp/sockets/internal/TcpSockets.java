@@ -66,6 +66,9 @@ public final class TcpSockets {
     /** The host name of each outgoing connection that was not dialed by its address. */
     private final Map<TcpConnection, String> dialedNames = Collections.synchronizedMap(new WeakHashMap<>());
 
+    /** Guarded by the socket stack's lock. */
+    private final Map<TcpConnection, Integer> stalls = new WeakHashMap<>();
+
     /**
      * A deferred close operation.
      *
@@ -357,6 +360,19 @@ public final class TcpSockets {
             // Stop lingering. The remaining data is sent in the background, and the thread's interrupt status remains
             // set.
         }
+    }
+
+    /**
+     * Returns the sequence number at which a {@link Drain} has given up on each stalled connection, so that the next one does
+     * not wait through the same stall. The caller must hold the socket stack's lock.
+     */
+    Map<TcpConnection, Integer> stalls() {
+        return stalls;
+    }
+
+    /** See {@link Routes#isVacant}. */
+    boolean isVacant(IpAddress address) {
+        return routes.isVacant(address);
     }
 
     /** Returns whether the connection's output is shut down and the peer has not yet acknowledged the FIN. */
