@@ -98,8 +98,9 @@ public final class MemoryCluster implements AutoCloseable {
     @Override
     public synchronized void close() throws IOException {
         try {
-            MemoryHosts.closeAll(
-                    nodes.values().stream().<Closeable>map(node -> () -> stop(node)).toList());
+            MemoryHosts.closeAll(nodes.values().stream()
+                    .<Closeable>map(node -> () -> stop(node))
+                    .toList());
         } finally {
             nodes.clear();
         }

@@ -21,8 +21,9 @@ public final class EndpointPair implements AutoCloseable {
     private static final Cidr IPV6 = Cidr.parse("fd00::/64");
 
     /** Gives every address outside the network's subnets to the host, and lets wildcard listeners use both. */
-    public static final HostAccess HOST_ACCESS =
-            HostAccess.except(address -> IPV4.contains(IpAddress.of(address)) || IPV6.contains(IpAddress.of(address))).withWildcardOnHost(true);
+    public static final HostAccess HOST_ACCESS = HostAccess.except(
+                    address -> IPV4.contains(IpAddress.of(address)) || IPV6.contains(IpAddress.of(address)))
+            .withWildcardOnHost(true);
 
     private final OverlayNode node;
     private final OverlayNetwork network;

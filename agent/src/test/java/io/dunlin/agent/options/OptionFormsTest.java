@@ -33,7 +33,8 @@ class OptionFormsTest {
     @ParameterizedTest
     @CsvSource({"500ms,500", "1m1s5ms,61005", "0.5s,500", "90,90000", "2m,120000", "1m30,90000"})
     void aDurationHasUnitsFromMillisecondsToHours(String text, long millis) {
-        assertThat(AgentOptions.parse("wait=" + text, Map.of()).waitLimit().orElseThrow()).hasMillis(millis);
+        assertThat(AgentOptions.parse("wait=" + text, Map.of()).waitLimit().orElseThrow())
+                .hasMillis(millis);
     }
 
     @Test

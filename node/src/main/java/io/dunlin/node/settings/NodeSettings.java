@@ -262,7 +262,8 @@ public final class NodeSettings {
     public static final Setting<Duration> DRAIN_TIMEOUT = row(
                     NODE_OPTIONS, "drainTimeout", ValueType.<Duration>object().checked(ValueRules::checkDrainTimeout))
             .lazyDefault(() -> DrainLimit.DEFAULT.stall());
-    public static final Setting<Boolean> WITHOUT_EXIT_HOOK = row(NODE_OPTIONS, "withoutExitHook", BOOLEAN).byDefault(false);
+    public static final Setting<Boolean> WITHOUT_EXIT_HOOK =
+            row(NODE_OPTIONS, "withoutExitHook", BOOLEAN).byDefault(false);
     public static final Setting<Long> BUFFER_LIMIT = row(
             NODE_OPTIONS, "bufferLimit", ValueType.<Long>object().checked(bytes -> new BufferBudget(bytes).limit()));
     public static final Setting<Boolean> SHARED_HEAP =

@@ -82,7 +82,8 @@ public final class PairNode implements DataPath, Closeable {
                 .workers(1); // One worker is enough for one endpoint.
         // A pod has no setting with which to refuse padding.
         NodeOptions options = NodeOptions.DEFAULT.selfAssigning().sharedHeap().padding(0);
-        OverlayNode node = OverlayNode.start(config, options.drainTimeout(WITHDRAWAL_TIMEOUT).withoutExitHook());
+        OverlayNode node = OverlayNode.start(
+                config, options.drainTimeout(WITHDRAWAL_TIMEOUT).withoutExitHook());
         try {
             var started = new PairNode(node);
             node.supervisor()

@@ -256,8 +256,9 @@ class DatagramRoutingTest {
     @Test
     void aDatagramFromTheHostWithAnOverlaySourceAddressIsDropped() throws IOException {
         InetAddress claimed = IpAddress.parse("127.0.188.77").toInetAddress();
-        DatagramChannel server =
-                open(provider(HostAccess.except(claimed::equals).withWildcardOnHost(true))).bind(null);
+        DatagramChannel server = open(provider(
+                        HostAccess.except(claimed::equals).withWildcardOnHost(true)))
+                .bind(null);
         DatagramChannel impostor = open(SelectorProvider.provider()).bind(new InetSocketAddress(claimed, 0));
         send(impostor, "forged", at(LOOPBACK, server));
         exchange(onHost, server, LOOPBACK);

@@ -78,7 +78,9 @@ class ChannelsDifferentialTest {
     private static SelectorProvider provider(Endpoint endpoint, boolean hasHost) {
         return hasHost
                 ? OverlaySelectorProvider.of(
-                        endpoint.socketHost(), HostAccess.except(a -> !a.isLoopbackAddress() && !a.isAnyLocalAddress()).withWildcardOnHost(true))
+                        endpoint.socketHost(),
+                        HostAccess.except(a -> !a.isLoopbackAddress() && !a.isAnyLocalAddress())
+                                .withWildcardOnHost(true))
                 : OverlaySelectorProvider.of(endpoint.socketHost());
     }
 

@@ -94,8 +94,8 @@ class NetworkChoiceTest {
 
     @Test
     void byDefaultAWildcardListenerIsReachedThroughLoopbackByItsOwnEndpointOnly() throws IOException {
-        SelectorProvider provider =
-                OverlaySelectorProvider.of(workloads.webEndpoint.socketHost(), HostAccess.except(TwoWorkloads::isOverlay));
+        SelectorProvider provider = OverlaySelectorProvider.of(
+                workloads.webEndpoint.socketHost(), HostAccess.except(TwoWorkloads::isOverlay));
         ServerSocketChannel listener =
                 workloads.own(provider.openServerSocketChannel()).bind(new InetSocketAddress(16_161));
         InetSocketAddress loopback = at(InetAddress.getLoopbackAddress(), listener);

@@ -12,7 +12,13 @@ import java.util.Optional;
  * Determines which destinations an endpoint's sockets can reach. The network's subnets are always routable; other
  * addresses are routable if the endpoint has an egress gateway or DNS interception.
  */
-record EndpointRoutes(NodeSockets node, NetworkState network, ServiceCatalog services, FailureCauses causes, DialedNames dialed, EndpointOptions options)
+record EndpointRoutes(
+        NodeSockets node,
+        NetworkState network,
+        ServiceCatalog services,
+        FailureCauses causes,
+        DialedNames dialed,
+        EndpointOptions options)
         implements Routes {
     @Override
     public boolean hasRoute(IpAddress address) {

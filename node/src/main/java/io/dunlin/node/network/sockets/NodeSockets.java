@@ -85,8 +85,8 @@ public final class NodeSockets {
         programs.awaitLast();
         Optional<Drain.Undelivered> lost = programs.undelivered();
         programs.undeliverable()
-                .ifPresent(data -> LOG.warn(
-                        "node {}: discarded {}, because the peer is gone or is being closed too", node, data));
+                .ifPresent(data ->
+                        LOG.warn("node {}: discarded {}, because the peer is gone or is being closed too", node, data));
         ingress.undelivered()
                 .ifPresent(data -> LOG.warn(
                         "node {}: discarded {}, which a published port's backend has not read in time", node, data));
@@ -126,7 +126,8 @@ public final class NodeSockets {
     }
 
     private Drain drainOfPrograms(List<Attachment> endpoints) {
-        return newDrain(hostsOf(endpoints.stream().filter(each -> !isIngress(each)).toList()), limit);
+        return newDrain(
+                hostsOf(endpoints.stream().filter(each -> !isIngress(each)).toList()), limit);
     }
 
     private Drain drainOfIngress(List<Attachment> endpoints) {

@@ -7,7 +7,7 @@ import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.TcpStack;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,7 +136,7 @@ public final class Drain {
     private final List<SocketStack> stacks;
     private final DrainLimit limit;
     private final Consumer<String> onLongStall;
-    private final Map<TcpConnection, Backlog> backlogs = new IdentityHashMap<>();
+    private final Map<TcpConnection, Backlog> backlogs = new LinkedHashMap<>();
 
     /** The nanoseconds since this drain began. As for a {@link Deadline}, waiting counts even if the clock stands still. */
     private long elapsed;
@@ -190,9 +190,11 @@ public final class Drain {
     private void await(Predicate<TcpConnection> selected) {
         advance(0);
         for (SocketStack stack : stacks) {
-            locked(stack, () -> stack.tcp().connections().stream()
-                    .filter(each -> each.unacknowledgedBytes() > 0 && selected.test(each))
-                    .forEach(each -> backlogs.merge(each, new Backlog(stack, each), Drain::latest)));
+            locked(
+                    stack,
+                    () -> stack.tcp().connections().stream()
+                            .filter(each -> each.unacknowledgedBytes() > 0 && selected.test(each))
+                            .forEach(each -> backlogs.merge(each, new Backlog(stack, each), Drain::latest)));
         }
         for (List<Backlog> awaited = review(); !awaited.isEmpty() && remaining() > 0; awaited = review()) {
             reportLongStall(awaited);
@@ -255,13 +257,14 @@ public final class Drain {
     }
 
     private static Optional<Undelivered> sum(List<Backlog> backlogs) {
-        long bytes =
-                backlogs.stream().mapToLong(each -> each.end - each.acknowledged).sum();
+        long bytes = backlogs.stream()
+                .mapToLong(each -> each.end - each.acknowledged)
+                .sum();
         return backlogs.stream()
                 .findFirst()
                 .map(first -> first.connection)
-                .map(first -> new Undelivered(
-                        backlogs.size(), bytes, first.remoteAddress() + " port " + first.remotePort()));
+                .map(first ->
+                        new Undelivered(backlogs.size(), bytes, first.remoteAddress() + " port " + first.remotePort()));
     }
 
     private long remaining() {
