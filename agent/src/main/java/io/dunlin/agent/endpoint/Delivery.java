@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * Delivers what the application has written to its sockets when the JVM exits, as a kernel would. It ends the connections
- * that the application has left open, and then {@linkplain Drain drains} them.
+ * that the application has left open, and then {@linkplain Drain drains} them. It must run in the agent's thread group.
  */
 public record Delivery(Endpoint endpoint) {
     /**
@@ -30,8 +30,11 @@ public record Delivery(Endpoint endpoint) {
 
     private void deliver(DrainLimit limit) {
         SocketStack sockets = SocketStack.of(endpoint.socketHost());
-        ClassLoader agent = Delivery.class.getClassLoader();
-        sockets.haltThreadsExcept(thread -> agent.equals(thread.getContextClassLoader()));
+        // The node's timers must keep running. A supervisor's threads inherit the group, but not the context class loader.
+        ClassLoader loader = Delivery.class.getClassLoader();
+        ThreadGroup group = Thread.currentThread().getThreadGroup();
+        sockets.haltThreadsExcept(
+                thread -> loader.equals(thread.getContextClassLoader()) || group.equals(thread.getThreadGroup()));
         sockets.closeConnections();
 
         var drain = new Drain(List.of(sockets), limit, stall -> Console.notice("the exit is " + stall));

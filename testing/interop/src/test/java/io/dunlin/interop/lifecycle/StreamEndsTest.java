@@ -107,7 +107,7 @@ class StreamEndsTest {
         assertThat(ends.writer.output()).doesNotContain("Exception", "gave up");
     }
 
-    /** A lab's waits are shorter than the limit for a stall, so the writer must have noticed that its peer is gone. */
+    /** The writer must notice that its peer is gone, for which the node's timers must keep running during the exit. */
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', textBlock = """
             LIBRARY | close-socket close-overlay return
@@ -120,6 +120,6 @@ class StreamEndsTest {
         ends.reader.kill();
         perform(ends.writer, steps);
 
-        assertThat(ends.writer.awaitSuccess()).doesNotContain("Exception", "gave up");
+        assertThat(ends.writer.awaitSuccess()).doesNotContain("Exception", "gave up", "read nothing");
     }
 }
