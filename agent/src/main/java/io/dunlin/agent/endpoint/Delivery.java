@@ -30,7 +30,8 @@ public record Delivery(Endpoint endpoint) {
 
     private void deliver(DrainLimit limit) {
         SocketStack sockets = SocketStack.of(endpoint.socketHost());
-        // The node's timers must keep running. A supervisor's threads inherit the group, but not the context class loader.
+        // The node's timers must keep running. A supervisor's threads inherit the group, but not the context class
+        // loader.
         ClassLoader loader = Delivery.class.getClassLoader();
         ThreadGroup group = Thread.currentThread().getThreadGroup();
         sockets.haltThreadsExcept(

@@ -49,6 +49,7 @@ public final class StreamEnd {
     private static void read(ServerSocket listener, byte[] expected) throws IOException {
         System.out.println("listening");
         try (Socket socket = listener.accept()) {
+            System.out.println("accepted");
             INPUT.readLine();
             try {
                 byte[] received = socket.getInputStream().readNBytes(BYTES);

@@ -37,6 +37,7 @@ class StreamEndsTest {
         reader.awaitLine("listening");
         Child writer = start(kind, "writer", lab.loopbackHost(), first);
         writer.awaitLine("written");
+        reader.awaitLine("accepted"); // A writer that is killed earlier may not have completed the handshake.
         return new Ends(reader, writer);
     }
 
