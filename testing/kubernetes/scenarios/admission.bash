@@ -1,5 +1,5 @@
 # The API server adds the agent to a pod, leaves the pod alone, or refuses it, as its label and its spec demand.
-# shellcheck disable=SC2154 # The caller sets $namespace.
+# shellcheck disable=SC2154 # The caller sets $here and $namespace.
 readonly AGENT_OPTION=-javaagent:/dunlin/dunlin-agent.jar=kubernetes
 
 # Submits a minimal pod, after a jq filter has changed it, and leaves the result in pod.json. "main" is its container.
@@ -165,10 +165,9 @@ for mode in permissive strict; do
     require_unchanged
 done
 require_refusal 'no strict agent' admit_copy permissive.json strict
-kubectl kustomize examples/kubernetes/component | kubectl create --dry-run=client --namespace shop --output json -f - |
-    jq 'select(.kind == "Deployment" and .metadata.name == "web").spec.template' >component.json
+kubectl create --dry-run=client --output json -f "$here/private-pod.yaml" >private.json
 for mode in permissive strict; do
-    admit_copy component.json $mode
+    admit_copy private.json $mode
     require_unchanged
 done
 

@@ -20,7 +20,7 @@ is_admitted_with() { # NAMESPACE TEXT
 
 helm lint --quiet --strict "$chart" --set existingSecret=own,admission.apiVersion=v1
 version=$(sed -n 's|^  <version>\(.*\)</version>|\1|p' "$home/pom.xml")
-for file in packaging/helm/dunlin/Chart.yaml packaging/kubernetes/agent.yaml packaging/kubernetes-encryption/steps/finish.yaml; do
+for file in packaging/helm/dunlin/Chart.yaml packaging/kubernetes-encryption/steps/finish.yaml; do
     grep -qE "(appVersion: |dunlin-agent:)$version\$" $file || fail "$file does not name the version $version"
 done
 require_refusal 'set existingSecret' helm template "$chart" --set admission.enabled=false

@@ -8,9 +8,7 @@ spec:
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata:
-  name: zk
-  labels: {dunlin/service: zk}
+metadata: {name: zk}
 spec:
   serviceName: zk
   replicas: 3
@@ -28,11 +26,14 @@ spec:
           image: localhost/clusters:1
           args:
             - com.example.clusters.ZooKeeperMember
-            - $(POD_NAME).zk.shop.svc.cluster.local
-            - zk-0.zk.shop.svc.cluster.local
-            - zk-1.zk.shop.svc.cluster.local
-            - zk-2.zk.shop.svc.cluster.local
-          env: [{name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]
+            - $(POD_NAME).zk.$(NAMESPACE).svc.cluster.local
+            - zk-0.zk.$(NAMESPACE).svc.cluster.local
+            - zk-1.zk.$(NAMESPACE).svc.cluster.local
+            - zk-2.zk.$(NAMESPACE).svc.cluster.local
+          env:
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+          readinessProbe: {tcpSocket: {port: 2181}, periodSeconds: 2}
           workingDir: /data
           volumeMounts: [{name: data, mountPath: /data}]
           resources: {limits: {memory: 512Mi}}

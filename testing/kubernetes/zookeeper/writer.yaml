@@ -1,8 +1,6 @@
 apiVersion: apps/v1
 kind: Deployment
-metadata:
-  name: writer
-  labels: {dunlin/service: writer, dunlin/probes: keep}
+metadata: {name: writer}
 spec:
   selector: {matchLabels: {app: writer}}
   template:
@@ -12,7 +10,10 @@ spec:
       containers:
         - name: writer
           image: localhost/clusters:1
-          args: [com.example.clusters.Client, zookeeper, confidential, zk-0.zk, zk-1.zk.shop, zk-2.zk.shop.svc]
+          args: [com.example.clusters.Client, zookeeper, $(PAYLOAD), zk-0.zk, zk-1.zk.$(NAMESPACE), zk-2.zk.$(NAMESPACE).svc]
+          env:
+            - {name: PAYLOAD, valueFrom: {configMapKeyRef: {name: writer, key: payload}}}
+            - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
           stdin: true
           resources: {limits: {memory: 512Mi}}
           securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}

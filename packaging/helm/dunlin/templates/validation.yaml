@@ -22,7 +22,7 @@ spec:
     - name: strictContainers
       expression: >-
         variables.containers.filter(c, c.?env.orValue([]).exists(e, e.?value.orValue("").contains("/dunlin-agent.jar=kubernetes=strict")))
-    # A pod of the component packaging/kubernetes is private, which also keeps outsiders out.
+    # A pod with the label dunlin/member brings its own agent. If that is private, it also keeps outsiders out.
     - name: isProtected
       expression: >-
         !object.spec.?hostNetwork.orValue(false) && object.spec.?volumes.orValue([]).exists(v, v.name == "dunlin") && (

@@ -31,26 +31,19 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
     private final Cidr[] subnets;
     private final OverlayNames names;
     private final IntConsumer managementPorts;
-    private final Runnable periodic;
     private final Loop watcher;
 
     /** The zone whose names have been remembered. Confined to the watcher. */
     private Optional<Zone> known = Optional.empty();
 
-    /**
-     * Starts to watch the network's names.
-     *
-     * @param periodic runs on the watching thread, twice a second
-     */
+    /** Starts to watch the network's names. */
     public EndpointOverlay(
             Supervisor supervisor,
             OverlayNetwork network,
             Endpoint endpoint,
             EndpointFirewall firewall,
             NamePolicy policy,
-            IntConsumer managementPorts,
-            Runnable periodic) {
-        this.periodic = periodic;
+            IntConsumer managementPorts) {
         this.managementPorts = managementPorts;
         this.network = network;
         this.endpoint = endpoint;
@@ -76,7 +69,6 @@ public final class EndpointOverlay implements Overlay, AutoCloseable {
             known = current;
         }
         firewall.review();
-        periodic.run();
         endpoint.refusal()
                 .ifPresent(reason -> Console.log(
                         Console.Level.ERROR,

@@ -76,11 +76,6 @@ public final class Launcher {
             AgentOptions options = AgentOptions.parse(flag, System.getenv());
             Console.setLevel(options.log());
             IgnoredSettings.find(flag, System.getenv(), properties).forEach(Console::warn);
-            if (SecondJvm.isThis(flag, options)) {
-                options = AgentOptions.ofSecondJvm(System.getenv());
-                Console.notice(
-                        "an older JVM of this container has the status port, so this one joins only as a client");
-            }
             options.cipherDirectory().ifPresent(CipherLibrary::loadFrom);
             if (options.log() == Console.Level.DEBUG) {
                 CipherLibrary.logMissingEngines();

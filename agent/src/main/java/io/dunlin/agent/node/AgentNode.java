@@ -101,11 +101,9 @@ public final class AgentNode {
         member = started;
         started.readiness().startBeforeMain();
         options.ready().ifPresent(started.readiness()::use);
-        var warnings = new ComponentWarnings(options, Console::warn);
         Supervisor early = Supervisor.standalone(); // The status port opens before the node.
         if (options.statusPort().isPresent()) {
-            new AgentStatus(started, modules, warnings)
-                    .open(early, options.statusPort().get());
+            new AgentStatus(started, modules).open(early, options.statusPort().get());
         }
 
         Member.Attached parts =
@@ -121,8 +119,7 @@ public final class AgentNode {
                 parts.endpoint(),
                 firewall,
                 options.names(),
-                started.readiness()::ignorePort,
-                () -> warnings.review(parts.node().paths()::all));
+                started.readiness()::ignorePort);
         started.own(overlay::close);
         openControl(started, parts, wanted, overlay);
         started.awaitPeers(parts);

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  *
  * @param modules loads a JDK module on demand, and returns whether the runtime has it
  */
-record AgentStatus(Member member, Predicate<String> modules, ComponentWarnings warnings) implements StatusSite.Program {
+record AgentStatus(Member member, Predicate<String> modules) implements StatusSite.Program {
     static final String METRICS_MODULE = "jdk.management";
     static final String NO_METRICS = "metrics need the module " + METRICS_MODULE + ", which this Java runtime lacks";
 
@@ -41,7 +41,6 @@ record AgentStatus(Member member, Predicate<String> modules, ComponentWarnings w
 
     @Override
     public Optional<String> whyNotReady() {
-        warnings.onReadinessProbe();
         return member.readiness().whyNotReady();
     }
 

@@ -8,19 +8,16 @@ import io.dunlin.common.text.GoDuration;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.NetworkSpec;
-import io.dunlin.node.PortPolicy;
 import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.node.settings.Setting;
 import io.dunlin.node.settings.Settings;
 import io.dunlin.node.syntax.TypedAddress;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.MemberValues;
-import io.dunlin.overlay.ready.CallbackCheck;
 import io.dunlin.overlay.ready.PortCheck;
 import io.dunlin.overlay.ready.ReadinessCheck;
 import io.dunlin.overlay.ready.UrlCheck;
 import io.dunlin.overlay.settings.NetworkSettings;
-import io.dunlin.overlay.settings.RuleMode;
 import io.dunlin.overlay.settings.Wording;
 import io.dunlin.vxlan.wire.Cidr;
 import java.nio.file.Path;
@@ -85,32 +82,13 @@ public record AgentOptions(
      * @throws BadInput if an option is invalid, or contradicts another
      */
     public static AgentOptions parse(String flag, Map<String, String> environment) {
-        return parse(new OptionValues(flag, environment), false);
-    }
-
-    /**
-     * Parses the variables for a JVM that has inherited them from a running one. It is as private as that one, and calls
-     * others as the same service. But it has a name of its own, opens no port to the host's networks, is never ready as a
-     * backend, and does not clear the service's shared rules, which may be newer than its variables.
-     */
-    public static AgentOptions ofSecondJvm(Map<String, String> environment) {
-        var values = new OptionValues("", environment);
-        values.remove(Option.NAME, Option.STATE, Option.STATUS_PORT, Option.HOST_PORT);
-        if (AccessOptions.parse(values).ruleMode() == RuleMode.CLEAR) {
-            values.remove(Option.RULES);
-        }
-        return parse(values, true);
-    }
-
-    private static AgentOptions parse(OptionValues values, boolean isSecondJvm) {
+        var values = new OptionValues(flag, environment);
         var options = new AgentOptions(
                 values.one(Option.NAME, text -> MemberValues.hostName("endpoint", text)),
                 values.one(Option.NETWORK, MemberValues::network),
                 values.all(Option.JOIN, MemberValues::member),
                 values.one(Option.SERVICE, text -> MemberValues.hostName("service", text)),
-                isSecondJvm
-                        ? Optional.of(new CallbackCheck(() -> false))
-                        : values.one(Option.READY, AgentOptions::readinessCheck),
+                values.one(Option.READY, AgentOptions::readinessCheck),
                 AccessOptions.parse(values),
                 NameOptions.parse(values),
                 encryption(values),
@@ -126,8 +104,7 @@ public record AgentOptions(
                 values.one(Option.CIPHER_DIRECTORY, AgentOptions::path),
                 values.one(Option.WAIT, AgentOptions::duration),
                 values.one(Option.LOG, AgentOptions::level).orElse(Console.Level.WARN),
-                // The first JVM keeps the node's ports.
-                isSecondJvm ? nodeSettings(values).with(NodeSettings.PORTS, PortPolicy.FREE) : nodeSettings(values));
+                nodeSettings(values));
         options.checkCombination(values);
         return options;
     }

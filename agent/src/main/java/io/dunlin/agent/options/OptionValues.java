@@ -154,10 +154,6 @@ final class OptionValues {
         return new BadInput("unknown option \"" + quoted + "\": " + advice);
     }
 
-    void remove(Option... options) {
-        values.keySet().removeAll(List.of(options));
-    }
-
     boolean has(Option option) {
         return values.containsKey(option);
     }

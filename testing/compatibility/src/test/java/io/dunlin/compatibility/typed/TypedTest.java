@@ -59,7 +59,6 @@ class TypedTest {
         Set<String> today = new TreeSet<>(CommandLines.current());
         today.addAll(NodeFileLines.current(nodeFile));
         today.addAll(AgentLines.current());
-        today.addAll(KustomizeLines.current());
         today.addAll(ChartLines.current());
         today.addAll(PodLines.current());
         try (var node = ExampleNode.start(directory)) {

@@ -165,50 +165,6 @@ class ContainerTest {
         }
     }
 
-    @Test
-    void aSecondJvmWithTheComponentsVariablesIsAPrivateClientOfTheSameService() {
-        Host pod = lab.namespaceHost("pod");
-        Host other = lab.namespaceHost("other");
-        Child web = inComponent(pod, "web", pod, "listen-everywhere")
-                .environment("DUNLIN_ALLOW_FROM", "db")
-                .start();
-        web.awaitLine("ready as");
-        Child db = inComponent(other, "db", pod, "listen-everywhere")
-                .environment("DUNLIN_ALLOW_FROM", "web")
-                .start();
-        db.awaitLine("ready as");
-
-        Child tool = inComponent(pod, "web", pod, "listen", "call localhost", "await db", "call " + other.address())
-                .environment("DUNLIN_ALLOW_FROM", "outdated")
-                .start();
-
-        tool.awaitLine("ready as");
-        assertThat(tool.output())
-                .contains("joins only as a client", "call localhost -> web-0", "await db -> [db-0]")
-                .contains("in clear text, because this program is private");
-        for (int i = 0; i < 4; i++) {
-            db.send("await web");
-            assertThat(db.awaitValue("await web -> ")).isEqualTo("[web-0]");
-        }
-        assertThat(web.output()).doesNotContain("NAME_CONFLICT");
-    }
-
-    /** Prepares the first replica of a service, with the variables of packaging/kubernetes/agent.yaml. */
-    private static Jvm inComponent(Host pod, String service, Host seed, String... commands) {
-        return pod.java(Puppet.class, commands)
-                .agentVerbatim("")
-                .environment("DUNLIN_NAME", service + "-0")
-                .environment("DUNLIN_SERVICE", service)
-                .environment("DUNLIN_KUBERNETES_DOMAIN", "shop.svc.cluster.local")
-                .environment("DUNLIN_PRIVATE", "true")
-                .environment(
-                        "DUNLIN_KEY_FILE",
-                        pod.write("key", StartFailureTest.KEY).toString())
-                .environment("DUNLIN_JOIN", seed.address())
-                .environment("DUNLIN_WAIT", "2m")
-                .environment("DUNLIN_STATUS_PORT", "7947");
-    }
-
     private Child exec(List<String> prefix, String tool, String... arguments) {
         var command = new ArrayList<>(prefix);
         command.add(Jdk.TESTED.tool(tool));

@@ -1,7 +1,9 @@
-# A StatefulSet of three ZooKeeper servers loses no acknowledged record in a rolling restart.
-# Needs: example
-# shellcheck disable=SC2154 # The caller sets $home and $here.
-create_component_key
+# A StatefulSet of three strict ZooKeeper servers loses no acknowledged record in a rolling restart.
+# Needs: alone
+# shellcheck disable=SC2154 # The caller sets $home, $here and $namespace.
+install_chart
+kubectl label namespace "$namespace" dunlin/encryption=strict >/dev/null
+await_admission
 
 # Sends a command to the writer, which is com.example.clusters.Client, and prints its answer.
 ask_writer() { # COMMAND [ARGUMENT]
@@ -34,7 +36,8 @@ kubectl delete persistentvolumes --all >/dev/null
 create_volume 0 1
 create_volume 1 2
 create_volume 2 2
-kubectl apply -k "$here/zookeeper" >/dev/null
+kubectl create configmap writer --from-literal=payload="$PAYLOAD" >/dev/null
+kubectl apply -f "$here/zookeeper" >/dev/null
 await_rollout
 ask_writer complete >/dev/null
 written=$(ask_writer write)

@@ -1,5 +1,0 @@
-# Makes the seeds' name follow a namePrefix or nameSuffix.
-nameReference:
-  - kind: Service
-    fieldSpecs:
-      - path: spec/template/metadata/annotations/dunlin\/join
