@@ -25,6 +25,8 @@ module io.dunlin.vxlan {
     exports io.dunlin.vxlan.io.linux.internal to
             io.dunlin.daemon,
             io.dunlin.docker,
+            io.dunlin.ipsec,
+            io.dunlin.kubernetes,
             io.dunlin.node,
             io.dunlin.runners;
     exports io.dunlin.vxlan.packet;

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ final class EndpointProtocol implements AutoCloseable {
     private final ControlCipher control;
     private final PacketCiphers packets;
     private final Rotation rotation;
+    private final LongSupplier vmGeneration;
     private final GenerationWatch generation;
     private final Map<String, List<Message>> outbox = new TreeMap<>();
 
@@ -59,10 +61,17 @@ final class EndpointProtocol implements AutoCloseable {
     private @Nullable Long tickedNanos;
     private long rejected;
 
-    EndpointProtocol(String name, byte[] secret, RotationConfig config, AeadEngine engine, SecureRandom random) {
+    EndpointProtocol(
+            String name,
+            byte[] secret,
+            RotationConfig config,
+            AeadEngine engine,
+            SecureRandom random,
+            LongSupplier vmGeneration) {
         this.name = name;
         this.config = config;
         this.random = random;
+        this.vmGeneration = vmGeneration;
         this.generation = new GenerationWatch(config.pause());
         this.control = new ControlCipher(name, secret, random);
         this.packets = new PacketCiphers(engine, config.mtu());
@@ -86,7 +95,7 @@ final class EndpointProtocol implements AutoCloseable {
     void advance(long nanos, long millis) {
         nowNanos = nanos;
         wallMillis = millis;
-        if (generation.isSetBack(nanos, millis, 0) || rotation.isSetBack()) {
+        if (generation.isSetBack(nanos, millis, vmGeneration.getAsLong()) || rotation.isSetBack()) {
             rotation.restart(BootId.random(random), nanos);
         }
         if (tickedNanos == null || nanos - tickedNanos >= tickNanos()) {

@@ -4,6 +4,7 @@ import io.dunlin.common.threads.Loop;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.ipsec.aead.AeadEngines;
 import io.dunlin.ipsec.rotation.RotationConfig;
+import io.dunlin.vxlan.io.linux.internal.VmClock;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -92,9 +93,14 @@ public final class EspEndpoint implements AutoCloseable {
                 Objects.requireNonNull(secret, "secret"),
                 Objects.requireNonNull(config, "config"),
                 AeadEngines.loadBest(),
-                new SecureRandom());
+                new SecureRandom(),
+                VmClock.generation(warning -> logger().log(System.Logger.Level.WARNING, warning)));
         this.timer = new Supervisor(System::nanoTime, (_, failure) -> report(failure))
                 .loop("dunlin-esp-" + name, Loop.OnFailure.RESTART, this::step);
+    }
+
+    private static System.Logger logger() {
+        return System.getLogger(EspEndpoint.class.getName());
     }
 
     private void report(Throwable failure) {
@@ -162,7 +168,7 @@ public final class EspEndpoint implements AutoCloseable {
      * Encrypts a payload, and passes it to the transport on this thread.
      *
      * @throws IOException if the transport fails, or there is {@linkplain #awaitKey no key} for the peer: at first, and
-     *     briefly after a restart of the peer, a long pause or a step of the clock
+     *     briefly after a restart of the peer, a long pause, a step of the clock or a restore from a snapshot
      * @throws IllegalArgumentException if there is no such peer, or the payload exceeds {@link #MAX_PAYLOAD}
      */
     public void send(String peer, byte[] payload) throws IOException {
@@ -248,8 +254,7 @@ public final class EspEndpoint implements AutoCloseable {
             transportFailures.remove(peer);
         } catch (IOException | RuntimeException e) {
             if (transportFailures.put(peer, e) == null && !isClosed) {
-                System.getLogger(EspEndpoint.class.getName())
-                        .log(System.Logger.Level.WARNING, "cannot send to peer \"" + peer + "\"; retrying", e);
+                logger().log(System.Logger.Level.WARNING, "cannot send to peer \"" + peer + "\"; retrying", e);
             }
         } finally {
             sendingTo = null;

@@ -50,7 +50,7 @@ final class SimulatedEndpoints {
     }
 
     EndpointProtocol start(String name, RotationConfig config) {
-        var endpoint = new EndpointProtocol(name, secret(), config, ENGINE, random);
+        var endpoint = new EndpointProtocol(name, secret(), config, ENGINE, random, () -> 0);
         endpoint.advance(nanos, wallMillis);
         endpoint.setPeers(NAMES);
         running.put(name, endpoint);

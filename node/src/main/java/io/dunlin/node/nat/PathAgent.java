@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +83,7 @@ public final class PathAgent {
 
     private final String name;
     private final NodeEnvironment env;
+    private final LongSupplier vmGeneration;
     private final NodeMembership membership;
     private final Node node;
     private final DataPaths dataPaths;
@@ -116,6 +118,7 @@ public final class PathAgent {
     PathAgent(NodeEnvironment env, NodeMembership membership, Node node, DataPaths dataPaths) {
         this.name = env.name();
         this.env = env;
+        this.vmGeneration = env.platform().vmGeneration();
         this.membership = membership;
         this.node = node;
         this.dataPaths = dataPaths;
@@ -158,7 +161,7 @@ public final class PathAgent {
 
     /** Runs before anything that encrypts a frame, because key rotation notices a restore only later, on its own thread. */
     private void detectRestore() {
-        if (restores.isSetBack(now(), env.wallClock().getAsLong(), 0)) {
+        if (restores.isSetBack(now(), env.wallClock().getAsLong(), vmGeneration.getAsLong())) {
             renewKeyNow();
         }
     }

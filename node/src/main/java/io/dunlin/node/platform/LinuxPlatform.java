@@ -20,7 +20,6 @@ import io.dunlin.vxlan.io.linux.internal.LocalRoutes;
 import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import io.dunlin.vxlan.io.linux.internal.PolicyRoute;
 import io.dunlin.vxlan.io.linux.internal.ReplyRoutes;
-import io.dunlin.vxlan.io.linux.internal.VmClock;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
@@ -33,7 +32,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The Linux platform, with TUN devices, batched socket calls and epoll. */
@@ -48,22 +46,6 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
     private static final int MAX_ROUTE_BYTES = 256 << 10;
 
     private static final int MAX_ROUTES = 2048;
-
-    private final LongSupplier vmGeneration = mapVmClock();
-
-    private static LongSupplier mapVmClock() {
-        try {
-            return VmClock.map(VmClock.DEVICE).map(LongSupplier.class::cast).orElse(NO_GENERATION);
-        } catch (IOException e) {
-            LOG.warn("a restore from a snapshot may go unnoticed: {}", e.getMessage());
-            return NO_GENERATION;
-        }
-    }
-
-    @Override
-    public LongSupplier vmGeneration() {
-        return vmGeneration;
-    }
 
     @Override
     public int workers() {

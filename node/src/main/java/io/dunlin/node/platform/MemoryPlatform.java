@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
 
 /**
  * A platform on which the nodes of one JVM communicate in memory, without using the machine's sockets, devices or
@@ -39,6 +40,11 @@ public final class MemoryPlatform extends PortablePlatform {
             throws IOException {
         requireSingleWorker(workers);
         return List.of(underlay.open(address, port));
+    }
+
+    @Override
+    public LongSupplier vmGeneration() {
+        return NO_GENERATION;
     }
 
     @Override

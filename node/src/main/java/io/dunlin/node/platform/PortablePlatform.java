@@ -1,5 +1,6 @@
 package io.dunlin.node.platform;
 
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.io.PacketDevice;
@@ -7,6 +8,7 @@ import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.io.internal.NioPoller;
 import io.dunlin.vxlan.io.internal.NioUdpSocket;
 import io.dunlin.vxlan.io.internal.Poller;
+import io.dunlin.vxlan.io.linux.internal.VmClock;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * in-memory endpoints.
  */
 class PortablePlatform implements Platform {
+    private static final PrintableLog LOG = PrintableLog.of(PortablePlatform.class);
     private static final int ETHERNET_MTU = 1500;
 
     private final String remark;
@@ -37,6 +41,12 @@ class PortablePlatform implements Platform {
     @Override
     public Poller openPoller() throws IOException {
         return new NioPoller();
+    }
+
+    /** Reads the VMClock device if the JVM has native access, even though this platform's sockets need none. */
+    @Override
+    public LongSupplier vmGeneration() {
+        return VmClock.generation(LOG::warn);
     }
 
     /**

@@ -66,7 +66,7 @@ public final class SeedProbe {
 
     /** Returns the settings of a member that dials links, but has no TLS port. */
     public static LinkSettings dialSettings(LinkOptions options) {
-        return new LinkSettings(null, LinkSetup.of(options).proxy());
+        return LinkSetup.of(options).withoutTlsPort();
     }
 
     public boolean hasProxyFor(HostPort seed) {

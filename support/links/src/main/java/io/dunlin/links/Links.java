@@ -65,7 +65,8 @@ public final class Links implements AutoCloseable {
             LinkLimits limits) {
         this.loop = loop;
         this.links = new OpenLinks(loop, listener, limits);
-        this.handshake = new Handshake(identity.name(), identity.label(), identity.keys(), random);
+        this.handshake =
+                new Handshake(identity.name(), identity.label(), identity.keys(), random, settings.vmGeneration());
         this.server = new LinkServer(links, handshake, limits);
         this.dialer = new LinkDialer(settings, loop::nanoTime, random, loop.provider());
     }

@@ -72,7 +72,7 @@ class LinkDialerTest {
         HttpProxy proxy = HttpProxy.parse("proxy.test:3128", "inside.test");
         var outside = new HostPort("outside.test", 443);
         var inside = new HostPort("inside.test", 7946);
-        var proxied = new LinkDialer(new LinkSettings(null, proxy), System::nanoTime, new SecureRandom());
+        var proxied = new LinkDialer(new LinkSettings(null, proxy, () -> 0), System::nanoTime, new SecureRandom());
 
         assertThat(proxied.routesTo(List.of(outside, inside, outside)))
                 .containsExactly(

@@ -62,7 +62,7 @@ final class LinkedMember implements LinkListener, AutoCloseable {
     LinkedMember(Links.Identity identity, @Nullable HttpProxy proxy, LinkLimits limits) throws IOException {
         links = Links.start(
                 identity,
-                new LinkSettings(new HostPort(LOOPBACK, 0), proxy),
+                new LinkSettings(new HostPort(LOOPBACK, 0), proxy, () -> 0),
                 this,
                 () -> {
                     onClockRead.run();

@@ -278,7 +278,7 @@ class LinksTest {
     void aFailedStartLeavesNoThread() throws Exception {
         LinkedMember owner = member("a");
         var identity = new Links.Identity("unstarted", "", KeyRing.of(key(1)));
-        var settings = new LinkSettings(owner.tlsPort, null);
+        var settings = new LinkSettings(owner.tlsPort, null, () -> 0);
         assertThatThrownBy(() -> Links.start(identity, settings, owner, () -> 0, new SecureRandom(), LIMITS))
                 .hasMessageContaining("cannot listen for TLS links");
         assertThat(Thread.getAllStackTraces().keySet())
@@ -309,7 +309,7 @@ class LinksTest {
         disconnected.await();
         next(b.closed);
         try (var again = new ServerSocket(a.tlsPort.port(), 1, LinkedMember.loopback())) {
-            var taken = new LinkSettings(new HostPort(LinkedMember.LOOPBACK, again.getLocalPort()), null);
+            var taken = new LinkSettings(new HostPort(LinkedMember.LOOPBACK, again.getLocalPort()), null, () -> 0);
             var identity = new Links.Identity("c", "", null);
             assertThatThrownBy(() -> Links.start(identity, taken, a, System::nanoTime, new SecureRandom(), LIMITS))
                     .hasMessageStartingWith("cannot listen for TLS links on " + a.tlsPort);

@@ -56,7 +56,7 @@ final class Resources implements AfterEachCallback {
 
     /** Opens a link with the usual key, and then neither reads nor writes. */
     void deafPeer(HostPort member) throws IOException {
-        var handshake = new Handshake("deaf", "", KeyRing.of(LinkedMember.key(1)), new SecureRandom());
+        var handshake = new Handshake("deaf", "", KeyRing.of(LinkedMember.key(1)), new SecureRandom(), () -> 0);
         var stream = new TcpStream(add(SocketChannel.open(member.address())));
         Preamble.request(stream, Preamble.Service.LINK);
         handshake.confirm(stream, handshake.dial(stream, 0));

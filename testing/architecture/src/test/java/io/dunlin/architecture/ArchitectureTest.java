@@ -358,7 +358,8 @@ class ArchitectureTest {
                                 "io.dunlin.vxlan.packet..",
                                 "io.dunlin.common..",
                                 "org.bouncycastle.crypto..")
-                        .or(JDK_AND_ANNOTATIONS))
+                        .or(JDK_AND_ANNOTATIONS)
+                        .or(nameMatching("io\\.dunlin\\.vxlan\\.io\\.linux\\.internal\\.VmClock")))
                 .check(CLASSES);
     }
 

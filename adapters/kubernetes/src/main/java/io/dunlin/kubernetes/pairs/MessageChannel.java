@@ -39,6 +39,11 @@ final class MessageChannel {
         return !proofs.hasCommonKey();
     }
 
+    /** Returns whether the machine has been restored from a snapshot, so that no key of this session may be used again. */
+    boolean isRestored() {
+        return sending.isRestored();
+    }
+
     SocketChannel channel() {
         return channel;
     }

@@ -1,7 +1,9 @@
 package io.dunlin.kubernetes.pairs;
 
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.wire.Keys;
+import io.dunlin.vxlan.io.linux.internal.VmClock;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -33,7 +35,7 @@ import java.util.function.Predicate;
  * </ol>
  */
 public final class Pairings implements Closeable {
-
+    private static final PrintableLog LOG = PrintableLog.of(Pairings.class);
     private static final int BACKLOG = 1024;
 
     private final LongSupplier nanoClock;
@@ -59,8 +61,13 @@ public final class Pairings implements Closeable {
         var own = (InetSocketAddress) Objects.requireNonNull(listener.getLocalAddress());
         this.nanoClock = nanoClock;
         this.isUnlisted = isUnlisted;
-        this.handshake =
-                new SessionHandshake(workload, IpAddress.of(own.getAddress()), dataPath.mtu(), keys, nanoClock);
+        this.handshake = new SessionHandshake(
+                workload,
+                IpAddress.of(own.getAddress()),
+                dataPath.mtu(),
+                keys,
+                nanoClock,
+                VmClock.generation(LOG::warn));
         this.table = new SessionTable(dataPath, own.getPort(), nanoClock);
         this.dataPath = dataPath;
         this.grants = new PortGrants(kernel, nanoClock);

@@ -57,7 +57,13 @@ final class SessionHandshake {
         void install(Session session) throws IOException;
     }
 
-    SessionHandshake(Workload workload, IpAddress address, int mtu, Keys keys, LongSupplier nanoClock) {
+    SessionHandshake(
+            Workload workload,
+            IpAddress address,
+            int mtu,
+            Keys keys,
+            LongSupplier nanoClock,
+            LongSupplier vmGeneration) {
         var random = new SecureRandom();
         this.workload = workload;
         this.address = address;
@@ -65,7 +71,7 @@ final class SessionHandshake {
         this.nanoClock = nanoClock;
         this.boot = random.nextLong();
         this.spis = new AtomicInteger(random.nextInt());
-        this.authentication = new Handshake(address.toString(), LABEL, keys, random);
+        this.authentication = new Handshake(address.toString(), LABEL, keys, random, vmGeneration);
         this.exchange = new HybridKem(random);
     }
 

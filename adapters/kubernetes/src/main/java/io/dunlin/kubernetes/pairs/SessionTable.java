@@ -26,6 +26,9 @@ import java.util.stream.Stream;
  * <p>A session that is open here may have ended at the peer, because a partition can swallow its FIN. Any later handshake,
  * from either end, repairs that: it replaces the sending key, and makes this end check the sessions that have grown old.
  *
+ * <p>After a restore from a snapshot, the data path stops sending under the sessions that it has. No other session from before
+ * the restore takes their place, and the next {@link #tick} ends them all.
+ *
  * <p>Any change can run out of memory halfway. It therefore begins by noting what the data path has to follow, and the next
  * {@link #tick} completes it.
  */
@@ -190,7 +193,7 @@ final class SessionTable {
             boolean isGone = newest.isOlderThan(SILENCE, now)
                     && isUnlisted.test(newest.peer().address());
             for (Session session : sessions) {
-                if (isGone || !session.isOpen()) {
+                if (isGone || !session.isOpen() || session.messages().isRestored()) {
                     remove(session);
                 } else if (session.isOlderThan(ADMISSION, now)
                         && session.messages().isKeyRemoved()) {
@@ -250,7 +253,9 @@ final class SessionTable {
     private void install() throws IOException {
         dataPath.associate(new SecurityAssociations(
                 peers.values().stream()
-                        .map(sessions -> sendingOf(sessions).outbound(port))
+                        .map(SessionTable::sendingOf)
+                        .filter(session -> !session.messages().isRestored())
+                        .map(session -> session.outbound(port))
                         .toList(),
                 Stream.concat(peers.values().stream().flatMap(List::stream), closed.keySet().stream())
                         .distinct()

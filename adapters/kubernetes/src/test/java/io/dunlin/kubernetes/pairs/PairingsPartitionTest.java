@@ -227,7 +227,7 @@ class PairingsPartitionTest {
 
     @Test
     void aCallerThatPausesInARenewalReceivesUnderThePreviousKey() throws IOException {
-        var handshake = new SessionHandshake(client.workload(), client.address, 1400, key(), clock::get);
+        var handshake = new SessionHandshake(client.workload(), client.address, 1400, key(), clock::get, () -> 0);
         dial(handshake).send(new Message.Ask(0));
         OutboundSa previous = server.sending();
 

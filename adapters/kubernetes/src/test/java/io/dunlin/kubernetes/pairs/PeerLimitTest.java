@@ -27,7 +27,7 @@ class PeerLimitTest {
         var own = new InetSocketAddress(OWN.toInetAddress(), 0);
         var workload = new Workload("id", "client", "shop", Map.of());
         var handshake = new SessionHandshake(
-                workload, OWN, 1400, KeyRing.of("k".repeat(32).getBytes(UTF_8)), () -> 0);
+                workload, OWN, 1400, KeyRing.of("k".repeat(32).getBytes(UTF_8)), () -> 0, () -> 0);
         var table = new SessionTable(path, 0, () -> 0);
         try (var listener = Pairings.listen(own);
                 var loop = new SessionLoop(

@@ -33,7 +33,7 @@ class SessionLoopTest {
                 getClass().getClassLoader(), new Class<?>[] {DataPath.class}, (_, _, _) -> Set.of());
         var workload = new Workload("id", "client", "shop", Map.of());
         var handshake = new SessionHandshake(
-                workload, OWN, 1400, KeyRing.of("k".repeat(32).getBytes(UTF_8)), () -> 0);
+                workload, OWN, 1400, KeyRing.of("k".repeat(32).getBytes(UTF_8)), () -> 0, () -> 0);
         var table = new SessionTable(path, 0, () -> 0);
         var failures = new LinkedBlockingQueue<Throwable>();
         try (var listener = Pairings.listen(new InetSocketAddress(OWN.toInetAddress(), 0));

@@ -65,7 +65,7 @@ class SessionTableShortageTest {
     private SessionHandshake newProcess(IpAddress address) {
         var workload = new Workload(address.toString(), "web", "shop", Map.of());
         return new SessionHandshake(
-                workload, address, 1400, KeyRing.of("k".repeat(32).getBytes(UTF_8)), () -> now);
+                workload, address, 1400, KeyRing.of("k".repeat(32).getBytes(UTF_8)), () -> now, () -> 0);
     }
 
     /** Accepts a new process as {@link SessionLoop} does, which closes the connection after a failure. The peer dials again. */

@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import javax.crypto.KeyAgreement;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,7 @@ public final class Handshake {
     private final byte[] label;
     private final @Nullable Keys keys;
     private final SecureRandom random;
+    private final LongSupplier vmGeneration;
 
     /**
      * The result of a handshake.
@@ -65,16 +67,28 @@ public final class Handshake {
      */
     public record Session(String peer, int kind, SessionCipher sending, SessionCipher receiving, KeyProofs proofs) {}
 
-    /** Creates the handshake of a member, whose keys are null if its cluster has none. */
-    public Handshake(String name, String label, @Nullable Keys keys, SecureRandom random) {
+    /**
+     * Creates the handshake of a member, whose keys are null if its cluster has none.
+     *
+     * @param vmGeneration a number that changes when this virtual machine is restored from a snapshot
+     */
+    public Handshake(String name, String label, @Nullable Keys keys, SecureRandom random, LongSupplier vmGeneration) {
         this.name = name;
         this.label = label.getBytes(UTF_8);
         this.keys = keys;
         this.random = random;
+        this.vmGeneration = vmGeneration;
+    }
+
+    /** Must precede a handshake's first random value, because a snapshot that contains it can yield the same keys again. */
+    private BooleanSupplier watchForRestore() {
+        long generation = vmGeneration.getAsLong();
+        return () -> vmGeneration.getAsLong() != generation;
     }
 
     /** Performs the client's part up to step 3. The server opens the link only after {@link #confirm}. */
     public Session dial(ByteStream stream, int kind) throws IOException {
+        BooleanSupplier isRestored = watchForRestore();
         List<byte[]> secrets = KeyProofs.secrets(keys);
         try {
             KeyPair own = generateKeyPair();
@@ -87,9 +101,10 @@ public final class Handshake {
             }
             byte[] serverKey = stream.readFully(PUBLIC_KEY_LENGTH);
             Derivation derived = new Derivation(secrets.get(index), agree(own, serverKey), transcript, serverKey);
-            SessionCipher receiving = derived.cipher("server");
+            SessionCipher receiving = derived.cipher("server", isRestored);
             byte[] hello = readHello(stream, receiving);
-            return new Session(nameIn(hello), kind, derived.cipher("client"), receiving, derived.proofs(keys, true));
+            return new Session(
+                    nameIn(hello), kind, derived.cipher("client", isRestored), receiving, derived.proofs(keys, true));
         } catch (GeneralSecurityException e) {
             throw failure(e);
         } finally {
@@ -108,6 +123,7 @@ public final class Handshake {
      * @param hasRoom asked after the client has proven a key; if it returns false, the client is refused as busy
      */
     public Session accept(ByteStream stream, BooleanSupplier hasRoom) throws IOException {
+        BooleanSupplier isRestored = watchForRestore();
         byte[] nonce = new byte[NONCE_LENGTH];
         random.nextBytes(nonce);
         stream.writeFully(nonce);
@@ -128,7 +144,10 @@ public final class Handshake {
                     }
                     KeyPair own = generateKeyPair();
                     return finish(
-                            stream, index, new Derivation(secret, agree(own, clientKey), transcript, publicKey(own)));
+                            stream,
+                            index,
+                            new Derivation(secret, agree(own, clientKey), transcript, publicKey(own)),
+                            isRestored);
                 }
             }
             throw refuse(stream, Status.WRONG_KEY);
@@ -139,10 +158,10 @@ public final class Handshake {
         }
     }
 
-    private Session finish(ByteStream stream, int index, Derivation derived)
+    private Session finish(ByteStream stream, int index, Derivation derived, BooleanSupplier isRestored)
             throws IOException, GeneralSecurityException {
-        SessionCipher sending = derived.cipher("server");
-        SessionCipher receiving = derived.cipher("client");
+        SessionCipher sending = derived.cipher("server", isRestored);
+        SessionCipher receiving = derived.cipher("client", isRestored);
         stream.writeFully(Status.OK.encode(), new byte[] {(byte) index}, derived.serverKey, hello(sending, 0));
         byte[] hello = readHello(stream, receiving);
         return new Session(nameIn(hello), hello[0] & 0xff, sending, receiving, derived.proofs(keys, false));
@@ -157,7 +176,7 @@ public final class Handshake {
         return new IOException("the key exchange failed: " + cause.getMessage(), cause);
     }
 
-    private byte[] hello(SessionCipher cipher, int kind) {
+    private byte[] hello(SessionCipher cipher, int kind) throws IOException {
         byte[] text = name.getBytes(UTF_8);
         byte[] sealed = cipher.encrypt(
                 ByteBuffer.allocate(1 + text.length).put((byte) kind).put(text).array());
@@ -228,8 +247,8 @@ public final class Handshake {
             Arrays.fill(sharedSecret, (byte) 0);
         }
 
-        SessionCipher cipher(String sender) throws GeneralSecurityException {
-            return new SessionCipher(derive(sender + " key"));
+        SessionCipher cipher(String sender, BooleanSupplier isRestored) throws GeneralSecurityException {
+            return new SessionCipher(derive(sender + " key"), isRestored);
         }
 
         KeyProofs proofs(@Nullable Keys keys, boolean isClient) throws GeneralSecurityException {

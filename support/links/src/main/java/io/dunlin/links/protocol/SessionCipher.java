@@ -1,16 +1,19 @@
 package io.dunlin.links.protocol;
 
+import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
  * AES-256-GCM for one direction of a link. The nonce is a counter that is never sent, so a frame that is repeated,
- * omitted or reordered fails to decrypt. Not thread-safe.
+ * omitted or reordered fails to decrypt. A machine that is restored from a snapshot would count the same nonces again,
+ * so the cipher then refuses to work. Not thread-safe.
  */
 public final class SessionCipher {
     static final int TAG_LENGTH = 16;
@@ -19,15 +22,22 @@ public final class SessionCipher {
 
     private final Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     private final SecretKeySpec key;
+    private final BooleanSupplier isRestored;
     private long counter;
 
     /** Creates a cipher, and wipes {@code key}. */
-    SessionCipher(byte[] key) throws GeneralSecurityException {
+    SessionCipher(byte[] key, BooleanSupplier isRestored) throws GeneralSecurityException {
+        this.isRestored = isRestored;
         this.key = new SecretKeySpec(key, "AES");
         Arrays.fill(key, (byte) 0);
     }
 
-    public byte[] encrypt(byte[] plaintext) {
+    /** Returns whether the machine has been restored from a snapshot since the handshake began. Thread-safe. */
+    public boolean isRestored() {
+        return isRestored.getAsBoolean();
+    }
+
+    public byte[] encrypt(byte[] plaintext) throws IOException {
         try {
             cipher.init(Cipher.ENCRYPT_MODE, key, nextNonce());
             return cipher.doFinal(plaintext);
@@ -36,7 +46,7 @@ public final class SessionCipher {
         }
     }
 
-    public byte[] decrypt(byte[] ciphertext) throws ProtocolException {
+    public byte[] decrypt(byte[] ciphertext) throws IOException {
         try {
             cipher.init(Cipher.DECRYPT_MODE, key, nextNonce());
             return cipher.doFinal(ciphertext);
@@ -47,7 +57,10 @@ public final class SessionCipher {
         }
     }
 
-    private GCMParameterSpec nextNonce() {
+    private GCMParameterSpec nextNonce() throws IOException {
+        if (isRestored()) {
+            throw new IOException("this machine has been restored from a snapshot");
+        }
         byte[] nonce = ByteBuffer.allocate(NONCE_LENGTH)
                 .putLong(NONCE_LENGTH - Long.BYTES, counter++)
                 .array();

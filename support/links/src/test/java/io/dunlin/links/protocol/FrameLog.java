@@ -1,6 +1,7 @@
 package io.dunlin.links.protocol;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.dunlin.gossip.wire.KeyRing;
 import java.io.IOException;
@@ -26,7 +27,8 @@ final class FrameLog implements FrameReader.Receiver {
                     key,
                     key,
                     key);
-            return new Handshake.Session("peer", 0, new SessionCipher(key), new SessionCipher(key), proofs);
+            return new Handshake.Session(
+                    "peer", 0, new SessionCipher(key, () -> false), new SessionCipher(key, () -> false), proofs);
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);
         }
@@ -37,7 +39,7 @@ final class FrameLog implements FrameReader.Receiver {
         SessionCipher cipher = session(true).sending();
         var stream = new MemoryStream();
         for (byte[] plaintext : plaintexts) {
-            byte[] body = cipher.encrypt(plaintext);
+            byte[] body = assertDoesNotThrow(() -> cipher.encrypt(plaintext));
             stream.write(ByteBuffer.allocate(3 + body.length)
                     .put((byte) 2)
                     .putShort((short) body.length)

@@ -18,7 +18,7 @@ import java.util.Arrays;
  */
 class HandshakeFuzzTest {
     private final Handshake handshake =
-            new Handshake("a", "", KeyRing.of("k".repeat(16).getBytes(UTF_8)), new SecureRandom());
+            new Handshake("a", "", KeyRing.of("k".repeat(16).getBytes(UTF_8)), new SecureRandom(), () -> 0);
 
     @FuzzTest
     void neverOpensALink(byte[] data) {

@@ -22,7 +22,7 @@ class HandshakeTest {
     private static final int NONCE = 32;
 
     private final KeyRing keys = KeyRing.of("k".repeat(16).getBytes(UTF_8));
-    private final Handshake member = new Handshake("secret-name", "label", keys, new SecureRandom());
+    private final Handshake member = new Handshake("secret-name", "label", keys, new SecureRandom(), () -> 0);
     private byte[] fromClient;
     private byte[] fromServer;
     private Handshake.Session client;
@@ -30,14 +30,15 @@ class HandshakeTest {
 
     /** Returns a handshake whose random values are those of the recording. */
     private Handshake predictable(int filler) {
-        return new Handshake("secret-name", "label", keys, new SecureRandom() {
+        var random = new SecureRandom() {
             private static final long serialVersionUID = 1;
 
             @Override
             public void nextBytes(byte[] bytes) {
                 Arrays.fill(bytes, (byte) filler);
             }
-        });
+        };
+        return new Handshake("secret-name", "label", keys, random, () -> 0);
     }
 
     private record RecordingStream(Pipe in, Pipe out, ByteArrayOutputStream sent) implements ByteStream {

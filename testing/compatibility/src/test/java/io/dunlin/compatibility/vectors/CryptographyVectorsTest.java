@@ -218,7 +218,8 @@ class CryptographyVectorsTest {
     void bothEndsOfALinkSendTheExpectedBytes() throws IOException {
         for (TestVector v : TestVector.of("link")) {
             KeyRing keys = v.text("join_key").isEmpty() ? null : KeyRing.of(v.bytes("join_key"));
-            var dialer = new Handshake(v.text("initiator"), v.text("label"), keys, v.random("initiator_private"));
+            var dialer =
+                    new Handshake(v.text("initiator"), v.text("label"), keys, v.random("initiator_private"), () -> 0);
             var toServer = new ScriptedStream(v.bytes("from_server"));
             Handshake.Session client = dialer.dial(toServer, (int) v.number("kind"));
             dialer.confirm(toServer, client);
@@ -227,8 +228,8 @@ class CryptographyVectorsTest {
 
             SecureRandom random = v.random("nonce", "responder_private");
             var toClient = new ScriptedStream(v.bytes("from_client"));
-            Handshake.Session server =
-                    new Handshake(v.text("responder"), v.text("label"), keys, random).accept(toClient, () -> true);
+            Handshake.Session server = new Handshake(v.text("responder"), v.text("label"), keys, random, () -> 0)
+                    .accept(toClient, () -> true);
             v.check("from_server", toClient.written.toByteArray());
             if (keys != null) {
                 v.check("clients_key_proof", client.proofs().refresh().orElseThrow());
