@@ -2,10 +2,12 @@ package io.dunlin.node.edge.gateway;
 
 import io.dunlin.lb.dns.internal.NameAnswer;
 import io.dunlin.node.edge.host.EventLoop;
+import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +99,15 @@ final class DatagramFlows {
             limits.shares.descriptors().release(1);
         }
         return wasKnown;
+    }
+
+    /** Ends the flows that match a test, which gets their protocol and their four-tuple. */
+    void endIf(BiPredicate<Integer, Flow> test) {
+        Map.copyOf(all).forEach((flow, entry) -> {
+            if (test.test(entry instanceof PingFlow ? PingFlow.protocol(flow) : IpProtocol.UDP, flow)) {
+                entry.end();
+            }
+        });
     }
 
     void endAll() {

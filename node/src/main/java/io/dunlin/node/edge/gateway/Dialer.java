@@ -36,6 +36,11 @@ final class Dialer {
         return client.isRoutedElsewhere(flow.target(), nowNanos) ? Way.REFUSED : host.wayFor(client, protocol, flow);
     }
 
+    /** Returns whether {@link HostAccess} would refuse a flow if it were new. */
+    boolean isRefusedOnHost(GatewayClient client, int protocol, Flow flow) throws IOException {
+        return host.wayFor(client, protocol, flow) == Way.REFUSED;
+    }
+
     /** Returns how many retransmissions or probes in a row a socket's peer has left unanswered, or 0 if that is unknown. */
     int unanswered(Way way, SocketChannel channel) {
         try {

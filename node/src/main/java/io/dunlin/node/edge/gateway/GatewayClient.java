@@ -5,11 +5,14 @@ import io.dunlin.node.background.Limit;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.shares.NetworkShares;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpProtocol;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /**
  * Tracks the open connections and flows of one endpoint that may use the egress gateway, within its
@@ -24,7 +27,7 @@ final class GatewayClient {
     private final String place;
     private final NextHops nextHops;
     private final boolean reachesHost;
-    private final List<GatewayRules> rules;
+    private volatile List<GatewayRules> rules;
     private final AtomicInteger queuedAttempts = new AtomicInteger();
     private final AtomicInteger queuedBytes = new AtomicInteger();
     private volatile boolean isDetached;
@@ -46,6 +49,16 @@ final class GatewayClient {
         this.reachesHost = reachesHost;
         this.rules = List.copyOf(rules);
         this.flows = new DatagramFlows(limits, () -> limits.flows.refusedAt(place));
+    }
+
+    private GatewayClient(GatewayClient other) {
+        this.limits = other.limits;
+        this.shares = other.shares;
+        this.place = other.place;
+        this.nextHops = other.nextHops;
+        this.reachesHost = other.reachesHost;
+        this.rules = other.rules;
+        this.flows = other.flows;
     }
 
     /** Counts an attempt that waits for the event loop, or returns false if too many do. Thread-safe. */
@@ -130,6 +143,26 @@ final class GatewayClient {
     /** Returns the rules of the endpoint and its network, which narrow the node's. Thread-safe. */
     List<GatewayRules> rules() {
         return rules;
+    }
+
+    /**
+     * Replaces the rules. Thread-safe.
+     *
+     * @return a copy that has the previous rules, only for asking what they allowed
+     */
+    GatewayClient replaceRules(List<GatewayRules> next) {
+        var previous = new GatewayClient(this);
+        rules = List.copyOf(next);
+        return previous;
+    }
+
+    /** Ends the attempts, connections and flows that match a test, which gets their protocol and their four-tuple. */
+    void endIf(BiPredicate<Integer, Flow> isDenied) {
+        Stream.concat(attempts.stream(), connections.stream())
+                .filter(relay -> isDenied.test(IpProtocol.TCP, relay.flow()))
+                .toList()
+                .forEach(TcpRelay::end);
+        flows.endIf(isDenied);
     }
 
     /** Records that a port of the host was refused, and returns whether that is the first time. */

@@ -14,7 +14,9 @@ import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.internal.Fragmenter;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -99,6 +101,37 @@ public final class NetworkGateway {
         clients = edit.commit();
     }
 
+    /**
+     * Replaces an endpoint's rules, and ends those of its connections and flows that they deny. Does nothing if the
+     * endpoint may not use the gateway. The caller must hold the node's lock.
+     */
+    public void replaceRules(List<IpAddress> addresses, List<GatewayRules> rules) {
+        IpAddress address = addresses.getFirst();
+        GatewayClient client = gatewayClient(address.high(), address.low());
+        if (client != null && !client.rules().equals(rules)) {
+            GatewayClient previous = client.replaceRules(rules);
+            sockets.execute(() -> client.endIf((protocol, flow) -> isDenied(client, previous, protocol, flow)));
+        }
+    }
+
+    private boolean allows(GatewayClient client, int protocol, Flow flow) {
+        IpAddress target = flow.target();
+        return protocol == IpProtocol.TCP || protocol == IpProtocol.UDP
+                ? policy.allows(client.rules(), target.high(), target.low(), flow.targetPort())
+                : policy.allows(client.rules(), target.high(), target.low());
+    }
+
+    /** The host also refuses new flows for reasons that spare the existing ones, as when a published port drains. */
+    private boolean isDenied(GatewayClient client, GatewayClient previous, int protocol, Flow flow) {
+        try {
+            return !allows(client, protocol, flow)
+                    || (dialer.isRefusedOnHost(client, protocol, flow) && !dialer.isRefusedOnHost(previous, protocol, flow));
+        } catch (IOException e) {
+            sockets.errors().record("egress gateway", e);
+            return true;
+        }
+    }
+
     /** Removes an endpoint and closes its connections and flows. The caller must hold the node's lock. */
     public void remove(List<IpAddress> addresses) {
         AddressMap.Edit<GatewayClient> edit = clients.edit();
@@ -132,26 +165,27 @@ public final class NetworkGateway {
             gatewayClient.dequeueAttempt();
             request.refuse();
         } else {
-            lane.execute(
-                    new TcpRelay(sockets, lane, host, budget, dialer, gatewayClient, request, toWorkload)::connect);
+            var relay = new TcpRelay(sockets, lane, host, budget, dialer, gatewayClient, request, toWorkload);
+            lane.execute(() -> relay.connect(allows(gatewayClient, IpProtocol.TCP, relay.flow())));
         }
     }
 
     /** Queues a workload's datagram. Returns false if the queue is full. */
     boolean send(GatewayClient gatewayClient, Flow flow, byte[] data) {
-        return lane.execute(
-                gatewayClient.queuedBytes(),
-                data.length,
-                () -> UdpFlow.send(sockets, budget, dialer, published, gatewayClient, flow, data, toWorkload));
+        return lane.execute(gatewayClient.queuedBytes(), data.length, () -> {
+            if (allows(gatewayClient, IpProtocol.UDP, flow)) { // The rules may have changed while the task waited.
+                UdpFlow.send(sockets, budget, dialer, published, gatewayClient, flow, data, toWorkload);
+            }
+        });
     }
 
     /** Queues a workload's echo request, which starts with its ICMP header. Returns false if the queue is full. */
     boolean ping(GatewayClient gatewayClient, IpAddress workload, IpAddress host, byte[] request, boolean mayFragment) {
         Flow flow = PingFlow.flowOf(workload, host, request);
-        return lane.execute(
-                gatewayClient.queuedBytes(),
-                request.length,
-                () -> PingFlow.send(
-                        sockets, budget, dialer, policy, gatewayClient, flow, request, mayFragment, toWorkload));
+        return lane.execute(gatewayClient.queuedBytes(), request.length, () -> {
+            if (allows(gatewayClient, PingFlow.protocol(flow), flow)) {
+                PingFlow.send(sockets, budget, dialer, policy, gatewayClient, flow, request, mayFragment, toWorkload);
+            }
+        });
     }
 }

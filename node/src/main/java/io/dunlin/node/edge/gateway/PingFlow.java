@@ -175,7 +175,7 @@ final class PingFlow implements DatagramFlows.Entry {
         return code.error(flow.client(), flow.target(), protocol(flow), Arrays.copyOf(request, Unreachable.QUOTED));
     }
 
-    private static int protocol(Flow flow) {
+    static int protocol(Flow flow) {
         return flow.target().isIpv4() ? IpProtocol.ICMP : IpProtocol.ICMPV6;
     }
 

@@ -117,15 +117,19 @@ final class TcpRelay implements EventLoop.Handler {
         return currentRelay != null && currentRelay.leavesTimeWait();
     }
 
-    /** Starts a non-blocking connect to the external host. */
-    void connect() {
+    /**
+     * Starts a non-blocking connect to the external host.
+     *
+     * @param isAllowed whether the egress rules, which may have changed while this task waited, still allow the flow
+     */
+    void connect(boolean isAllowed) {
         client.dequeueAttempt();
         began = sockets.now();
         if (client.isDetached()) {
             end();
             return;
         }
-        if (!client.admitsConnection()) {
+        if (!isAllowed || !client.admitsConnection()) {
             refuse();
             return;
         }
