@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Methods return quickly, except that {@link #attach} and {@link #service} wait for address allocation,
  * and {@code attach} also waits for the operating system.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class OverlayNetwork implements AutoCloseable {
     private final NodeAssembly node;
     private final AttachedNetwork network;
@@ -103,6 +104,27 @@ public final class OverlayNetwork implements AutoCloseable {
     /** Returns whether an endpoint is isolated, or will be once it is attached. Does not block. */
     public boolean isIsolated(String endpoint) {
         return node.isolated.contains(state, endpoint);
+    }
+
+    /**
+     * Replaces the network's {@linkplain NetworkOptions#egress(GatewayRules) egress rules} on this node, or removes them. The
+     * flows that the new rules deny end.
+     *
+     * @hidden
+     * @since 0.9.0
+     */
+    public void setEgress(@Nullable GatewayRules rules) {
+        network.endpoints().rules().set(rules);
+    }
+
+    /**
+     * Returns whether the rules of the node and of the network let the gateway reach any destination. Does not block.
+     *
+     * @hidden
+     * @since 0.9.0
+     */
+    public boolean allowsEgress() {
+        return network.endpoints().routing().allowsEgress();
     }
 
     /** Returns the overlay MTU, which is the maximum size of an inner IP packet in bytes. */

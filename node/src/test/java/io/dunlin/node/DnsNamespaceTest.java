@@ -233,13 +233,11 @@ class DnsNamespaceTest {
         assertThat(dig("w3", "@10.1.0.1", "+short", "w3.other")).isEqualTo("10.1.0.3\n");
         for (String name : List.of("w1", "w1.backend", "w2")) {
             assertThat(dig("w3", "@10.1.0.1", name))
-                    .as("there is no upstream server")
-                    .contains("status: SERVFAIL");
-            assertThat(dig("w3", "@10.1.0.1", "+tcp", name)).contains("status: SERVFAIL");
+                    .contains("status: NXDOMAIN");
+            assertThat(dig("w3", "@10.1.0.1", "+tcp", name)).contains("status: NXDOMAIN");
         }
         assertThat(dig("w1", "@10.0.0.1", "w3.other")).contains("status: NXDOMAIN");
         assertThat(dig("w3", "@10.1.0.1", "-x", "10.1.0.9")).contains("status: NXDOMAIN");
-        assertThat(a.stats().counters().get(Counter.NAMES_FAILED_UPSTREAM)).isEqualTo(6);
         other.close();
         assertThat(fileOf("w3")).doesNotExist();
         assertThat(dig("w1", "@10.0.0.1", "+short", "w1")).isEqualTo("10.0.0.2\n");

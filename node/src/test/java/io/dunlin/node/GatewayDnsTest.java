@@ -24,12 +24,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
@@ -52,6 +55,11 @@ class GatewayDnsTest {
     private static final int HEADERS = 28;
     private static final int MOST_IN_FLIGHT = 3;
     private static final int SHARE = 2;
+    private static final EndpointOptions GATEWAY = EndpointOptions.DEFAULT.gateway();
+
+    /** The gateway is a way out, but relays nothing that these tests send. */
+    private static final GatewayRules NODE_RULES =
+            GatewayRules.DEFAULT.allow(ranges("198.51.100.0/24 203.0.113.0/24 2001:db8::/32"));
 
     private DatagramSocket upstream;
     private InetSocketAddress server;
@@ -77,10 +85,10 @@ class GatewayDnsTest {
                 .port(FreePort.find())
                 .underlayMtu(1500)
                 .socket(SocketKind.PORTABLE)
-                .names(NamesConfig.DEFAULT.upstream(servers).ttlSeconds(17)));
+                .names(NamesConfig.DEFAULT.upstream(servers).ttlSeconds(17)), NodeOptions.DEFAULT.gateway(NODE_RULES));
         backend = node.network(
                 NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").subnet("fd00::/64"));
-        web = backend.attach(EndpointSpec.named("web").address("10.0.0.2").inMemory());
+        web = backend.attach(EndpointSpec.named("web").address("10.0.0.2").inMemory(), GATEWAY);
     }
 
     @AfterEach
@@ -130,8 +138,7 @@ class GatewayDnsTest {
     @Test
     void aWorkloadBehindAnEnginesResolverIsAnsweredWhicheverServerItAsks() throws IOException, InterruptedException {
         Endpoint container = backend.attach(
-                EndpointSpec.named("container").address("10.0.0.3").inMemory(),
-                EndpointOptions.DEFAULT.interceptAllDns());
+                EndpointSpec.named("container").address("10.0.0.3").inMemory(), GATEWAY.interceptAllDns());
 
         assertThat(addresses(receive(container, send(container, "192.0.2.53", "web"))))
                 .containsExactly("10.0.0.2");
@@ -139,28 +146,29 @@ class GatewayDnsTest {
         answerUpstream(takeUpstream());
         assertThat(addresses(receive(container, beyond))).containsExactly("192.0.2.7");
         send(web, "192.0.2.53", "web"); // this endpoint's queries are not intercepted
-        Await.await(() -> node.stats().drops().getOrDefault(DropReason.UNKNOWN_DESTINATION, 0L) == 1);
+        Await.await(() -> node.stats().drops().getOrDefault(DropReason.OUTSIDE_REFUSED, 0L) == 1);
     }
 
     @Test
     void aWorkloadWithItsOwnServersIsAnsweredOnlyForOverlayNames() throws IOException, InterruptedException {
         backend.useOwnDnsServers("container", true);
+        web.close(); // Without any gateway in the network, a query that is not intercepted is dropped.
         Endpoint container = backend.attach(
                 EndpointSpec.named("container").address("10.0.0.3").inMemory(),
                 EndpointOptions.DEFAULT.interceptAllDns());
+        web = backend.attach(EndpointSpec.named("web").address("10.0.0.2").inMemory());
         backend.useOwnDnsServers("web", true);
 
         for (Endpoint client : List.of(container, web)) {
-            send(client, "192.0.2.53", "example.org"); // routed as usual, and dropped for lack of a gateway
-            assertThat(addresses(receive(client, send(client, "192.0.2.53", "web"))))
+            send(client, "198.51.100.53", "example.org");
+            assertThat(addresses(receive(client, send(client, "198.51.100.53", "web"))))
                     .containsExactly("10.0.0.2");
         }
         Await.await(() -> node.stats().drops().getOrDefault(DropReason.UNKNOWN_DESTINATION, 0L) == 2);
 
         backend.useOwnDnsServers("container", false);
-        Message beyond = send(container, "192.0.2.53", "example.org");
-        answerUpstream(takeUpstream());
-        assertThat(addresses(receive(container, beyond))).containsExactly("192.0.2.7");
+        assertThat(receive(container, send(container, "198.51.100.53", "example.org")).getRcode())
+                .isEqualTo(Rcode.NXDOMAIN);
     }
 
     @Test
@@ -177,7 +185,7 @@ class GatewayDnsTest {
     void theNodeAnswersForAServerThatTheEndpointsRulesBlock() throws IOException, InterruptedException {
         GatewayRules rules = GatewayRules.DEFAULT.deny(List.of(Cidr.parse("198.51.100.0/24")));
         Endpoint box = backend.attach(
-                EndpointSpec.named("box").address("10.0.0.77").inMemory(), EndpointOptions.DEFAULT.egress(rules));
+                EndpointSpec.named("box").address("10.0.0.77").inMemory(), GATEWAY.egress(rules));
         backend.useOwnDnsServers("box", true);
 
         Message query = send(box, "198.51.100.53", "example.org");
@@ -229,6 +237,43 @@ class GatewayDnsTest {
         assertThat(count(Counter.NAMES_ASKED_UPSTREAM)).isEqualTo(1);
         assertThat(count(Counter.NAMES_FAILED_UPSTREAM)).isZero();
         assertThat(node.stats().drops()).isEmpty();
+    }
+
+    private static List<Cidr> ranges(String text) {
+        return Stream.of(text.split(" ")).filter(each -> !each.isEmpty()).map(Cidr::parse).toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # gateway | the network denies           | the endpoint allows    | forwarded
+            false     | ''                           | 0.0.0.0/0              | false
+            true      | 0.0.0.0/0 ::/0               | 0.0.0.0/0              | false
+            true      | 0.0.0.0/0                    | 0.0.0.0/0 ::/0         | false
+            true      | 0.0.0.0/1 128.0.0.0/1        | 0.0.0.0/0              | false
+            true      | ''                           | ''                     | false
+            true      | ''                           | 192.0.2.0/24           | false
+            true      | 203.0.113.0/24               | 203.0.113.128/25       | false
+            true      | 203.0.113.0/25               | 203.0.113.0/24         | true
+            true      | 203.0.113.0/32 203.0.113.2/31 | 203.0.113.0/30        | true
+            true      | ''                           | 0.0.0.0/0              | true
+            """)
+    void onlyAWorkloadWithAWayOutIsForwarded(boolean hasGateway, String denied, String allowed, boolean isForwarded)
+            throws Exception {
+        EndpointOptions options = hasGateway ? GATEWAY : EndpointOptions.DEFAULT;
+        Endpoint box = backend.attach(
+                EndpointSpec.named("box").address("10.0.0.9").inMemory(),
+                options.egress(GatewayRules.DEFAULT.allow(ranges(allowed))).interceptAllDns());
+        backend.setEgress(GatewayRules.DEFAULT.deny(ranges(denied)));
+
+        for (String server : List.of("10.0.0.1", "192.0.2.53")) {
+            Message query = send(box, server, "secret." + server + ".test");
+            if (isForwarded) {
+                answerUpstream(takeUpstream());
+            }
+            assertThat(receive(box, query).getRcode()).isEqualTo(isForwarded ? Rcode.NOERROR : Rcode.NXDOMAIN);
+        }
+        assertThat(count(Counter.NAMES_ASKED_UPSTREAM)).isEqualTo(isForwarded ? 2 : 0);
+        assertThat(addresses(receive(box, send(box, "10.0.0.1", "web")))).containsExactly("10.0.0.2");
     }
 
     @Test
@@ -283,7 +328,7 @@ class GatewayDnsTest {
     @Test
     void anAnswerForAnEndpointThatHasLeftIsForgotten() throws Exception {
         var brief =
-                backend.attach(EndpointSpec.named("brief").address("10.0.0.9").inMemory());
+                backend.attach(EndpointSpec.named("brief").address("10.0.0.9").inMemory(), GATEWAY);
         send(brief, "10.0.0.1", "slow.test");
         DatagramPacket asked = takeUpstream();
         brief.close();
@@ -325,7 +370,7 @@ class GatewayDnsTest {
         answerUpstream(takeUpstream());
         receive(web, first);
         var other =
-                backend.attach(EndpointSpec.named("other").address("10.0.0.9").inMemory());
+                backend.attach(EndpointSpec.named("other").address("10.0.0.9").inMemory(), GATEWAY);
         Message again = receive(other, send(other, "10.0.0.1", "outside.test"));
         assertThat(addresses(again)).containsExactly("192.0.2.7");
         assertThat(count(Counter.NAMES_ASKED_UPSTREAM)).isEqualTo(1);
@@ -363,7 +408,7 @@ class GatewayDnsTest {
         var several = backend.attach(EndpointSpec.named("several")
                 .address("10.0.0.11")
                 .address("fd00::11")
-                .inMemory());
+                .inMemory(), GATEWAY);
         send(several, "10.0.0.1", "slow-1.test");
         for (int i = 2; i <= SHARE + 1; i++) {
             var udp =

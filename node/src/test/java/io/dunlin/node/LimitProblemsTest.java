@@ -142,7 +142,7 @@ class LimitProblemsTest {
                     .timeout(Duration.ofSeconds(30))
                     .inFlight(3, 1);
             start(config.names(NamesConfig.DEFAULT.upstream(upstream)), NodeOptions.DEFAULT);
-            Endpoint client = network.attach(spec(2).inMemory());
+            Endpoint client = network.attach(spec(2).inMemory(), EndpointOptions.DEFAULT.gateway());
 
             repeat(round -> {
                 long before = count(Counter.NAMES_FAILED_UPSTREAM);

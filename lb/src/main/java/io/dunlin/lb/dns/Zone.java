@@ -81,6 +81,16 @@ public final class Zone {
         return new Zone(spec, names, owners, subnets, List.copyOf(further));
     }
 
+    /**
+     * Returns this zone as that of an internal network, for a client that has no way out.
+     *
+     * @hidden
+     * @since 0.9.0
+     */
+    public Zone internal() {
+        return new Zone(spec.internal(), names, owners, subnets, others);
+    }
+
     /** Returns whether all the client's networks are internal, so that unknown names are not forwarded upstream. */
     boolean isInternal() {
         return spec.isInternal() && others.stream().allMatch(other -> other.spec.isInternal());

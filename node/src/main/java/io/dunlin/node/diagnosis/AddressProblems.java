@@ -56,6 +56,7 @@ public record AddressProblems(NodeLock lock, NodeMembership membership, NodeNetw
                 .findFirst()
                 .map(node -> KeyPolicy.plaintextPeer(node) + ": " + KeyPolicy.PLAINTEXT_PEER_REMEDY)
                 .ifPresent(detail -> problems.add(new Problem(Problem.SECURITY, "network " + name, detail)));
+        network.endpoints().rules().problem().ifPresent(problems::add);
         problems.addAll(network.dialed().problems());
     }
 

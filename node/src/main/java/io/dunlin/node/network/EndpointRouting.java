@@ -2,6 +2,7 @@ package io.dunlin.node.network;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.background.RareEvents;
 import io.dunlin.node.edge.dns.NodeDns;
@@ -113,14 +114,38 @@ public final class EndpointRouting {
         if (endpoint.options().isPersistent()) {
             names.persist(spec);
         }
-        names.attached(
+        names.attached(network.vni(), network.spec(), spec, gateways);
+        setEgress(endpoint);
+        isolated.attached(network, endpoint);
+    }
+
+    @GuardedBy("lock")
+    private void setEgress(Attachment endpoint) {
+        EndpointSpec spec = endpoint.spec();
+        names.setEgress(
                 network.vni(),
                 network.spec(),
                 spec,
-                endpoint.options().interceptsAllDns(),
+                endpoint.options(),
+                endpoint.request().isForSockets() || spec.place() instanceof EndpointSpec.Place.OwnNamespace,
                 network.egressOf(endpoint.options()),
-                gateways);
-        isolated.attached(network, endpoint);
+                env.platform());
+    }
+
+    /** Gives the name server the network's current egress rules. */
+    void updateEgress() {
+        synchronized (lock) {
+            for (Attachment endpoint : network.endpoints()) {
+                setEgress(endpoint);
+            }
+        }
+    }
+
+    /** Implements {@link io.dunlin.node.OverlayNetwork#allowsEgress}. */
+    @SuppressWarnings("GuardedBy") // The method that it calls is thread-safe.
+    public boolean allowsEgress() {
+        return names.allowsEgress(
+                network.egressOf(EndpointOptions.DEFAULT), network.plan().gateways());
     }
 
     @GuardedBy("lock")

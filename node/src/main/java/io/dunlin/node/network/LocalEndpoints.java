@@ -63,6 +63,7 @@ public final class LocalEndpoints {
     private final EndpointRouting routing;
     private final EndpointRemoval removal;
     private final NetworkEgress egress;
+    private final NetworkRules rules;
     private final Devices devices;
     private final DeviceMonitor monitor;
     private final NodeMulticast multicast;
@@ -100,6 +101,7 @@ public final class LocalEndpoints {
         this.routing = routing;
         this.removal = removal;
         this.egress = egress;
+        this.rules = new NetworkRules(env, lock, membership, network, egress, routing);
         this.devices = devices;
         this.monitor = monitor;
         this.multicast = multicast;
@@ -111,6 +113,10 @@ public final class LocalEndpoints {
 
     public EndpointRouting routing() {
         return routing;
+    }
+
+    public NetworkRules rules() {
+        return rules;
     }
 
     public EndpointRemoval removal() {

@@ -22,8 +22,10 @@ import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +49,9 @@ public final class NetworkEgress {
     @GuardedBy("lock")
     private final NodeRoutes routes;
 
+    /** The endpoints that use the gateway, including those that are still being attached. */
     @GuardedBy("lock")
-    private final Set<String> egressEndpoints = new HashSet<>();
+    private final Map<String, Client> egressEndpoints = new HashMap<>();
 
     /** The endpoints in the node's own namespace, which give the host a route into the network. */
     @GuardedBy("lock")
@@ -56,6 +59,8 @@ public final class NetworkEgress {
 
     @GuardedBy("lock")
     private @Nullable NetworkGateway gateway;
+
+    private record Client(List<IpAddress> addresses, EndpointOptions options) {}
 
     public NetworkEgress(
             Platform platform,
@@ -175,12 +180,13 @@ public final class NetworkEgress {
     }
 
     private void open(EndpointSpec endpoint, EndpointOptions options) throws IOException {
+        network.awaitClosingNode();
         synchronized (lock) {
             try (var _ = lock.change()) {
                 network.requireOpen();
                 NetworkGateway current = gateway == null ? open() : gateway;
                 gateway = current;
-                egressEndpoints.add(endpoint.name());
+                egressEndpoints.put(endpoint.name(), new Client(endpoint.addresses(), options));
                 current.admit(
                         endpoint.addresses(),
                         new NextHops(
@@ -189,6 +195,18 @@ public final class NetworkEgress {
                                 this::isEndpointAddress),
                         options.reachesHost(),
                         network.egressOf(options));
+            }
+        }
+    }
+
+    /** Gives each endpoint the network's current rules, and ends the flows that those deny. */
+    void updateRules() {
+        synchronized (lock) {
+            NetworkGateway current = gateway;
+            if (current != null) {
+                for (Client client : egressEndpoints.values()) {
+                    current.replaceRules(client.addresses(), network.egressOf(client.options()));
+                }
             }
         }
     }
@@ -220,7 +238,7 @@ public final class NetworkEgress {
             try (var _ = lock.change()) {
                 setOnHost(endpoint, false);
                 NetworkGateway current = gateway;
-                if (current == null || !egressEndpoints.remove(endpoint.name())) {
+                if (current == null || egressEndpoints.remove(endpoint.name()) == null) {
                     return;
                 }
                 current.remove(endpoint.addresses());

@@ -153,6 +153,7 @@ public final class NodeNetworks {
             shutdown.requireOpen();
             specs.forEach(this::requireNew);
         }
+        options.forEach((name, each) -> each.egress().ifPresent(_ -> NetworkRules.requireAvailable(membership, name)));
         AddressAuthority authority = membership.addresses();
         List<NetworkSpec> decided = membership.managers().isPresent()
                 ? specs
@@ -219,7 +220,7 @@ public final class NodeNetworks {
                             + " enabled later: omit the option, or create another network with it");
         }
         AttachedNetwork network = assemble.apply(spec);
-        requested.egress().ifPresent(network.state()::setEgress);
+        network.endpoints().rules().open(requested.egress().orElse(null));
         if (spec.isEncrypted()) {
             var _ = encryption.engine(); // fail early if the configured engine is not available on this machine
         }

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  *   <li>{@link DnsProxy} listens in that namespace, and an nftables rule redirects the container's queries to it.
  *   <li>{@link Lookup} answers queries for names in the container's overlay networks.
  *   <li>All other queries are relayed to Docker's resolver ({@link EmbeddedResolver}), which handles them as usual.
- *       A container that has only internal networks gets NXDOMAIN for external names instead.
+ *       A container whose networks are all internal, or allow no egress, gets NXDOMAIN for external names instead.
  *   <li>When the container leaves its last overlay network, or the node stops, the rule is deleted.
  * </ol>
  *
@@ -220,7 +220,8 @@ public final class ContainerDns {
     /** Returns the names that a container can resolve in a network, which are none if it is isolated there. */
     private static Optional<Zone> zoneOf(Member member) {
         boolean isIsolated = member.overlay().isIsolated(member.container());
-        return member.overlay().services().zone().map(zone -> isIsolated ? Zone.of(zone.spec()) : zone);
+        return member.overlay().services().zone().map(zone -> isIsolated ? Zone.of(zone.spec()) : zone)
+                .map(zone -> member.overlay().allowsEgress() ? zone : zone.internal());
     }
 
     private boolean isLocal(String name, List<Member> clientMemberships) {

@@ -14,6 +14,8 @@ import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpHeader;
+import io.dunlin.vxlan.wire.Memory;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A per-worker DNS server that listens on the gateway address, over UDP and TCP. Queries for the network's service and
  * endpoint names are answered in place, in the query's packet buffer. Other queries are forwarded to an upstream
- * server, and their responses are injected later, between two packet batches.
+ * server, and their responses are injected later, between two packet batches. A workload that the {@link
+ * ForwardingGate} refuses gets NXDOMAIN for them instead, as in an internal network.
  *
  * <p>Confined to the worker's thread. Allocates only for forwarded queries and TCP connections.
  */
@@ -43,15 +46,18 @@ public final class GatewayDns {
      * @param vni the VNI of the querying workload's network
      * @param client the workload's address
      * @param packet a function that appends the response to a packet batch with free capacity, on the worker's thread.
-     *     It returns the packet's index, or a negative value if the client is no longer waiting for the response
+     *     It returns the packet's index, or a negative value if it has appended nothing
      */
     public record DeferredResponse(int vni, IpAddress client, ToIntFunction<PacketBatch> packet) {}
+
+    private static final int MIN_RESPONSE_ROOM = 512;
 
     private final DnsResponder responder = new DnsResponder();
     private final NameStreams streams;
     private final Supplier<ServiceDirectory> directory;
     private final WorkloadNetworks workloads;
     private final DnsInterception interception;
+    private final ForwardingGate gate;
     private final Forwarder forwarder;
     private final Limit inFlight;
     private final Counters counters;
@@ -63,6 +69,7 @@ public final class GatewayDns {
      * @param directory supplies the current service directory, which holds the DNS records
      * @param workloads the other networks whose DNS names each workload may resolve
      * @param interception the workloads whose queries to other servers are intercepted
+     * @param gate decides whose queries may be forwarded
      * @param forwarder forwards queries to the upstream servers
      * @param inFlight is told of the queries that the forwarder refuses
      * @param random an unpredictable random source
@@ -73,6 +80,7 @@ public final class GatewayDns {
             Supplier<ServiceDirectory> directory,
             WorkloadNetworks workloads,
             DnsInterception interception,
+            ForwardingGate gate,
             Forwarder forwarder,
             Limit inFlight,
             RandomGenerator random,
@@ -81,6 +89,7 @@ public final class GatewayDns {
         this.directory = directory;
         this.workloads = workloads;
         this.interception = interception;
+        this.gate = gate;
         this.forwarder = forwarder;
         this.inFlight = inFlight;
         this.streams = new NameStreams(random);
@@ -131,13 +140,14 @@ public final class GatewayDns {
             }
             case ASK_UPSTREAM -> {
                 var query = UpstreamQuery.of(batch, index, network.mtu());
-                forward(
+                resolve(new External(
                         endpoint,
                         vni,
+                        zone,
                         query.asker(),
                         query.message(),
                         false,
-                        (into, answer) -> query.answer(into, responder, answer));
+                        (into, answer) -> query.answer(into, responder, answer)));
                 yield Outcome.TAKEN;
             }
             case NO_QUERY -> answerStream(batch, index, endpoint, vni, network.mtu(), zone, nowNanos);
@@ -161,13 +171,14 @@ public final class GatewayDns {
         counters.add(Counter.NAMES_OVER_TCP, 1);
         if (outcome == NameStreams.Outcome.ASK_UPSTREAM) {
             NameStreams.Query query = streams.takeQuery();
-            forward(
+            resolve(new External(
                     endpoint,
                     vni,
+                    zone,
                     query.asker(),
                     query.message(),
                     true,
-                    (into, answer) -> streams.answer(into, query, responder, answer));
+                    (into, answer) -> streams.answer(into, query, responder, answer)));
         }
         return outcome == NameStreams.Outcome.REPLY ? Outcome.ANSWERED : Outcome.TAKEN;
     }
@@ -180,19 +191,64 @@ public final class GatewayDns {
         int append(PacketBatch batch, byte @Nullable [] answer);
     }
 
-    private void forward(
-            Object endpoint, int vni, IpAddress client, byte[] query, boolean isStream, ResponseWriter packet) {
-        Consumer<byte @Nullable []> onResponse =
-                answer -> deferred.accept(new DeferredResponse(vni, client, batch -> append(batch, packet, answer)));
-        byte[] cached = forwarder.known(vni, query, isStream);
+    /** A query for a name outside the overlay. */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    private record External(
+            Object endpoint,
+            int vni,
+            Zone zone,
+            IpAddress client,
+            byte[] message,
+            boolean isStream,
+            ResponseWriter packet) {}
+
+    private void resolve(External query) {
+        switch (gate.verdict(query.vni(), query.client())) {
+            case FORWARD -> forward(query);
+            case REFUSE -> defer(query, batch -> refuse(batch, query));
+            case UNKNOWN ->
+                gate.decide(query.vni(), query.client(), verdict -> defer(query, batch -> resume(batch, query, verdict)));
+        }
+    }
+
+    /** Thread-safe. */
+    private void defer(External query, ToIntFunction<PacketBatch> packet) {
+        deferred.accept(new DeferredResponse(query.vni(), query.client(), packet));
+    }
+
+    private int resume(PacketBatch batch, External query, ForwardingGate.Verdict verdict) {
+        return switch (verdict) {
+            case FORWARD -> {
+                forward(query);
+                yield -1;
+            }
+            case REFUSE -> refuse(batch, query);
+            case UNKNOWN -> append(batch, query.packet(), null);
+        };
+    }
+
+    private int refuse(PacketBatch batch, External query) {
+        int room = query.message().length + MIN_RESPONSE_ROOM;
+        Memory message = Memory.of(Arrays.copyOf(query.message(), room));
+        Zone internal = Zone.of(query.zone().spec().internal());
+        int length = query.isStream()
+                ? responder.answerStream(message, 0, query.message().length, room, internal)
+                : responder.answerDatagram(message, 0, query.message().length, room, internal);
+        counters.add(Counter.NAMES_ANSWERED, 1);
+        return query.packet().append(batch, message.toArray(0, length));
+    }
+
+    private void forward(External query) {
+        Consumer<byte @Nullable []> onResponse = answer -> defer(query, batch -> append(batch, query.packet(), answer));
+        byte[] cached = forwarder.known(query.vni(), query.message(), query.isStream());
         if (cached != null) {
             counters.add(Counter.NAMES_FROM_CACHE, 1);
             onResponse.accept(cached);
             return;
         }
         counters.add(Counter.NAMES_ASKED_UPSTREAM, 1);
-        if (!forwarder.forward(vni, endpoint, query, isStream, onResponse)) {
-            inFlight.refusedIn(vni, client);
+        if (!forwarder.forward(query.vni(), query.endpoint(), query.message(), query.isStream(), onResponse)) {
+            inFlight.refusedIn(query.vni(), query.client());
             // Too many queries are pending. The error response is delivered after this packet batch, like any upstream
             // result.
             onResponse.accept(null);

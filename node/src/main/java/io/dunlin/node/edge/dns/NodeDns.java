@@ -6,6 +6,7 @@ import io.dunlin.lb.dns.upstream.Forwarder;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
 import io.dunlin.lb.dns.upstream.internal.SocketExchange;
 import io.dunlin.lb.dns.upstream.internal.Upstreams;
+import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.NamesConfig;
@@ -14,6 +15,8 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.background.Limit;
 import io.dunlin.node.background.Limits;
+import io.dunlin.node.edge.gateway.EgressReach;
+import io.dunlin.node.platform.Platform;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
@@ -22,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -46,6 +50,9 @@ public final class NodeDns implements AutoCloseable {
     private final @Nullable NamespaceFiles files;
     private final WorkloadNetworks workloads = new WorkloadNetworks();
     private final DnsInterception interception;
+    private final GatewayRules rules;
+    private final ExecutorService routeReader;
+    private final WorkloadExits exits;
 
     /**
      * The gateway addresses of all networks. These addresses must never be used as upstream DNS servers. The threads
@@ -71,6 +78,9 @@ public final class NodeDns implements AutoCloseable {
             ErrorLog errors,
             Limits limits) {
         this.interception = new DnsInterception(rules);
+        this.rules = rules;
+        this.routeReader = errors.supervisor().timer("dunlin-dns-routes-" + node.name());
+        this.exits = new WorkloadExits(routeReader, nanoClock);
         this.directory = directory;
         this.random = random;
         NamesConfig config = node.names();
@@ -120,7 +130,7 @@ public final class NodeDns implements AutoCloseable {
      * @param deferred receives asynchronous responses; see {@link GatewayDns}
      */
     public GatewayDns forWorker(Counters counters, Consumer<GatewayDns.DeferredResponse> deferred) {
-        return new GatewayDns(directory, workloads, interception, forwarder, inFlight, random, counters, deferred);
+        return new GatewayDns(directory, workloads, interception, exits, forwarder, inFlight, random, counters, deferred);
     }
 
     /** Registers a network and the gateway addresses at which the node serves DNS. */
@@ -135,21 +145,46 @@ public final class NodeDns implements AutoCloseable {
     /**
      * Registers an attached endpoint, and points the resolv.conf of its namespace to the gateways.
      *
-     * @param interceptsDns whether the endpoint's queries to other servers are intercepted
      * @param reachable the gateways that the endpoint can reach
      */
     public void attached(
             Vni vni,
             NetworkSpec network,
             EndpointSpec endpoint,
-            boolean interceptsDns,
-            List<GatewayRules> egress,
             List<IpAddress> reachable) {
         workloads.attached(vni, endpoint);
-        interception.add(network.name(), vni, endpoint, interceptsDns, egress);
         if (files != null) {
             files.attached(vni, endpoint, reachable, network.isInternal() ? List.of() : search.get());
         }
+    }
+
+    /**
+     * Sets what an attached endpoint may reach, which decides whether its workload's queries are intercepted and forwarded.
+     *
+     * @param isHost whether the workload is a program that has the host's network too
+     * @param egress the rules that narrow the node's
+     */
+    public void setEgress(
+            Vni vni,
+            NetworkSpec network,
+            EndpointSpec endpoint,
+            EndpointOptions options,
+            boolean isHost,
+            List<GatewayRules> egress,
+            Platform platform) {
+        interception.add(network.name(), vni, endpoint, options.interceptsAllDns(), egress);
+        exits.put(
+                vni,
+                endpoint,
+                new WorkloadExits.Access(
+                        isHost || (options.hasGateway() && allowsEgress(egress, endpoint.addresses())),
+                        options.looseDevice().isPresent(),
+                        () -> platform.routes(endpoint.place())));
+    }
+
+    /** Returns whether the node's rules and further ones let any of these addresses reach anything. Thread-safe. */
+    public boolean allowsEgress(List<GatewayRules> egress, List<IpAddress> sources) {
+        return EgressReach.allowsAny(rules, egress, sources);
     }
 
     /** Makes the resolv.conf of an endpoint's namespace outlive the node. Call this before {@link #attached}. */
@@ -187,6 +222,7 @@ public final class NodeDns implements AutoCloseable {
 
     public void detached(Vni vni, NetworkSpec network, EndpointSpec endpoint) {
         workloads.detached(vni, endpoint);
+        exits.remove(vni, endpoint);
         interception.remove(network.name(), endpoint);
         if (files != null) {
             files.detached(vni, endpoint);
@@ -196,6 +232,7 @@ public final class NodeDns implements AutoCloseable {
     /** Cancels the pending upstream DNS queries. Workers that are still running are notified of the cancellation. */
     @Override
     public void close() {
+        routeReader.shutdownNow();
         forwarder.close();
         if (files != null) {
             files.close();

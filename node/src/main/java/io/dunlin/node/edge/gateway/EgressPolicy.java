@@ -71,6 +71,10 @@ final class EgressPolicy {
         this.hostAddresses = hostAddresses;
     }
 
+    static List<Cidr> alwaysDenied() {
+        return List.of(ALWAYS_DENIED);
+    }
+
     private static List<IpAddress> interfaceAddresses() throws SocketException {
         return NetworkInterface.networkInterfaces()
                 .flatMap(NetworkInterface::inetAddresses)

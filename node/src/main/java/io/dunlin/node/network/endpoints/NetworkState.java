@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -35,7 +36,10 @@ import org.jspecify.annotations.Nullable;
 
 /** What the parts of one network share: its definition, its endpoints, and the owner of each address. Thread-safe. */
 public final class NetworkState {
+    private static final GatewayRules NO_GATEWAY = GatewayRules.DEFAULT.allow(List.of());
+
     private final NodeLock lock;
+    private final AddressAuthority authority;
     private final NetworkSpec spec;
     private final Vni vni;
     private final int mtu;
@@ -85,6 +89,7 @@ public final class NetworkState {
             ServiceDefinitions definitions,
             NetworkSpec spec) {
         this.lock = lock;
+        this.authority = addresses;
         this.routes = routes;
         this.peers = peers;
         this.definitions = definitions;
@@ -122,16 +127,29 @@ public final class NetworkState {
         return options;
     }
 
-    /** Sets the network's egress rules on this node. Call this before the network is handed out. */
-    public void setEgress(GatewayRules rules) {
-        NetworkOptions inherited = options;
-        options = inherited.egress(rules);
+    /** Sets the network's egress rules on this node, or removes them. Call this under the node's lock. */
+    public void setEgress(@Nullable GatewayRules rules) {
+        NetworkOptions inherited = authority.options(spec.name());
+        options = rules == null ? inherited : inherited.egress(rules);
     }
 
-    /** Returns the egress rules that an endpoint must pass besides the node's. */
+    /** Returns a node whose egress rules leave the network without a gateway here, because this node has none. Lock-free. */
+    public Optional<String> closingNode() {
+        return options.egress().isPresent() ? Optional.empty() : authority.egressHolder(spec.name());
+    }
+
+    /** Waits until {@link #closingNode} is known, which it may not be just after the start. Do not hold the node's lock. */
+    public void awaitClosingNode() {
+        if (options.egress().isEmpty()) {
+            authority.awaitEgressHolders();
+        }
+    }
+
+    /** Returns the egress rules that an endpoint must pass besides the node's. Lock-free. */
     public List<GatewayRules> egressOf(EndpointOptions endpoint) {
-        return Stream.concat(options.egress().stream(), endpoint.egress().stream())
-                .toList();
+        Optional<GatewayRules> ofNetwork =
+                options.egress().or(() -> authority.egressHolder(spec.name()).map(_ -> NO_GATEWAY));
+        return Stream.concat(ofNetwork.stream(), endpoint.egress().stream()).toList();
     }
 
     public Vni vni() {

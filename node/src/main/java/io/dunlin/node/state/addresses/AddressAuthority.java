@@ -148,6 +148,20 @@ public interface AddressAuthority {
         return List.of();
     }
 
+    /** Returns another node that has egress rules for an open network, even if it is down. Does not block. */
+    default Optional<String> egressHolder(String network) {
+        return Optional.empty();
+    }
+
+    /** Waits until a node that has just started has heard of the holders. That takes at most gossip's convergence time. */
+    default void awaitEgressHolders() {}
+
+    /** Sets the listener that runs when an open network gets its first {@link #egressHolder}, or loses its last. It must not block. */
+    default void watchEgressHolders(String network, Runnable listener) {}
+
+    /** Tells the other nodes that this one has got egress rules for an open network, or has removed them. Does not block. */
+    default void setHasEgressRules(String network, boolean hasRules) {}
+
     /** Releases the addresses of an endpoint that has been removed. */
     void detach(String network, String endpoint);
 

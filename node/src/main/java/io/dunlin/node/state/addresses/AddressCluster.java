@@ -37,6 +37,16 @@ public interface AddressCluster {
         return Map.of();
     }
 
+    /** Returns the other live nodes whose row of a network says that they have egress rules, with that row's generation. */
+    default Map<String, Long> egressHolders(String network) {
+        return Map.of();
+    }
+
+    /** Returns the generation of a live member's rows, which grows when it restarts, or 0. */
+    default long generation(String node) {
+        return 0;
+    }
+
     /** Returns whether a node is a member that has not been declared dead. */
     default boolean isAlive(String node) {
         return false;

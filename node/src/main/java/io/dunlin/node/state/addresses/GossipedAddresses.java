@@ -63,6 +63,8 @@ public final class GossipedAddresses implements AddressAuthority {
     /** The networks that are open or being opened. */
     private final Map<String, Open> networks = new ConcurrentHashMap<>();
 
+    private volatile boolean hasReadRows;
+
     /** What callers read of a network without waiting for the protocol's thread. */
     private static final class Open {
         /** The static and self-assigned addresses, and the rank of the allocated ones, by holder. */
@@ -70,6 +72,7 @@ public final class GossipedAddresses implements AddressAuthority {
 
         final Map<String, Precedence> ranks = new ConcurrentHashMap<>();
         volatile NetworkOptions options = NetworkOptions.DEFAULT;
+        volatile Runnable egressListener = () -> {};
     }
 
     /**
@@ -147,6 +150,7 @@ public final class GossipedAddresses implements AddressAuthority {
                 new SplittableRandom(env.entropy().nextLong()),
                 store,
                 stored);
+        protocol.networks().egress().watch(network -> stateOf(network).egressListener.run());
         agent.execute(protocol::start);
         agent.repeat(Duration.ofNanos(AddressTimes.TICK), protocol::tick);
         cluster.watch(new QueuedWatcher(), !isSelfAssigning);
@@ -382,6 +386,31 @@ public final class GossipedAddresses implements AddressAuthority {
     }
 
     @Override
+    public Optional<String> egressHolder(String network) {
+        return protocol.networks().egress().firstHolder(network);
+    }
+
+    @Override
+    public void awaitEgressHolders() {
+        if (!hasReadRows) {
+            awaitUnchecked(
+                    "the state of the other nodes",
+                    submit(() -> protocol.networks().onceRowsAreRead(new CompletableFuture<>())));
+            hasReadRows = true;
+        }
+    }
+
+    @Override
+    public void watchEgressHolders(String network, Runnable listener) {
+        stateOf(network).egressListener = listener;
+    }
+
+    @Override
+    public void setHasEgressRules(String network, boolean hasRules) {
+        agent.execute(() -> protocol.networks().setHasEgressRules(network, hasRules));
+    }
+
+    @Override
     public void detach(String network, String endpoint) {
         release(network, endpoint, true);
     }
@@ -408,7 +437,10 @@ public final class GossipedAddresses implements AddressAuthority {
             throw new IllegalStateException(
                     "node \"" + node + "\" is still alive: only the addresses of a departed node can be reclaimed");
         }
-        return call("node \"" + node + "\"", () -> protocol.reclaim(node));
+        return call("node \"" + node + "\"", () -> {
+            protocol.networks().egress().reclaim(node);
+            return protocol.reclaim(node);
+        });
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.dunlin.node.state.addresses.AddressMessage.Names;
 import io.dunlin.node.state.addresses.AddressMessage.Position;
 import io.dunlin.node.state.addresses.AddressMessage.Status;
 import io.dunlin.node.state.addresses.Roster.Peer;
+import io.dunlin.node.state.records.EgressNotice;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ final class KnownNetworks {
     }
 
     Optional<NetworkRecord> oldestRow(String name) {
-        return rows(name).keySet().stream().min(NetworkRecord.OLDEST_FIRST);
+        return rows(name).keySet().stream().min(NetworkRecord.OLDEST_FIRST).map(row -> row.with(EgressNotice.NONE));
     }
 
     /** Reads a name's rows again. */

@@ -135,6 +135,26 @@ public final class MemberAddresses implements AddressCluster {
     }
 
     @Override
+    public Map<String, Long> egressHolders(String network) {
+        var holders = new HashMap<String, Long>();
+        for (Row row : networks.rows(network)) {
+            if (isOfPeer(row) && NetworkRecord.showsEgressRules(row.value())) {
+                holders.put(row.owner(), row.generation());
+            }
+        }
+        return holders;
+    }
+
+    @Override
+    public long generation(String node) {
+        return nodes.rows(node).stream()
+                .filter(row -> row.owner().equals(node))
+                .mapToLong(Row::generation)
+                .findFirst()
+                .orElse(0);
+    }
+
+    @Override
     public boolean isAlive(String node) {
         return nodes.rows(node).stream().anyMatch(row -> row.owner().equals(node));
     }

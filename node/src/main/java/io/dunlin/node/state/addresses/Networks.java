@@ -5,8 +5,10 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.RefusedException;
 import io.dunlin.node.RefusedException.Reason;
+import io.dunlin.node.state.addresses.AddressMessage.Definition;
 import io.dunlin.node.state.addresses.AddressMessage.Names;
 import io.dunlin.node.state.addresses.AddressMessage.Status;
+import io.dunlin.node.state.records.EgressNotice;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.Vni;
@@ -36,6 +38,7 @@ final class Networks {
     private final Context context;
     private final KnownNetworks known;
     private final RivalNetworks rivals;
+    private final EgressHolders egress;
     private final SubnetSearch search;
     private final Subnets subnets;
     private final BooleanSupplier knowsCluster;
@@ -57,6 +60,8 @@ final class Networks {
         this.context = context;
         this.known = new KnownNetworks(context);
         this.rivals = new RivalNetworks(context, known);
+        this.egress = new EgressHolders(
+                context, known, stored.egressHolders(), name -> find(name) != null, this::announce);
         this.search = search;
         this.subnets = subnets;
         this.knowsCluster = knowsCluster;
@@ -82,6 +87,36 @@ final class Networks {
         return rivals.verdict(name);
     }
 
+    EgressHolders egress() {
+        return egress;
+    }
+
+    void setHasEgressRules(String name, boolean hasRules) {
+        if (find(name) != null && egress.setOwn(name, hasRules)) {
+            announce(name);
+        }
+    }
+
+    private void announce(String name) {
+        Optional.ofNullable(find(name))
+                .ifPresent(network -> context.cluster().announce(name, egress.forRow(name, network.record())));
+    }
+
+    /** Completes a future once a node that has just started has read the rows of its cluster, or none are to be expected. */
+    CompletableFuture<Void> onceRowsAreRead(CompletableFuture<Void> result) {
+        if (context.expectsRows()) {
+            context.clock().new Alarm(() -> {
+                        var _ = onceRowsAreRead(result);
+                    })
+                    .setIn(context.times().settle() / 100);
+        } else {
+            changed.addAll(networks.keySet());
+            refresh();
+            result.complete(null);
+        }
+        return result;
+    }
+
     CompletableFuture<NetworkRecord> open(NetworkSpec spec, NetworkOptions options) {
         String name = spec.name();
         Network stored = networks.get(name);
@@ -89,9 +124,11 @@ final class Networks {
             return CompletableFuture.failedFuture(
                     new RefusedException(Reason.NAME_IN_USE, "network \"" + name + "\" is already being opened"));
         }
+        egress.setOwn(name, options.egress().isPresent());
         var opening = new Opening(
                 context,
                 known,
+                egress,
                 search,
                 new NetworkRequest(spec, options, stored != null && hasAddresses(stored)),
                 stored == null ? null : stored.record(),
@@ -100,7 +137,7 @@ final class Networks {
         openings.put(name, opening);
         CompletableFuture<NetworkRecord> opened = opening.result()
                 .whenComplete((_, _) -> openings.remove(name))
-                .thenApply(record -> onOpened(name, record, spec.vni() != null));
+                .thenApply(record -> onOpened(name, record.with(EgressNotice.NONE), spec.vni() != null));
         step(name);
         return opened;
     }
@@ -127,6 +164,7 @@ final class Networks {
         }
         List<Allocator> allocators = stored != null && isKept ? stored.allocators() : subnets.add(name, record, null);
         put(name, new Network(record, allocators, true, isVniExplicit));
+        egress.review(name);
         review(name);
         allocators.forEach(subnets::open);
         return record;
@@ -137,9 +175,7 @@ final class Networks {
         names.put(network.record().vni(), name);
         known.setOwn(name, network.record(), network.isOpen() ? Status.OPEN : Status.STORED);
         context.store().putNetwork(name, network.record());
-        if (network.isOpen()) {
-            context.cluster().announce(name, network.record());
-        }
+        announce(name);
     }
 
     /** Abandons a network's shares, or cancels its opening. If the call that opened it has failed, stored addresses stay. */
@@ -157,6 +193,8 @@ final class Networks {
             remove(name);
             context.store().trySync(); // Other hosts may claim the shares as soon as this one no longer shows them.
         }
+        egress.setOwn(name, false);
+        egress.review(name);
     }
 
     private void remove(String name) {
@@ -185,9 +223,15 @@ final class Networks {
 
     void onMessage(AddressMessage message, Names body) {
         known.onMessage(message, body);
+        body.definitions().stream()
+                .filter(each -> !each.record().egress().equals(EgressNotice.NONE))
+                .forEach(each -> egress.onMessage(message.from(), each.name(), each.record().egress()));
         Opening opening = openings.get(body.network());
         if (!message.isAnswer()) {
-            context.messenger().answer(message, new Names(body.network(), known.answerTo(body)));
+            List<Definition> answer = known.answerTo(body).stream()
+                    .map(each -> new Definition(each.name(), egress.forMessage(each.name(), each.record()), each.status()))
+                    .toList();
+            context.messenger().answer(message, new Names(body.network(), answer));
         } else if (opening != null) {
             opening.onAnswer(message, body);
             step(body.network());
@@ -214,6 +258,7 @@ final class Networks {
     private void refresh() {
         for (String name : List.copyOf(changed)) {
             known.refresh(name);
+            egress.review(name);
             review(name);
             known.oldestRow(name)
                     .map(row -> names.get(row.vni()))
@@ -238,6 +283,7 @@ final class Networks {
 
     void expire() {
         known.expire();
+        egress.expire();
     }
 
     PoolsStatus status() {

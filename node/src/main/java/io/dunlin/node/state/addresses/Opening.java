@@ -6,6 +6,7 @@ import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.state.addresses.AddressMessage.Definition;
 import io.dunlin.node.state.addresses.AddressMessage.Names;
 import io.dunlin.node.state.addresses.AddressMessage.Status;
+import io.dunlin.node.state.records.EgressNotice;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.vxlan.wire.Cidr;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Opening {
     private final Context context;
     private final KnownNetworks known;
+    private final EgressHolders egress;
     private final SubnetSearch search;
     private final NetworkRequest request;
     private final String name;
@@ -57,6 +59,7 @@ final class Opening {
     Opening(
             Context context,
             KnownNetworks known,
+            EgressHolders egress,
             SubnetSearch search,
             NetworkRequest request,
             @Nullable NetworkRecord stored,
@@ -64,6 +67,7 @@ final class Opening {
             Runnable step) {
         this.context = context;
         this.known = known;
+        this.egress = egress;
         this.search = search;
         this.request = request;
         this.name = request.spec().name();
@@ -125,7 +129,7 @@ final class Opening {
         } else if (round != null) {
             NetworkRecord proposed = proposal;
             alarm.setFor(round.ask(() -> new Names(
-                    name, proposed == null ? List.of() : List.of(new Definition(name, proposed, Status.PROPOSED)))));
+                    name, proposed == null ? List.of() : List.of(new Definition(name, egress.forMessage(name, proposed), Status.PROPOSED)))));
         } else {
             alarm.setFor(
                     notBefore > context.now()
@@ -154,7 +158,7 @@ final class Opening {
         }
         Definition best = best();
         if (best != null && best.status() == Status.OPEN) {
-            return join(best.record(), now);
+            return join(best.record().with(EgressNotice.NONE), now);
         }
         if (request.spec().isComplete() && !request.options().isExistingOnly()) {
             result.complete(
@@ -318,7 +322,7 @@ final class Opening {
             result.complete(proposed);
         } else {
             announcedAt = now;
-            context.cluster().announce(name, proposed);
+            context.cluster().announce(name, egress.forRow(name, proposed));
         }
     }
 

@@ -5,6 +5,7 @@ import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.state.addresses.AddressMessage.Host;
 import io.dunlin.node.state.addresses.Share.Holding;
+import io.dunlin.node.state.records.EgressNotice;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.node.state.records.Precedence;
 import io.dunlin.node.state.records.RecordReader;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * key                                 value
  * self                                run │ founding
+ * self egress NETWORK                 the holders of an {@link EgressNotice}. Every reader of this version accepts the key
  * host NAME                           run │ is retired
  * network NAME                        {@link NetworkRecord}
  * share NETWORK SUBNET owned          {@link AddressSet} │ stamp
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredState {
     private static final String SUBJECT = "cannot save the allocated addresses";
+    private static final String EGRESS = "self egress ";
 
     private final Journal journal;
     private final ErrorLog errors;
@@ -49,7 +52,8 @@ final class StoredState {
             List<Host> hosts,
             Map<String, NetworkRecord> networks,
             Map<String, StoredShare> shares,
-            List<Absent> absent) {
+            List<Absent> absent,
+            Map<String, Map<String, Long>> egressHolders) {
         StoredShare share(String network, Cidr subnet) {
             return shares.getOrDefault(network + " " + subnet, new StoredShare());
         }
@@ -95,12 +99,16 @@ final class StoredState {
     private Content decode() {
         var self = new RecordReader(journal.entries().getOrDefault("self", Bytes.EMPTY));
         var content = new Content(
-                self.varint(), self.varint(), new ArrayList<>(), new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
+                self.varint(), self.varint(), new ArrayList<>(), new TreeMap<>(), new TreeMap<>(), new ArrayList<>(), new TreeMap<>());
         journal.entries().forEach((key, value) -> {
             List<String> words = List.of(key.split(" ", -1));
             var in = new RecordReader(value);
             switch (words.getFirst()) {
-                case "self" -> {}
+                case "self" -> {
+                    if (key.startsWith(EGRESS)) {
+                        content.egressHolders().put(name(words.get(2)), EgressNotice.read(in));
+                    }
+                }
                 case "host" -> content.hosts().add(new Host(name(words.get(1)), in.varint(), in.flag(), 0));
                 case "network" ->
                     content.networks()
@@ -187,6 +195,13 @@ final class StoredState {
     void removeNetwork(String name) {
         journal.put("network " + name, Bytes.EMPTY);
         journal.removeAll("share " + name + " ");
+    }
+
+    /** Stores the nodes that have egress rules for a network. They outlast the network's own entry. */
+    void putEgressHolders(String network, Map<String, Long> holders) {
+        journal.put(
+                EGRESS + network,
+                holders.isEmpty() ? Bytes.EMPTY : EgressNotice.write(holders, new RecordWriter()).bytes());
     }
 
     void putAbsent(Absent absent) {

@@ -9,19 +9,22 @@ import io.dunlin.vxlan.wire.Vni;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * The definition of a network: a row of the gossip table {@value #TABLE}, keyed by the network's name. Every attached
  * node announces it, so that it survives its creator.
  * <pre>
- * version (1) │ flags (1): 1 encrypted, 2 internal, 4 multicast, 8 always │ VNI (3) │ since (6) │ creator: length (1), name │ subnets: count (1), each: 4 or 6 (1), address, prefix (1)
+ * version (1) │ flags (1): 1 encrypted, 2 internal, 4 multicast, 8 always, 16 own egress rules, 32 holders │ VNI (3) │ since (6) │ creator: length (1), name │ subnets: count (1), each: 4 or 6 (1), address, prefix (1)
+ * version 2, with flag 32: the holders of an {@link EgressNotice}
  * </pre>
  *
  * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest.
  *
  * @param subnets one or two subnets
  * @param createdAtMillis the creation time by the creator's clock. Of two networks with the same name or VNI, the older one wins
+ * @param egress what the node that shows this copy says about egress rules. It is no part of the definition
  */
 public record NetworkRecord(
         Vni vni,
@@ -30,7 +33,8 @@ public record NetworkRecord(
         boolean isInternal,
         boolean hasMulticast,
         String creator,
-        long createdAtMillis) {
+        long createdAtMillis,
+        EgressNotice egress) {
     public static final String TABLE = "network";
 
     /**
@@ -44,6 +48,7 @@ public record NetworkRecord(
             .thenComparing(record -> !record.isEncrypted());
 
     private static final int VERSION = 1;
+    private static final int VERSION_WITH_HOLDERS = 2;
     private static final int ENCRYPTED = 1;
     private static final int INTERNAL = 2;
     private static final int MULTICAST = 4;
@@ -51,12 +56,31 @@ public record NetworkRecord(
     /** Tells a node of 0.7.0 not to ask the creator for addresses. */
     private static final int OWNERLESS = 8;
 
+    private static final int OWN_EGRESS_RULES = 16;
+    private static final int EGRESS_HOLDERS = 32;
+
     private static final int VNI_BYTES = 3;
     private static final int TIME_BYTES = 6;
     private static final int MAX_SUBNETS = 2;
 
     public NetworkRecord {
         subnets = List.copyOf(subnets);
+    }
+
+    /** Creates a definition that says nothing about egress rules. */
+    public NetworkRecord(
+            Vni vni,
+            List<Cidr> subnets,
+            boolean isEncrypted,
+            boolean isInternal,
+            boolean hasMulticast,
+            String creator,
+            long createdAtMillis) {
+        this(vni, subnets, isEncrypted, isInternal, hasMulticast, creator, createdAtMillis, EgressNotice.NONE);
+    }
+
+    public NetworkRecord with(EgressNotice notice) {
+        return new NetworkRecord(vni, subnets, isEncrypted, isInternal, hasMulticast, creator, createdAtMillis, notice);
     }
 
     public boolean isOlderThan(NetworkRecord other) {
@@ -123,19 +147,22 @@ public record NetworkRecord(
     }
 
     public Bytes encode() {
-        return new RecordWriter()
-                .number(VERSION, 1)
+        boolean hasHolders = !egress.holders().isEmpty();
+        RecordWriter out = new RecordWriter()
+                .number(hasHolders ? VERSION_WITH_HOLDERS : VERSION, 1)
                 .number(
                         (isEncrypted ? ENCRYPTED : 0)
                                 | (isInternal ? INTERNAL : 0)
                                 | (hasMulticast ? MULTICAST : 0)
-                                | OWNERLESS,
+                                | OWNERLESS
+| (egress.hasOwnRules() ? OWN_EGRESS_RULES : 0)
+| (hasHolders ? EGRESS_HOLDERS : 0),
                         1)
                 .number(vni.value(), VNI_BYTES)
                 .number(createdAtMillis, TIME_BYTES)
                 .string(creator)
-                .subnets(subnets)
-                .bytes();
+                .subnets(subnets);
+        return (hasHolders ? EgressNotice.write(egress.holders(), out) : out).bytes();
     }
 
     /** Decodes a record, or returns empty if the bytes are malformed. */
@@ -147,6 +174,8 @@ public record NetworkRecord(
         long since = in.number(TIME_BYTES);
         String creator = in.string();
         List<Cidr> subnets = in.subnets(MAX_SUBNETS);
+        boolean hasHolders = version >= VERSION_WITH_HOLDERS && (flags & EGRESS_HOLDERS) != 0;
+        var egress = new EgressNotice((flags & OWN_EGRESS_RULES) != 0, hasHolders ? EgressNotice.read(in) : Map.of());
         boolean hasValidLength = version > VERSION || (version == VERSION && in.isAtEnd());
         if (in.isMalformed() || vni == 0 || !hasValidLength || !LegalName.isLegal(creator) || !isValid(vni, subnets)) {
             return Optional.empty();
@@ -158,7 +187,13 @@ public record NetworkRecord(
                 (flags & INTERNAL) != 0,
                 (flags & MULTICAST) != 0,
                 creator,
-                since));
+                since,
+                egress));
+    }
+
+    /** Returns whether an encoded record says that its node has egress rules, without decoding the rest. */
+    public static boolean showsEgressRules(Bytes bytes) {
+        return (new RecordReader(bytes).number(2) & OWN_EGRESS_RULES) != 0;
     }
 
     /** Returns whether the VNI and subnets form a valid network specification. */

@@ -13,6 +13,7 @@ import io.dunlin.node.GatewayRules;
 import io.dunlin.node.RecentFlow;
 import io.dunlin.node.background.Limits;
 import io.dunlin.node.edge.dns.DnsInterception;
+import io.dunlin.node.edge.dns.ForwardingGate;
 import io.dunlin.node.edge.dns.GatewayDns;
 import io.dunlin.node.edge.dns.WorkloadNetworks;
 import io.dunlin.node.packet.flows.MergedFlows;
@@ -101,6 +102,7 @@ final class PathFixture implements AutoCloseable {
                 () -> directory,
                 new WorkloadNetworks(),
                 new DnsInterception(GatewayRules.DEFAULT),
+                (_, _) -> ForwardingGate.Verdict.FORWARD,
                 nobodyUpstream(),
                 limits.of("DNS", ""),
                 new Random(1),

@@ -180,6 +180,20 @@ final class SimulatedGossip implements AddressCluster {
     }
 
     @Override
+    public Map<String, Long> egressHolders(String network) {
+        var holders = new TreeMap<String, Long>();
+        replicas.forEach((name, rows) -> Optional.ofNullable(rows.networks().get(network))
+                .filter(record -> record.egress().hasOwnRules())
+                .ifPresent(_ -> holders.put(name, rows.generation())));
+        return holders;
+    }
+
+    @Override
+    public long generation(String node) {
+        return Optional.ofNullable(replicas.get(node)).map(Rows::generation).orElse(0L);
+    }
+
+    @Override
     public boolean isAlive(String node) {
         return replicas.containsKey(node);
     }

@@ -47,6 +47,8 @@ final class SimulatedHost {
     /** The specification with which networks are opened. */
     UnaryOperator<NetworkSpec> specs = spec -> spec;
 
+    NetworkOptions options = NetworkOptions.DEFAULT;
+
     private final World world;
     private final Map<String, Long> openings = new HashMap<>();
     private final Map<List<String>, IpAddress> devices = new HashMap<>();
@@ -128,7 +130,7 @@ final class SimulatedHost {
         if (open.containsKey(network) || openings.putIfAbsent(network, attempt) != null) {
             return;
         }
-        var _ = protocol.open(specs.apply(NetworkSpec.named(network)), NetworkOptions.DEFAULT)
+        var _ = protocol.open(specs.apply(NetworkSpec.named(network)), options)
                 .whenComplete((record, failure) -> {
                     if (!Objects.equals(openings.get(network), attempt)) {
                         return;
