@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.dns;
 
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.node.NamesConfig;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
@@ -33,7 +34,10 @@ public final class NamespaceResolvConf {
     public static final Path ROOT = Objects.requireNonNull(NamesConfig.DEFAULT.namespaceFiles());
 
     private static final Path HOSTS_LOOKUP = Path.of("/etc/nsswitch.conf");
-    private static final Pattern LEGAL = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,254}");
+    private static final Pattern NODE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,254}");
+
+    /** One path component. Names that start with a dot are reserved for {@linkplain NamespaceFile#hide hidden files}. */
+    private static final Pattern NAMESPACE = Pattern.compile("[^./\\p{Cntrl}][^/\\p{Cntrl}]{0,254}");
 
     /** The result of writing a file. */
     public enum Outcome {
@@ -78,7 +82,7 @@ public final class NamespaceResolvConf {
      * @param hostsLookup the path of the host's nsswitch.conf
      */
     NamespaceResolvConf(Path root, String node, WritingProcess process, Path hostsLookup) {
-        checkName("node", node);
+        checkNode(node);
         this.root = Objects.requireNonNull(root, "root");
         this.hostsLookup = hostsLookup;
         this.process = process;
@@ -86,11 +90,18 @@ public final class NamespaceResolvConf {
         this.lookup = new NamespaceFile(root, "nsswitch.conf", node, process);
     }
 
-    private static void checkName(String what, String name) {
-        if (!LEGAL.matcher(name).matches()) {
+    private static void checkNode(String name) {
+        if (!NODE.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "invalid " + what + " name \"" + name
+                    "invalid node name \"" + name
                             + "\": expected 1 to 255 letters, digits, dots, underscores or hyphens, starting with a letter or digit");
+        }
+    }
+
+    private static void checkNamespace(String name) {
+        if (!NAMESPACE.matcher(name).matches()) {
+            throw new IllegalArgumentException("invalid namespace name \"" + name
+                    + "\": expected a file name without control characters that does not start with a dot");
         }
     }
 
@@ -102,7 +113,7 @@ public final class NamespaceResolvConf {
      */
     public synchronized Outcome write(String namespace, List<IpAddress> nameservers, List<String> search)
             throws IOException {
-        checkName("namespace", namespace);
+        checkNamespace(namespace);
         if (servers.isWritten(namespace)) {
             return Outcome.KEPT;
         }
@@ -110,7 +121,7 @@ public final class NamespaceResolvConf {
         Path directory = root.resolve(namespace);
         boolean isOwnDirectory = Files.notExists(directory) || servers.hasOwnDirectory(namespace);
         if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory);
+            PrivateFiles.createReadableDirectories(directory);
         }
         Outcome outcome;
         try {

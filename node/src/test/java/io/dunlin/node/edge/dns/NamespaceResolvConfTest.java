@@ -323,9 +323,19 @@ class NamespaceResolvConfTest {
             assertThatThrownBy(() -> write(files, name))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("\"" + name + "\"")
-                    .hasMessageContaining("expected 1 to 255 letters");
+                    .hasMessageContaining("expected a file name");
         }
         assertThat(root).doesNotExist();
+    }
+
+    @Test
+    void anyOtherFileNameGetsItsFile() throws IOException {
+        for (String name : List.of("my box", "job@7", "_a", "-b", "a:b")) {
+            write(files, name);
+            assertThat(root.resolve(name).resolve("resolv.conf")).content().contains("nameserver ");
+            files.remove(name);
+            assertThat(root.resolve(name)).doesNotExist();
+        }
     }
 
     private static Outcome write(NamespaceResolvConf files, String namespace) throws IOException {

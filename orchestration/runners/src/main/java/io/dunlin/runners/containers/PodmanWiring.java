@@ -1,5 +1,6 @@
 package io.dunlin.runners.containers;
 
+import io.dunlin.common.host.PrivateFiles;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNetwork;
@@ -42,7 +43,7 @@ record PodmanWiring(TaskEngine engine, Path directory) implements Wiring {
         for (String server : task.spec().all(TaskOption.DNS)) {
             requireIntercepted(IpAddress.parse(server), task.networks());
         }
-        Files.createDirectories(directory);
+        PrivateFiles.createReadableDirectories(directory);
         Path file = Files.write(resolvConf(task.id()), resolverSettings(task));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         ContainerMounts.addFile(hostConfig.put("NetworkMode", "none"), file, "/etc/resolv.conf");

@@ -1,5 +1,6 @@
 package io.dunlin.runners.programs;
 
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.swarm.TaskSpec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,10 +38,10 @@ record Limits(Path root) {
         }
         try {
             if (isVersion2()) {
-                Path parent = Files.createDirectories(root.resolve(GROUP));
+                Path parent = PrivateFiles.createReadableDirectories(root.resolve(GROUP));
                 Files.writeString(root.resolve("cgroup.subtree_control"), "+cpu +memory");
                 Files.writeString(parent.resolve("cgroup.subtree_control"), "+cpu +memory");
-                Path group = Files.createDirectories(parent.resolve(task));
+                Path group = PrivateFiles.createReadableDirectories(parent.resolve(task));
                 if (spec.cpus().isPresent()) {
                     Files.writeString(
                             group.resolve("cpu.max"), quota(spec.cpus().get()) + " " + PERIOD_MICROS);
@@ -54,7 +55,7 @@ record Limits(Path root) {
                 return procsFiles;
             }
             if (spec.cpus().isPresent()) {
-                Path group = Files.createDirectories(groupOf("cpu", task));
+                Path group = PrivateFiles.createReadableDirectories(groupOf("cpu", task));
                 Files.writeString(group.resolve("cpu.cfs_period_us"), Long.toString(PERIOD_MICROS));
                 Files.writeString(
                         group.resolve("cpu.cfs_quota_us"),
@@ -62,7 +63,7 @@ record Limits(Path root) {
                 procsFiles.add(group.resolve("cgroup.procs"));
             }
             if (spec.memory().isPresent()) {
-                Path group = Files.createDirectories(groupOf("memory", task));
+                Path group = PrivateFiles.createReadableDirectories(groupOf("memory", task));
                 Files.writeString(
                         group.resolve("memory.limit_in_bytes"),
                         Long.toString(spec.memory().get()));

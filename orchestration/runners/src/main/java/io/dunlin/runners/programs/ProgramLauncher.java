@@ -1,5 +1,6 @@
 package io.dunlin.runners.programs;
 
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.runners.output.OutputFile;
 import java.io.IOException;
@@ -250,7 +251,7 @@ record ProgramLauncher(
             commandLine.addAll(List.of(HostCommand.require("unshare"), "--mount", "--propagation", "slave"));
             commandLine.addAll(shell(
                     SAVE_CGROUP_MOUNTS,
-                    Files.createDirectories(files.mountPoint()).toString()));
+                    PrivateFiles.createReadableDirectories(files.mountPoint()).toString()));
         }
         commandLine.addAll(List.of(HostCommand.require("ip"), "netns", "exec", namespace));
         if (mountsGroups) {

@@ -1,5 +1,6 @@
 package io.dunlin.runners.programs;
 
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.common.host.OwnFiles;
 import io.dunlin.swarm.TaskConfig;
 import io.dunlin.swarm.TaskOption;
@@ -62,7 +63,7 @@ public record SecretFiles(String task) {
 
     private static void create(Path directory) throws IOException {
         remove(directory);
-        Files.createDirectories(directory);
+        PrivateFiles.createReadableDirectories(directory);
         Files.setPosixFilePermissions(ROOT, PosixFilePermissions.fromString("rwx------"));
         // Mount a tmpfs only if /run is not already a tmpfs. A new mount is best avoided: if the node runs in a systemd
         // sandbox, its mounts are invisible to the container engine.

@@ -28,6 +28,7 @@ import java.util.Set;
 public final class PrivateFiles {
     private static final Set<PosixFilePermission> FILE_MODE = PosixFilePermissions.fromString("rw-------");
     private static final Set<PosixFilePermission> DIRECTORY_MODE = PosixFilePermissions.fromString("rwx------");
+    private static final Set<PosixFilePermission> READABLE_DIRECTORY_MODE = PosixFilePermissions.fromString("rwxr-xr-x");
 
     /**
      * The maximum size of one write. The JDK copies each write into a direct buffer of the same size, which it then
@@ -60,6 +61,13 @@ public final class PrivateFiles {
             OwnerAcl acl = OwnerAcl.ofDirectory();
             acl.applyTo(Files.createDirectories(directory, acl));
         }
+    }
+
+    /** Creates a directory and its missing parents, which other users may read, but not change, whatever the umask allows. */
+    public static Path createReadableDirectories(Path directory) throws IOException {
+        return isPosix(directory)
+                ? Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(READABLE_DIRECTORY_MODE))
+                : Files.createDirectories(directory);
     }
 
     /**

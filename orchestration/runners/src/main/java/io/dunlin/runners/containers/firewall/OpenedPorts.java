@@ -2,6 +2,7 @@ package io.dunlin.runners.containers.firewall;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.edge.firewall.FilteredSockets;
@@ -98,7 +99,7 @@ final class OpenedPorts {
             ports.removeFirst();
         }
         if (!isSaved && !(ports.isEmpty() && isUpgrading())) {
-            Files.createDirectories(directory);
+            PrivateFiles.createReadableDirectories(directory);
             file.write(String.join("\n", ports).getBytes(UTF_8));
             isSaved = true;
         }
