@@ -441,7 +441,7 @@ public final class OverlayNode implements AutoCloseable {
      * stops waiting for that node, and no longer reports it as a problem.
      *
      * @return the number of endpoints whose addresses were released
-     * @throws IllegalStateException if that node is still a live member
+     * @throws IllegalStateException if that node is still a live member, or this node does not know it as a host
      */
     public int reclaimAddresses(String node) {
         Objects.requireNonNull(node, "node");

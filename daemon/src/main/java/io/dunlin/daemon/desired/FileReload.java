@@ -74,11 +74,11 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
 
     /**
      * Applies the configuration file: removes the networks, endpoints and services that were deleted from it, and
-     * creates those that were added.
+     * creates those that were added. Reloads are serialized, so that an older version of the file is never applied last.
      *
      * @throws BadInput if the file is invalid or cannot be applied; nothing has changed in that case
      */
-    public Outcome run() throws InterruptedException {
+    public synchronized Outcome run() throws InterruptedException {
         NodePlan plan = read();
         NetworkReconciler.Change change;
         try {

@@ -1,5 +1,6 @@
 package io.dunlin.overlay.join;
 
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.common.host.JdkModule;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.NetworkReconciler;
@@ -35,7 +36,7 @@ public sealed interface Cluster permits GossipCluster, SwarmCluster {
             isSwarm = isSwarm || SwarmMembership.exists(state);
             if (!isSwarm) {
                 try {
-                    Files.createDirectories(state);
+                    PrivateFiles.claimDirectory(state);
                 } catch (IOException e) {
                     throw new BadInput("cannot create the state directory " + state + ": " + OneLine.reason(e), e);
                 }
