@@ -45,7 +45,8 @@ public final class NetworkOptions {
     /**
      * Narrows what the network's workloads on this node reach through their {@linkplain EndpointOptions#gateway() gateway}. A
      * destination, or a port of the host, must be allowed both by these rules and by the node's. Other nodes do not inherit
-     * the rules, so pass them on every node that opens the network.
+     * the rules, and give the network no gateway unless they have their own, so pass rules on every node that opens it. A network of
+     * a swarm cannot have any.
      *
      * @since 0.8.0
      */

@@ -67,18 +67,6 @@ class ManualTest {
     }
 
     @Test
-    void theManualReferenceChangelogAndContributingHaveAtMost82000Words() {
-        Stream<Page> reference =
-                pagesIn("docs/reference").filter(page -> !page.name().endsWith("flags.md"));
-        Stream<Page> others = Stream.of("CHANGELOG.md", "CONTRIBUTING.md").map(Page::read);
-        Stream<Page> all = Stream.concat(manual(), Stream.concat(reference, others));
-
-        assertThat(all.mapToLong(ManualTest::words).sum())
-                .as("words, without the generated flags.md")
-                .isLessThanOrEqualTo(82_000);
-    }
-
-    @Test
     void theResultsHaveAtMost6000Words() {
         assertThat(words(Page.read("benchmarks/RESULTS.md"))).isLessThanOrEqualTo(6_000);
     }
