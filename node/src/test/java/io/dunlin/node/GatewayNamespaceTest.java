@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,6 +71,48 @@ class GatewayNamespaceTest {
 
         lab.ip("w1", family, "route", "add", "throw", host.replaceAll("[\\[\\]]", ""), "table", "7");
         await(() -> all.curl("w1", url).status() == 0);
+    }
+
+    @Test
+    void noPathOfARouteThroughAnEndpointLeavesThroughTheHost() {
+        // Each line has the routes of w1, in which only the first path leads to the gateway. No rule is needed to select a table.
+        String cases = """
+                route add {to} table 7 nexthop via {gateway} nexthop via {vpn}
+                route add {to} nexthop via {gateway} nexthop via {vpn}
+                route add {to} via {vpn} metric 9; route add {to} via {gateway} metric 8 table 7
+                nexthop add id 1 via {gateway} dev eth0; nexthop add id 2 via {vpn} dev eth0; nexthop add id 3 group 1/2; route add {to} nhid 3
+                -4 route add {to} via inet6 fd00::77
+                -4 route add {to} table 7 nexthop via {gateway} nexthop via inet6 fd00::77
+                -4 route add {to} via {gateway} metric 8; route add {to} tos 0x10 via {vpn} metric 9
+                """;
+        int cannotConnect = 7;
+        lab.run("w1", "sysctl", "-w", "net.ipv4.nexthop_compat_mode=0").orFail();
+        List<String> lines = cases.lines().toList();
+        var refused = new LinkedHashMap<String, String>();
+        for (boolean isIpv4 : List.of(true, false)) {
+            String prefix = isIpv4 ? "10.0.0." : "fd00::";
+            for (int i = 0; i < lines.size(); i++) {
+                if (isIpv4 || !lines.get(i).startsWith("-4")) {
+                    String to = (isIpv4 ? "203.0.113." : "2001:db8:113::") + (100 + i);
+                    lab.run("out", "ip", "address", "add", to, "dev", "u0", isIpv4 ? "noprefixroute" : "nodad")
+                            .orFail();
+                    String url = "http://" + (isIpv4 ? to : "[" + to + "]") + ":" + Nginx.HTTP + "/";
+                    all.curl("w1", url).orFail();
+                    String commands = lines.get(i)
+                            .replace("{to}", to)
+                            .replace("{gateway}", prefix + 1)
+                            .replace("{vpn}", prefix + 77)
+                            .replaceAll("(id |group |/)(\\d)", isIpv4 ? "$0" : "$16$2");
+                    for (String command : commands.split("; ", -1)) {
+                        lab.ip("w1", command.split(" ", -1));
+                    }
+                    refused.put(url, commands);
+                }
+            }
+        }
+        refused.forEach((url, commands) ->
+                await(() -> commands, () -> all.curl("w1", url).status() == cannotConnect));
+        all.curl("w1", "http://" + OUTSIDE + ":" + Nginx.HTTP + "/").orFail();
     }
 
     @ParameterizedTest

@@ -7,6 +7,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -98,12 +99,26 @@ public record KernelRoute(Cidr destination, IpAddress nextHop, long metric, Stri
         return destination.prefix() == 0 && destination.base().isIpv4() == isIpv4;
     }
 
-    public boolean leadsTo(IpAddress address) {
+    /** Returns the routes of one table among which the kernel chooses for an address. There are several if they tie. */
+    public static List<KernelRoute> preferred(List<KernelRoute> table, IpAddress address) {
+        var best = new ArrayList<KernelRoute>();
+        for (KernelRoute route : table) {
+            if (route.leadsTo(address) && (best.isEmpty() || !best.getFirst().isPreferredTo(route))) {
+                if (!best.isEmpty() && route.isPreferredTo(best.getFirst())) {
+                    best.clear();
+                }
+                best.add(route);
+            }
+        }
+        return best;
+    }
+
+    private boolean leadsTo(IpAddress address) {
         return destination.base().isIpv4() == address.isIpv4() && destination.contains(address);
     }
 
     /** Returns whether the kernel chooses this route over another one to the same address. */
-    public boolean isPreferredTo(KernelRoute other) {
+    private boolean isPreferredTo(KernelRoute other) {
         int longer = destination.prefix() - other.destination.prefix();
         return longer > 0 || (longer == 0 && metric < other.metric);
     }

@@ -18,8 +18,8 @@ import io.dunlin.vxlan.io.linux.internal.LeftoverTuns;
 import io.dunlin.vxlan.io.linux.internal.Link;
 import io.dunlin.vxlan.io.linux.internal.LocalRoutes;
 import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
-import io.dunlin.vxlan.io.linux.internal.PolicyRoute;
 import io.dunlin.vxlan.io.linux.internal.ReplyRoutes;
+import io.dunlin.vxlan.io.linux.internal.RouteEntry;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
@@ -287,6 +287,11 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
     }
 
     @Override
+    public GuestBridges guestBridges() {
+        return new NetlinkBridges(super.guestBridges());
+    }
+
+    @Override
     public HostLink openHostLink() throws IOException {
         return HostLink.open();
     }
@@ -296,13 +301,13 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
         if (place instanceof EndpointSpec.Place.InMemory) {
             return List.of();
         }
-        var others = new HashMap<Integer, List<KernelRoute>>();
-        for (PolicyRoute route : callBrieflyInNamespace(place, () -> PolicyRoute.read(MAX_ROUTES))) {
-            others.computeIfAbsent(route.table(), _ -> new ArrayList<>())
+        var others = new HashMap<RouteEntry.Selector, List<KernelRoute>>();
+        for (RouteEntry route : callBrieflyInNamespace(place, () -> RouteEntry.read(MAX_ROUTES))) {
+            others.computeIfAbsent(route.selector(), _ -> new ArrayList<>())
                     .add(new KernelRoute(route.destination(), route.nextHop(), route.metric(), ""));
         }
         var tables = new ArrayList<>(others.values());
-        tables.addFirst(routes(place));
+        tables.addFirst(routes(place)); // Other tables may have used up the limit before the main one.
         return List.copyOf(tables);
     }
 

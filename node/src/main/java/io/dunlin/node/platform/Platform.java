@@ -270,12 +270,17 @@ public interface Platform {
         return NetworkInterface.getByInetAddress(address.toInetAddress()) != null;
     }
 
+    /** Returns a new view of the bridges in the network namespace of the thread that will use it. */
+    default GuestBridges guestBridges() {
+        return hasRealAddresses() ? new SysfsBridges() : GuestBridges.NONE;
+    }
+
     /** Creates a link to the network namespace of the calling thread. */
     default HostLink openHostLink() throws IOException {
         throw new IOException("this platform has no veth pairs");
     }
 
-    /** Returns a workload's {@link #routes}, followed by each routing table that only a rule can select. */
+    /** Returns a workload's {@link #routes}, followed by each of its routing tables, with an entry for each path. */
     default List<List<KernelRoute>> routingTables(EndpointSpec.Place place) throws IOException {
         return List.of(routes(place));
     }

@@ -4,6 +4,7 @@ import io.dunlin.common.log.PrintableLog;
 import io.dunlin.lb.dns.internal.NameAnswer;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.node.platform.GuestBridges;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.vxlan.io.linux.internal.HostLink;
 import io.dunlin.vxlan.io.linux.internal.OutputProbe;
@@ -15,14 +16,17 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how a workload reaches its own host. An ordinary socket would arrive on loopback, which firewalls trust.
- * Confined to the {@link HostSockets} thread. For each new flow to one of the host's addresses:
+ * Decides how a workload reaches its own host, and that host's guests. An ordinary socket would arrive on loopback, which firewalls
+ * trust, and would skip the FORWARD chain, which isolates {@link GuestBridges}. Confined to the {@link HostSockets} thread.
+ *
+ * <p>A new flow to a guest is refused, unless the rules name its subnet. For each new flow to one of the host's addresses:
  *
  * <ol>
  *   <li>A published port is reached directly.
@@ -51,6 +55,8 @@ final class HostAccess implements AutoCloseable {
     // What is known about the kernel's state, which is forgotten after MAX_AGE. The link's state is kept for each IP
     // version.
     private final Map<IpAddress, Boolean> isLocal = new HashMap<>();
+    private final Map<IpAddress, Optional<GuestBridges.Subnet>> guests = new HashMap<>();
+    private GuestBridges bridges;
     private final Set<Integer> configured = new HashSet<>();
     private final Map<Integer, IOException> failures = new HashMap<>();
     private long forgottenNanos;
@@ -63,6 +69,7 @@ final class HostAccess implements AutoCloseable {
         this.rules = rules;
         this.published = published;
         this.nanoClock = nanoClock;
+        this.bridges = platform.guestBridges();
         this.forgottenNanos = nanoClock.getAsLong();
     }
 
@@ -72,6 +79,8 @@ final class HostAccess implements AutoCloseable {
         if (now - forgottenNanos >= MAX_AGE || isLocal.size() >= MAX_ADDRESSES) {
             forgottenNanos = now;
             isLocal.clear();
+            guests.clear();
+            bridges = platform.guestBridges();
             configured.clear();
             failures.clear();
         }
@@ -86,7 +95,10 @@ final class HostAccess implements AutoCloseable {
     /** Returns the way for a new flow that the {@link EgressPolicy} allows. */
     Way wayFor(GatewayClient client, int protocol, Flow flow) throws IOException {
         int port = flow.targetPort();
-        if (!isHost(flow.target()) || published.isListening(protocol, flow.target(), port)) {
+        if (!isHost(flow.target())) {
+            return isClosedGuest(client, flow) ? Way.REFUSED : Way.DIRECT;
+        }
+        if (published.isListening(protocol, flow.target(), port)) {
             return Way.DIRECT;
         }
         String cause = "";
@@ -111,6 +123,37 @@ final class HostAccess implements AutoCloseable {
                     cause);
         }
         return Way.REFUSED;
+    }
+
+    private boolean isClosedGuest(GatewayClient client, Flow flow) throws IOException {
+        IpAddress target = flow.target();
+        if (!guests.containsKey(target)) {
+            guests.put(target, bridges.subnetOf(target));
+        }
+        GuestBridges.Subnet subnet = guests.get(target).orElse(null);
+        if (subnet == null
+                || (names(rules, subnet, target)
+                        && client.rules().stream().allMatch(each -> names(each, subnet, target)))) {
+            return false;
+        }
+        if (client.isFirstRefusalOnHost()) {
+            LOG.warn(
+                    "refused {} access to {} behind its host's bridge {}: to allow it, add {} or a part of it to"
+                            + " gateway.allow, or to GatewayRules.allow",
+                    flow.client(),
+                    target,
+                    subnet.bridge(),
+                    subnet.range());
+        }
+        return true;
+    }
+
+    /** Returns whether rules allow an address with a range that lies entirely within its subnet. */
+    private static boolean names(GatewayRules rules, GuestBridges.Subnet subnet, IpAddress address) {
+        return rules.allowed().stream()
+                .anyMatch(range -> range.contains(address)
+                        && subnet.range().contains(range.base())
+                        && subnet.range().contains(range.last()));
     }
 
     private boolean isOpened(GatewayClient client, int port) {

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the destinations that a workload routes through another endpoint, such as a VPN container. A TUN device does not
  * pass on a packet's next hop, so the gateway would send such traffic out through the host, past that endpoint. A packet
- * does not show which rule has routed it either, so a route in any table counts. Confined to the {@link HostSockets} thread.
+ * does not show which rule has routed it either, so a route in any table counts, and any path of a multipath route. Confined to
+ * the {@link HostSockets} thread.
  */
 public final class NextHops {
     private static final PrintableLog LOG = PrintableLog.of(NextHops.class);
@@ -62,20 +63,17 @@ public final class NextHops {
     }
 
     private @Nullable IpAddress endpointIn(List<KernelRoute> table, IpAddress destination) {
-        KernelRoute best = null;
-        for (KernelRoute route : table) {
-            if (route.leadsTo(destination) && (best == null || route.isPreferredTo(best))) {
-                best = route;
+        for (KernelRoute route : KernelRoute.preferred(table, destination)) {
+            IpAddress router = route.nextHop();
+            if (isEndpoint.test(router)) {
+                if (!hasWarned) {
+                    hasWarned = true;
+                    LOG.warn("endpoint {} routes {} via {}, but " + REFUSAL, endpoint, route.destination(), router);
+                }
+                return router;
             }
         }
-        if (best == null || !isEndpoint.test(best.nextHop())) {
-            return null;
-        }
-        if (!hasWarned) {
-            hasWarned = true;
-            LOG.warn("endpoint {} routes {} via {}, but " + REFUSAL, endpoint, best.destination(), best.nextHop());
-        }
-        return best.nextHop();
+        return null;
     }
 
     private List<List<KernelRoute>> routes(long nowNanos) {

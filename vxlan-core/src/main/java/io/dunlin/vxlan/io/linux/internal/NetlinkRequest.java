@@ -96,6 +96,12 @@ public final class NetlinkRequest {
         return this;
     }
 
+    /** Sets the flags of the {@link #route} that has just been written. */
+    NetlinkRequest routeFlags(int flags) {
+        buffer.putInt(buffer.position() - Integer.BYTES, flags);
+        return this;
+    }
+
     /**
      * Writes a {@code struct fib_rule_hdr} with the table lookup action: family (1), destination prefix length (1),
      * source prefix length (1), TOS (1), table (1), reserved (2), action (1), flags (4).

@@ -3,7 +3,6 @@ package io.dunlin.vxlan.io.linux.internal;
 import io.dunlin.vxlan.io.linux.LinuxException;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,6 @@ record NextHop(int index, @Nullable IpAddress gateway, boolean exists) {
     static final IpAddress OUTSIDE_IPV6 = IpAddress.parse("100::1");
 
     // linux/rtnetlink.h
-    private static final int HEADER_SIZE = 12;
     private static final int RTA_DST = 1;
     private static final int RTA_OIF = 4;
     private static final int RTA_GATEWAY = 5;
@@ -35,7 +33,7 @@ record NextHop(int index, @Nullable IpAddress gateway, boolean exists) {
         var found = new ArrayList<NextHop>(1);
         try {
             netlink.query(
-                    "find route", "to " + destination, (_, body) -> found.add(decode(body, destination.isIpv4())));
+                    "find route", "to " + destination, (_, body) -> found.add(decode(body)));
         } catch (LinuxException e) {
             return switch (e.errno()) {
                 case Errno.ENETUNREACH -> new NextHop(0, null, false);
@@ -47,14 +45,11 @@ record NextHop(int index, @Nullable IpAddress gateway, boolean exists) {
         return found.getFirst();
     }
 
-    private static NextHop decode(ByteBuffer body, boolean isIpv4) {
-        ByteBuffer attributes =
-                body.slice(HEADER_SIZE, body.limit() - HEADER_SIZE).order(ByteOrder.nativeOrder());
-        List<ByteBuffer> interfaces = NetlinkSocket.attributes(attributes, RTA_OIF);
-        int index = interfaces.isEmpty() ? 0 : interfaces.getFirst().getInt(0);
-        IpAddress gateway = NetlinkSocket.attributes(attributes, RTA_GATEWAY).isEmpty()
-                ? null
-                : PolicyRoute.address(attributes, RTA_GATEWAY, isIpv4);
+    private static NextHop decode(ByteBuffer body) {
+        ByteBuffer attributes = RouteEntry.attributesOf(body);
+        int index = RouteEntry.number(attributes, RTA_OIF);
+        List<ByteBuffer> gateways = NetlinkSocket.attributes(attributes, RTA_GATEWAY);
+        IpAddress gateway = gateways.isEmpty() ? null : RouteEntry.address(gateways.getFirst());
         return new NextHop(index == LOOPBACK_INDEX ? 0 : index, gateway, true);
     }
 }
