@@ -37,7 +37,12 @@ final class BridgeSubnet {
                         .mapToObj(second -> Cidr.parse("172." + second + ".0.0/16"))
                         .filter(subnet -> used.stream().noneMatch(subnet::overlaps))
                         .findFirst()
-                        .orElse(Cidr.parse("192.168.0.0/20"));
+                        .orElse(fallback(true));
+    }
+
+    /** Returns a subnet without looking at the host. */
+    static Cidr fallback(boolean isIpv4) {
+        return isIpv4 ? Cidr.parse("192.168.0.0/20") : IPV6;
     }
 
     private static Cidr subnetOf(IpAddress address, int prefix) {

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * The chains that apply {@code DOCKER-USER} to the node's sockets. {@link #INPUT} and {@link #OUTPUT} select the overlay's packets,
  * and pass each kind of {@link Traffic} to its own copy of that chain and of those that it calls.
  *
+ * <p>Ports listen, and workloads connect, in both IP versions. So where the IPv4 rules restrict an {@link Ipv6Stranger}, an IPv6
+ * packet that its own rules leave undecided passes a copy of those too, unless its own rules are an allow-list.
+ *
  * <p>A rule that cannot apply is copied so that it drops nothing that Docker might pass, and is reported as the {@link #obstacle}.
  */
 final class ChainCopy {
@@ -36,25 +39,38 @@ final class ChainCopy {
 
     private static final Set<String> PERMITS = Set.of("ACCEPT", "NFQUEUE", "QUEUE");
 
-    private final Map<String, List<Rule>> filter;
+    /**
+     * The filter table of one IP version.
+     *
+     * @param chains the rules, by chain
+     * @param subnet the subnet in which Docker would give containers their addresses
+     */
+    record Filter(Map<String, List<Rule>> chains, Cidr subnet) {}
+
+    private final Filter own;
+    private final @Nullable Filter ipv4;
+    private final List<Traffic.HostPort> ports;
     private final Map<String, List<String>> chains = new LinkedHashMap<>();
     private @Nullable String obstacle;
+    private boolean hasIpv4Rules;
 
     /**
-     * @param filter the rules of the filter table, by chain
-     * @param subnet the subnet in which Docker would give containers their addresses
-     * @param ports the published ports of the subnet's IP version
+     * @param own the table of the copy's IP version
+     * @param ipv4 the IPv4 table if the copy is for IPv6, and otherwise null
+     * @param ports the published ports of the copy's IP version
      */
-    ChainCopy(Map<String, List<Rule>> filter, Cidr subnet, List<Traffic.HostPort> ports) {
-        this.filter = filter;
+    ChainCopy(Filter own, @Nullable Filter ipv4, List<Traffic.HostPort> ports) {
+        this.own = own;
+        this.ipv4 = ipv4;
+        this.ports = ports;
         // Docker forwards nothing between a container and its own host.
         // A TCP socket of the host can have the number of a published port that is not listening.
         var input = new ArrayList<>(List.of("-i lo -j RETURN"));
-        input.add(LABELED + " -g " + copy(new Traffic(false, true, subnet, ports)));
+        input.add(LABELED + " -g " + copy(false, true));
         input.add("-p tcp -m conntrack --ctdir REPLY -j RETURN");
 
-        String egress = " -g " + copy(new Traffic(false, false, subnet, ports));
-        String icmp = subnet.base().isIpv4() ? "-p icmp " : "-p ipv6-icmp ";
+        String egress = " -g " + copy(false, false);
+        String icmp = own.subnet().base().isIpv4() ? "-p icmp " : "-p ipv6-icmp ";
         var output = new ArrayList<>(List.of("-o lo -j RETURN"));
         for (String protocol : List.of("-p tcp ", icmp)) {
             output.add(protocol + OWNED + " " + LABELED + " --set");
@@ -66,16 +82,16 @@ final class ChainCopy {
         output.add("-p tcp -m conntrack --ctdir ORIGINAL -j RETURN");
 
         if (!ports.isEmpty()) {
-            select(ports, "d", copy(new Traffic(true, true, subnet, ports)), input);
-            select(ports, "s", copy(new Traffic(true, false, subnet, ports)), output);
+            select(ports, "d", copy(true, true), input);
+            select(ports, "s", copy(true, false), output);
         }
         chains.put(INPUT, input);
         chains.put(OUTPUT, output);
     }
 
-    /** Returns the rules by their chain. */
+    /** Returns the rules by their chain, or no chains if there is nothing to apply. */
     Map<String, List<String>> chains() {
-        return chains;
+        return hasIpv4Rules || own.chains().containsKey(SOURCE) ? chains : Map.of();
     }
 
     /** Describes the first rule that cannot apply. */
@@ -100,20 +116,47 @@ final class ChainCopy {
         });
     }
 
-    private String copy(Traffic traffic) {
-        return copy(SOURCE, traffic, new HashMap<>());
+    /** Copies the rules for one kind of traffic, and returns the chain to start with. */
+    private String copy(boolean isPublished, boolean isInbound) {
+        String prefix = PREFIX + (isPublished ? "PORT-" : "EGRESS-") + (isInbound ? "IN-" : "OUT-");
+        var traffic = new Traffic(isPublished, isInbound, own.subnet(), ports);
+        String first = new Copier(own.chains(), traffic, prefix).copy(SOURCE);
+        if (ipv4 == null || new Ipv6Stranger(own.chains(), traffic).isAllowList()) {
+            return first;
+        }
+        var ipv4Traffic = new Traffic(isPublished, isInbound, ipv4.subnet(), ports);
+        var stranger = new Ipv6Stranger(ipv4.chains(), ipv4Traffic);
+        if (!stranger.isRestricted()) {
+            return first;
+        }
+        hasIpv4Rules = true;
+        String known = obstacle; // The IPv4 copy reports its own.
+        String second = new Copier(stranger.chains(), ipv4Traffic, prefix + "V4-").copy(SOURCE);
+        obstacle = known;
+        chains.put(prefix + "BOTH", List.of("-j " + first, "-j " + second));
+        return prefix + "BOTH";
     }
 
-    /** Copies a chain unless {@code names} has it already, and returns the name of its copy. */
-    private String copy(String chain, Traffic traffic, Map<String, String> names) {
+    /** Copies the chains of one table for one kind of traffic. */
+    private final class Copier {
+        private final Map<String, List<Rule>> filter;
+        private final Traffic traffic;
+        private final String prefix;
+        private final Map<String, String> names = new HashMap<>();
+
+        Copier(Map<String, List<Rule>> filter, Traffic traffic, String prefix) {
+            this.filter = filter;
+            this.traffic = traffic;
+            this.prefix = prefix;
+        }
+
+    /** Copies a chain unless it has been copied, and returns the name of its copy. */
+    String copy(String chain) {
         String known = names.get(chain);
         if (known != null) {
             return known;
         }
-        String name = PREFIX
-                + (traffic.isPublished() ? "PORT-" : "EGRESS-")
-                + (traffic.isInbound() ? "IN-" : "OUT-")
-                + names.size();
+        String name = prefix + names.size();
         names.put(chain, name);
         var rules = new ArrayList<String>();
         chains.put(name, rules);
@@ -121,7 +164,7 @@ final class ChainCopy {
             Traffic.Conditions conditions = traffic.conditionsOf(rule);
             if (!conditions.alternatives().isEmpty()) {
                 String unknown = conditions.unknown();
-                Optional<String> action = unknown == null ? action(rule, traffic, names) : lenientAction(rule, unknown);
+                Optional<String> action = unknown == null ? action(rule) : lenientAction(rule, unknown);
                 action.ifPresent(
                         words -> conditions.alternatives().forEach(each -> rules.add((each + " " + words).strip())));
             }
@@ -129,9 +172,9 @@ final class ChainCopy {
         return name;
     }
 
-    private Optional<String> action(Rule rule, Traffic traffic, Map<String, String> names) {
+    private Optional<String> action(Rule rule) {
         if (filter.containsKey(rule.target())) {
-            return Optional.of((rule.isGoto() ? "-g " : "-j ") + copy(rule.target(), traffic, names));
+            return Optional.of((rule.isGoto() ? "-g " : "-j ") + copy(rule.target()));
         }
         return switch (rule.target()) {
             case "", "ACCEPT", "DROP", "LOG", "NFLOG", "RETURN", "SET" -> Optional.of(rule.action());
@@ -143,7 +186,8 @@ final class ChainCopy {
 
     /** Returns what a rule does if it may or may not match: it permits, but does not drop. */
     private Optional<String> lenientAction(Rule rule, String unknown) {
-        if (obstacle == null && !List.of("LOG", "NFLOG", "TCPMSS").contains(rule.target())) {
+        boolean isHarmless = !unknown.equals(Rule.UNREADABLE) && List.of("LOG", "NFLOG", "TCPMSS").contains(rule.target());
+        if (obstacle == null && !isHarmless) {
             obstacle =
                     "the rule \"" + rule.text() + "\" cannot apply to overlay networks, because of \"" + unknown + "\"";
         }
@@ -159,4 +203,5 @@ final class ChainCopy {
                         && filter.getOrDefault(target, List.of()).stream()
                                 .anyMatch(rule -> mayAccept(rule.target(), seen)));
     }
+}
 }

@@ -6,20 +6,18 @@ import io.dunlin.common.threads.Loop;
 import io.dunlin.docker.engine.EngineClient;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
-import io.dunlin.node.PublishedPort;
 import io.dunlin.node.edge.firewall.FilteredSockets;
 import io.dunlin.vxlan.io.linux.LinuxException;
 import io.dunlin.vxlan.io.linux.internal.Errno;
 import io.dunlin.vxlan.io.linux.internal.FilterChain;
 import io.dunlin.vxlan.io.linux.internal.Linux;
 import io.dunlin.vxlan.io.linux.internal.SocketGroup;
-import io.dunlin.vxlan.wire.Cidr;
-import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -166,96 +164,81 @@ public final class DockerFirewall implements FilteredSockets.Firewall {
         final List<Problem> errors = new ArrayList<>();
         boolean hasFailed;
 
-        /** The rules of one ruleset whose chain is in use. */
-        private record Source(Iptables iptables, boolean isAcknowledged, Map<String, List<Rule>> filter, Cidr subnet) {
-            ChainCopy copy(List<FilteredSockets.Port> ports) {
-                return new ChainCopy(
-                        filter,
-                        subnet,
-                        ports.stream()
-                                .map(Source::describe)
-                                .filter(port -> port.address() == null
-                                        || port.address().isIpv4()
-                                                == subnet.base().isIpv4())
-                                .toList());
-            }
-
-            /** Docker's routing mesh changes the port only after {@code FORWARD}. */
-            private static Traffic.HostPort describe(FilteredSockets.Port port) {
-                PublishedPort spec = port.spec();
-                IpAddress address = spec.address();
-                return new Traffic.HostPort(
-                        spec.protocolName(),
-                        address == null || address.toInetAddress().isAnyLocalAddress() ? null : address,
-                        port.number(),
-                        spec.isOnHost() ? spec.target() : port.number());
-            }
-        }
-
         Round(List<FilteredSockets.Port> ports) {
             this.ports = ports;
         }
 
         void apply() throws IOException {
-            var sources = new ArrayList<Source>();
+            var sources = new EnumMap<FilterChain.Ruleset, Source>(FilterChain.Ruleset.class);
             boolean isAnyAcknowledged = false;
             for (FilterChain.Ruleset ruleset : FilterChain.Ruleset.values()) {
                 var iptables = new Iptables(ruleset);
                 FilterChain chain = FilterChain.read(ruleset, Iptables.FILTER, ChainCopy.SOURCE, ACKNOWLEDGED);
                 isAnyAcknowledged |= chain.hasComment();
                 try {
-                    if (chain.rules() > 0) {
-                        sources.add(read(iptables, chain.hasComment()));
-                    } else if (FilterChain.read(ruleset, Iptables.SECURITY, ChainCopy.INPUT, ACKNOWLEDGED)
-                                    .rules()
-                            > 0) {
-                        iptables.write(Map.of());
-                        installed.remove(iptables);
-                    }
+                    Source source = Source.read(iptables, chain);
+                    check(source);
+                    sources.put(ruleset, source);
                 } catch (IOException | RuntimeException e) {
-                    fail(iptables, chain.hasComment(), e);
+                    fail(iptables, iptables, chain.hasComment(), e);
                 }
             }
             isAcknowledged = isAnyAcknowledged;
             List<FilteredSockets.Port> admitted = admitted();
-            for (Source source : sources) {
-                try {
-                    source.iptables().write(source.copy(admitted).chains());
-                    installed.add(source.iptables());
-                } catch (IOException | RuntimeException e) {
-                    fail(source.iptables(), source.isAcknowledged(), e);
+            for (Source source : sources.values()) {
+                Source ipv4 = sources.get(source.iptables().ipv4Ruleset());
+                if (ipv4 != null) { // A copy stays as it is while any of its rules cannot be read.
+                    write(source, ipv4, admitted);
                 }
             }
         }
 
-        private Source read(Iptables iptables, boolean hasComment) throws IOException {
-            Map<String, List<Rule>> filter = iptables.read(Iptables.FILTER);
-            if (filter.getOrDefault(ChainCopy.SOURCE, List.of()).isEmpty()) {
-                throw new IOException(iptables.name() + "-save does not show them");
+        private void check(Source source) {
+            if (!source.hasRules()) {
+                return;
             }
-            var source = new Source(
-                    iptables,
-                    hasComment,
-                    filter,
-                    BridgeSubnet.find(iptables.ruleset().isIpv4()));
-            source.copy(ports).obstacle().ifPresent(reason -> report(iptables, hasComment, reason));
+            source.copy(source, ports)
+                    .obstacle()
+                    .ifPresent(reason -> report(source.iptables(), source.isAcknowledged(), reason));
             if (!SocketGroup.isPermitted()) {
                 report(
-                        iptables,
-                        hasComment,
+                        source.iptables(),
+                        source.isAcknowledged(),
                         "the rules in " + ChainCopy.SOURCE
                                 + " cannot apply to outgoing connections, because the node may not use the group "
                                 + SocketGroup.ID + " (CAP_SETGID)");
             }
-            return source;
         }
 
-        /** An unchecked exception means that a rule could not be parsed. It must not keep all ports waiting. */
-        private void fail(Iptables iptables, boolean hasComment, Exception e) {
+        private void write(Source source, Source ipv4, List<FilteredSockets.Port> admitted) {
+            Iptables iptables = source.iptables();
+            try {
+                Map<String, List<String>> chains = source.copy(ipv4, admitted).chains();
+                if (!chains.isEmpty()) {
+                    iptables.write(chains);
+                    installed.add(iptables);
+                } else if (FilterChain.read(iptables.ruleset(), Iptables.SECURITY, ChainCopy.INPUT, ACKNOWLEDGED)
+                                .rules()
+                        > 0) {
+                    iptables.write(Map.of());
+                    installed.remove(iptables);
+                }
+            } catch (IOException | RuntimeException e) {
+                Source origin = source.hasRules() ? source : ipv4;
+                fail(iptables, origin.iptables(), origin.isAcknowledged(), e);
+            }
+        }
+
+        /**
+         * An unchecked exception means that the rules could not be parsed. It must not keep all ports waiting.
+         *
+         * @param origin the ruleset that has the rules, in which an operator can acknowledge the failure
+         */
+        private void fail(Iptables iptables, Iptables origin, boolean hasComment, Exception e) {
             hasFailed = true;
             String reason = "cannot apply the rules in " + ChainCopy.SOURCE + " to overlay networks: "
                     + (e instanceof IOException ? e.getMessage() : e);
-            report(iptables, hasComment, reason);
+            report(origin, hasComment, reason);
             if (hasComment
                     && installed.contains(
                             iptables)) { // The acknowledgment does not cover a copy that has become stale.

@@ -33,12 +33,17 @@ record Iptables(FilterChain.Ruleset ruleset) {
         return family() + (ruleset.isLegacy() ? "-legacy" : "-nft");
     }
 
+    /** Returns the IPv4 ruleset of the same backend. */
+    FilterChain.Ruleset ipv4Ruleset() {
+        return ruleset.isLegacy() ? FilterChain.Ruleset.LEGACY : FilterChain.Ruleset.NFT;
+    }
+
     private String family() {
         return ruleset.isIpv4() ? "iptables" : "ip6tables";
     }
 
     Map<String, List<Rule>> read(String table) throws IOException {
-        return Rule.parseTable(run("", program("-save"), "-t", table));
+        return SavedTable.parse(run("", program("-save"), "-t", table));
     }
 
     /** Replaces the node's chains in one transaction, unless they are up to date. An empty map removes them. */

@@ -1,21 +1,19 @@
 package io.dunlin.runners.containers.firewall;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 
 /**
  * One rule, as iptables-save prints it. Words keep their quotes.
  *
+ * @param text the rule on one line
  * @param matches the conditions. The first holds the built-in ones, and has no module
  * @param target the target or chain, or empty if the rule only counts
  * @param action all words from {@code -j} or {@code -g} on
  */
 record Rule(String text, List<Match> matches, String target, String action) {
-    private static final Pattern WORD = Pattern.compile("\"(?:\\\\.|[^\"\\\\])*+\"|\\S+");
+    /** The module of a rule whose conditions could not be parsed. */
+    static final String UNREADABLE = "unreadable text";
 
     record Match(String module, List<Option> options) {}
 
@@ -27,22 +25,12 @@ record Rule(String text, List<Match> matches, String target, String action) {
         }
     }
 
-    /** Returns the rules of a table by their chain, including the chains that are empty. */
-    static Map<String, List<Rule>> parseTable(String saved) {
-        var chains = new LinkedHashMap<String, List<Rule>>();
-        for (String line : saved.lines().toList()) {
-            List<String> words =
-                    WORD.matcher(line).results().map(MatchResult::group).toList();
-            if (line.startsWith(":")) {
-                chains.put(words.getFirst().substring(1), new ArrayList<>());
-            } else if (line.startsWith("-A ")) {
-                chains.computeIfAbsent(words.get(1), _ -> new ArrayList<>()).add(parse(line, words));
-            }
+    /** Parses the words of a line that starts with {@code -A CHAIN}. */
+    static Rule parse(List<String> words) {
+        String line = String.join(" ", words);
+        if (!words.stream().skip(2).allMatch(SavedTable::isRestorable) || words.getLast().equals("!")) {
+            return unreadable(line);
         }
-        return chains;
-    }
-
-    private static Rule parse(String line, List<String> words) {
         var matches = new ArrayList<>(List.of(new Match("", new ArrayList<>())));
         int at = 2;
         while (at < words.size()
@@ -52,7 +40,7 @@ record Rule(String text, List<Match> matches, String target, String action) {
             at += isNegated ? 1 : 0;
             String name = words.get(at++);
             int first = at;
-            at += name.equals("--comment") ? 1 : 0; // A comment can look like an option.
+            at += name.equals("--comment") && at < words.size() ? 1 : 0; // A comment can look like an option.
             while (at < words.size()
                     && !words.get(at).startsWith("-")
                     && !words.get(at).equals("!")) {
@@ -67,6 +55,18 @@ record Rule(String text, List<Match> matches, String target, String action) {
         }
         String target = at + 1 < words.size() ? words.get(at + 1) : "";
         return new Rule(line, matches, target, String.join(" ", words.subList(at, words.size())));
+    }
+
+    /** Returns a rule that may or may not match any packet. Its target comes last, so that is still known. */
+    static Rule unreadable(String line) {
+        List<String> words = List.of(line.split(" ", -1));
+        int at = Math.max(words.lastIndexOf("-j"), words.lastIndexOf("-g"));
+        boolean hasTarget = at >= 0 && at + 1 < words.size();
+        return new Rule(
+                line,
+                List.of(new Match("", List.of()), new Match(UNREADABLE, List.of())),
+                hasTarget ? words.get(at + 1) : "",
+                hasTarget ? words.get(at) + " " + words.get(at + 1) : "");
     }
 
     boolean isGoto() {

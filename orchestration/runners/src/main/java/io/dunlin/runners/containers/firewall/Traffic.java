@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,8 @@ record Traffic(boolean isPublished, boolean isInbound, Cidr subnet, List<HostPor
             "time",
             "udp");
 
+    private static final Pattern PORT_RANGE = Pattern.compile("\\d{1,5}(:\\d{1,5})?");
+
     private static final Optional<List<String>> ALWAYS = Optional.of(List.of(""));
     private static final Optional<List<String>> NEVER = Optional.of(List.of());
     private static final Optional<List<String>> UNKNOWN = Optional.empty();
@@ -73,7 +76,11 @@ record Traffic(boolean isPublished, boolean isInbound, Cidr subnet, List<HostPor
         String unknown = null;
         for (Rule.Match match : rule.matches()) {
             if (!MODULES.contains(match.module())) {
-                unknown = match.module().equals("comment") ? unknown : "-m " + match.module();
+                unknown = switch (match.module()) {
+                    case "comment" -> unknown;
+                    case Rule.UNREADABLE -> Rule.UNREADABLE;
+                    default -> "-m " + match.module();
+                };
                 continue;
             }
             List<String> options = List.of("");
@@ -163,6 +170,9 @@ record Traffic(boolean isPublished, boolean isInbound, Cidr subnet, List<HostPor
     private Optional<List<String>> containerPort(Rule.Option option, Rule rule) {
         var named = new BitSet();
         for (String range : option.value().split(",", -1)) {
+            if (!PORT_RANGE.matcher(range).matches()) {
+                return UNKNOWN;
+            }
             String[] ends = range.split(":", 2);
             int first = Integer.parseInt(ends[0]);
             named.set(first, Math.max(first, Integer.parseInt(ends[ends.length - 1]) + 1));

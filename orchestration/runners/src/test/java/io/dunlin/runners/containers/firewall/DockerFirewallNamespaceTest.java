@@ -76,6 +76,26 @@ class DockerFirewallNamespaceTest {
             b>          | -m state --state ESTABLISHED -j RETURN; -s {b} -g BANS; -j DROP
             """;
 
+    /** Each line has the IPv6 calls that pass, the IPv4 rules and the IPv6 rules. */
+    private static final String IPV6_CASES = """
+            >a >b       | -i u0 ! -s {a} -m conntrack --ctstate NEW -j DROP | -j RETURN
+                        | -s {a} -j RETURN; -d {a} -j RETURN; -j REJECT | -j RETURN
+            >a >b       | -j BANS; -A BANS -m iprange ! --src-range {a}-{b} -d {containers} -m state --state NEW -j DROP | -j RETURN
+            >a >b       | ! -s {a} -m conntrack --ctorigdst {host} --ctorigdstport 5432 -j DROP | -j RETURN
+            >a >b       | -s {a} -j ACCEPT; -p tcp --dport 80 -j DROP; -p udp --dport 80 -j DROP | -j RETURN
+            a> b>       | -i docker_gwbridge ! -d {a} -m conntrack --ctstate NEW -j DROP | -j RETURN
+            a> b> >a >b | -j BANS; -A BANS -s {b} -j REJECT; -d {b} -j DROP | -j RETURN
+            a> b> >a >b | -p icmp --icmp-type 8 -j DROP; -p icmp --icmp-type 13 -j DROP; -f -j DROP | -j RETURN
+            a> b> >a >b | -m recent --rcheck --name x --mask 255.255.255.0 -j DROP | -j RETURN
+            >a          | -i u0 ! -s {a} -m state --state NEW -j DROP | -j BANS; -A BANS -s {b} -j DROP
+            >a >b       | -i u0 ! -s {a} -m state --state NEW -j DROP | -m state --state INVALID -j DROP
+            b> >a >b    | -i u0 ! -s {a} -m state --state NEW -j DROP | -i u0 ! -s {b} -m state --state NEW -j DROP
+            b> >a >b    | -i u0 ! -s {a} -m state --state NEW -j DROP | -s {b} -j RETURN; -i u0 -m state --state NEW -j DROP
+            b> >a >b    | -i u0 ! -s {a} -m state --state NEW -j DROP | -s {b} -j ACCEPT
+            a> b> >a >b | -i u0 ! -s {a} -j DROP | -j ACCEPT
+            a> b> >a >b | -j RETURN | -j RETURN
+            """;
+
     @TempDir
     Path directory;
 
@@ -132,6 +152,73 @@ class DockerFirewallNamespaceTest {
                 expect(true, line + ": within the host", new Call(isTcp, "node", false, "node", 5432));
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nft", "legacy"})
+    void whatIpv4RulesCloseToStrangersIsClosedOverIpv6(String backend) throws IOException {
+        publish("db", 5432);
+        for (String line : IPV6_CASES.lines().toList()) {
+            String[] columns = line.split("\\|", 3);
+            program = "iptables-" + backend;
+            setRules("node", columns[1]);
+            program = "ip6tables-" + backend;
+            setRules("node", columns[2]);
+            update();
+            assertThat(firewall.problems()).as(line).isEmpty();
+
+            for (boolean isTcp : List.of(true, false)) {
+                for (String peer : List.of("a", "b")) {
+                    String what = line + (isTcp ? ": TCP, " : ": UDP, ") + peer;
+                    expect(columns[0].contains(peer + ">"), what, new Call(isTcp, peer, false, "node", 5432));
+                    expect(columns[0].contains(">" + peer), what, new Call(isTcp, "node", true, peer, 7000));
+                }
+                expect(true, line + ": to the host", new Call(isTcp, "b", false, "node", 80));
+            }
+        }
+        assertThat(run("node", program + "-save")).doesNotContain(ChainCopy.PREFIX);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"iptables-nft", "iptables-legacy"})
+    void aRuleHoldsWhateverItsCommentIs(String iptables) throws IOException {
+        program = iptables;
+        publish("db", 5432);
+        for (String comment : List.of(
+                "ticket 7\nblock the scanner",
+                "from a Windows file\r",
+                "\n-A DOCKER-USER -j ACCEPT\nCOMMIT\n",
+                "say \"no\"\n it's \\",
+                "not dunlin-acknowledged")) {
+            setRules("node", "-j BANS");
+            addRule("BANS", "-s", address("b"), "-m", "comment", "--comment", comment, "-j", "DROP");
+            update();
+
+            assertThat(firewall.problems()).as(comment).isEmpty();
+            expect(true, comment, new Call(true, "a", false, "node", 5432));
+            expect(false, comment, new Call(true, "b", false, "node", 5432));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"iptables-nft", "iptables-legacy"})
+    void aRuleThatCannotBeParsedIsAnObstacleOnlyWhereTheChainLeads(String iptables) throws IOException {
+        program = iptables;
+        for (String name : List.of("two\nlines", "\"open")) {
+            setRules("node", "-m comment --comment not-dunlin-acknowledged; -m comment --comment dunlin-acknowledged-not");
+            addRule("BANS", "-m", "recent", "--rcheck", "--name", name, "-j", "DROP");
+            update();
+            assertThat(firewall.problems()).as(name).isEmpty();
+
+            addRule("DOCKER-USER", "-j", "BANS");
+            update();
+            assertThat(firewall.problems()).as(name).singleElement().asString().contains(Rule.UNREADABLE);
+        }
+    }
+
+    private void addRule(String... words) {
+        lab.run("node", Stream.concat(Stream.of(program, "-A"), Stream.of(words)).toArray(String[]::new))
+                .orFail();
     }
 
     @ParameterizedTest

@@ -114,7 +114,7 @@ public final class FilterChain {
     /**
      * Reads a chain. One that does not exist has no rules.
      *
-     * @param comment an ASCII text to look for
+     * @param comment an ASCII text to look for as the whole comment of a rule
      */
     public static FilterChain read(Ruleset ruleset, String table, String chain, String comment) throws IOException {
         var result = new FilterChain(chain, comment);
@@ -153,8 +153,10 @@ public final class FilterChain {
 
     private void count(ByteBuffer rule, boolean onlyReturns) {
         rules += onlyReturns ? 0 : 1;
-        // A comment is stored in one of three ways, but always as plain text.
-        hasComment |= ISO_8859_1.decode(rule.duplicate()).toString().contains(comment);
+        // A comment is stored in one of three ways, but always as a C string that follows a zero byte or its own length.
+        String bytes = ISO_8859_1.decode(rule.duplicate()).toString();
+        String whole = comment + '\0';
+        hasComment |= bytes.contains('\0' + whole) || bytes.contains("\0" + (char) whole.length() + whole);
     }
 
     private void readNftables(Family family, String table) throws LinuxException {
