@@ -252,8 +252,10 @@ final class DockerHost implements AutoCloseable {
                 "--exec-root=/run/docker",
                 "--pidfile=/run/docker.pid",
                 "--host=unix:///run/docker.sock",
-                "--cgroup-parent=/" + cgroup,
-                "--bridge=none"));
+                "--cgroup-parent=/" + cgroup));
+        if (program.stream().noneMatch(option -> option.startsWith("--bip="))) {
+            command.add("--bridge=none");
+        }
         if (!program.contains("--iptables=true")) {
             command.add("--iptables=false");
         }
