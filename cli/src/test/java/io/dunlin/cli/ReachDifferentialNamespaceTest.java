@@ -31,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class ReachDifferentialNamespaceTest {
-    private static final String PLUGIN = Path.of("../adapters/cni/dunlin").toAbsolutePath().toString();
+    private static final String PLUGIN =
+            Path.of("../adapters/cni/dunlin").toAbsolutePath().toString();
     private static final int PATIENT_SECONDS = 20;
     private static final int BRIEF_SECONDS = 3;
 
@@ -63,7 +64,8 @@ class ReachDifferentialNamespaceTest {
             new Destination("the host", CONTAINERS, 7, "192.168.39.1", "fd39::1"),
             new Destination("the host's address on a bridge", CONTAINERS, 7, "172.30.1.1", "fd30:1::1"),
             new Destination("a port of the host that INPUT closes", NONE, 8, "192.168.39.1", "fd39::1"),
-            // Docker has no such workloads. They reach their host only on the ports that the manual lists, and this is one.
+            // Docker has no such workloads. They reach their host only on the ports that the manual lists, and this is
+            // one.
             new Destination("a name server that INPUT closes", Set.of(Kind.SANDBOX), 53, "192.168.39.1", "fd39::1"),
             new Destination("a container on the default bridge", NONE, 7, "172.30.0.2", "fd30::242:ac1e:2"),
             new Destination("a container on a bridge of its own", NONE, 7, "172.30.1.2", "fd30:1::2"),
@@ -187,7 +189,8 @@ class ReachDifferentialNamespaceTest {
             String swarm = startSwarm(host, hasNode);
             shell(host, GUESTS, program(), swarm);
 
-            // The host itself reaches every server outside the overlay at that address, so a silent one is not merely dead.
+            // The host itself reaches every server outside the overlay at that address, so a silent one is not merely
+            // dead.
             List<Probe> served = probes().stream()
                     .filter(probe -> probe.destination.port != 9001 && !probe.address.startsWith("10."))
                     .toList();
@@ -287,8 +290,11 @@ class ReachDifferentialNamespaceTest {
         var command = new ArrayList<>(prefix);
         command.addAll(List.of("python3", program(), "probe"));
         command.addAll(arguments.keySet());
-        List<String> lines =
-                host.run(command.toArray(String[]::new)).orFail().output().lines().toList();
+        List<String> lines = host.run(command.toArray(String[]::new))
+                .orFail()
+                .output()
+                .lines()
+                .toList();
         return arguments.entrySet().stream()
                 .filter(each -> lines.contains(each.getKey()))
                 .map(Map.Entry::getValue)

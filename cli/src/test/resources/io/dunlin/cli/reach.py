@@ -60,19 +60,24 @@ def is_answered(protocol, address, port, seconds):
     family = socket.AF_INET6 if ipv6 else socket.AF_INET
     kind = {"tcp": (socket.SOCK_STREAM,), "udp": (socket.SOCK_DGRAM,), "ping": (socket.SOCK_RAW, 58 if ipv6 else 1)}[protocol]
     token = os.urandom(12)
+    request = token if protocol == "udp" else with_checksum(bytes([128 if ipv6 else 8, 0, 0, 0]) + token)
     deadline = time.monotonic() + seconds
     with socket.socket(family, *kind) as client:
         client.settimeout(seconds)
-        client.connect((address, 0 if protocol == "ping" else port))
         if protocol == "tcp":
+            client.connect((address, port))
             return client.recv(4) == b"here"
         client.settimeout(1)
         while time.monotonic() < deadline:
-            client.send(token if protocol == "udp" else with_checksum(bytes([128 if ipv6 else 8, 0, 0, 0]) + token))
+            # The socket is not connected, because Docker's proxy answers from another address of the host.
+            client.sendto(request, (address, port if protocol == "udp" else 0))
             try:
-                while not client.recv(1500).endswith(token):
-                    pass
-                return True
+                while time.monotonic() < deadline:
+                    packet = client.recv(1500)
+                    # A raw socket also gets errors, which quote the request, and requests to its own host.
+                    is_reply = protocol == "udp" or (packet[0] == 129 if ipv6 else packet[20] == 0)
+                    if is_reply and packet.endswith(token):
+                        return True
             except TimeoutError:
                 pass  # A datagram can be lost while a neighbor is being resolved.
     return False

@@ -75,7 +75,8 @@ class GatewayNamespaceTest {
 
     @Test
     void noPathOfARouteThroughAnEndpointLeavesThroughTheHost() {
-        // Each line has the routes of w1, in which only the first path leads to the gateway. No rule is needed to select a table.
+        // Each line has the routes of w1, in which only the first path leads to the gateway. No rule is needed to
+        // select a table.
         String cases = """
                 route add {to} table 7 nexthop via {gateway} nexthop via {vpn}
                 route add {to} nexthop via {gateway} nexthop via {vpn}

@@ -73,7 +73,8 @@ class GuestBridgesNamespaceTest {
             String output;
             try (var _ = NetworkNamespace.of(lab.path("server")).call(() -> new ServerSocket(PORT))) {
                 String[] command = JavaProgram.command(Caller.class, arguments.toArray(String[]::new));
-                output = lab.run("host", Duration.ofMinutes(2), command).orFail().output();
+                output =
+                        lab.run("host", Duration.ofMinutes(2), command).orFail().output();
             }
 
             assertThat(output.lines().filter(line -> line.contains(" reached ")))
@@ -83,11 +84,16 @@ class GuestBridgesNamespaceTest {
     }
 
     private static void build(NamespaceLab lab, Case each) {
-        String host = "link add {bridge} up type bridge; link add {port} up master {bridge} type veth peer {port} netns "
-                + lab.path("server")
-                + "; address add {4}1/24 dev {bridge}; address add {6}1/64 dev {bridge} nodad; " + each.setUp;
+        String host =
+                "link add {bridge} up type bridge; link add {port} up master {bridge} type veth peer {port} netns "
+                        + lab.path("server")
+                        + "; address add {4}1/24 dev {bridge}; address add {6}1/64 dev {bridge} nodad; " + each.setUp;
         run(lab, "host", each, host);
-        run(lab, "server", each, "link set {port} up; address add {server}/24 dev {port}; address add {6}2/64 dev {port} nodad");
+        run(
+                lab,
+                "server",
+                each,
+                "link set {port} up; address add {server}/24 dev {port}; address add {6}2/64 dev {port} nodad");
     }
 
     private static void run(NamespaceLab lab, String namespace, Case each, String commands) {
@@ -114,8 +120,10 @@ class GuestBridgesNamespaceTest {
             NodeConfig config =
                     NodeConfig.named("node").dataPath("127.0.0.1").socket(NodeConfig.SocketKind.valueOf(arguments[0]));
             try (var node = OverlayNode.start(config, NodeOptions.DEFAULT.gateway(rules))) {
-                OverlayNetwork network = node.network(
-                        NetworkSpec.named("apps").vni(5000).subnet("10.5.0.0/24").subnet("fd05::/64"));
+                OverlayNetwork network = node.network(NetworkSpec.named("apps")
+                        .vni(5000)
+                        .subnet("10.5.0.0/24")
+                        .subnet("fd05::/64"));
                 EndpointOptions plain = EndpointOptions.DEFAULT.gateway();
                 for (String name : List.of("plain", "narrowed")) {
                     Endpoint app = network.attach(

@@ -150,58 +150,59 @@ final class ChainCopy {
             this.prefix = prefix;
         }
 
-    /** Copies a chain unless it has been copied, and returns the name of its copy. */
-    String copy(String chain) {
-        String known = names.get(chain);
-        if (known != null) {
-            return known;
-        }
-        String name = prefix + names.size();
-        names.put(chain, name);
-        var rules = new ArrayList<String>();
-        chains.put(name, rules);
-        for (Rule rule : filter.getOrDefault(chain, List.of())) {
-            Traffic.Conditions conditions = traffic.conditionsOf(rule);
-            if (!conditions.alternatives().isEmpty()) {
-                String unknown = conditions.unknown();
-                Optional<String> action = unknown == null ? action(rule) : lenientAction(rule, unknown);
-                action.ifPresent(
-                        words -> conditions.alternatives().forEach(each -> rules.add((each + " " + words).strip())));
+        /** Copies a chain unless it has been copied, and returns the name of its copy. */
+        String copy(String chain) {
+            String known = names.get(chain);
+            if (known != null) {
+                return known;
             }
+            String name = prefix + names.size();
+            names.put(chain, name);
+            var rules = new ArrayList<String>();
+            chains.put(name, rules);
+            for (Rule rule : filter.getOrDefault(chain, List.of())) {
+                Traffic.Conditions conditions = traffic.conditionsOf(rule);
+                if (!conditions.alternatives().isEmpty()) {
+                    String unknown = conditions.unknown();
+                    Optional<String> action = unknown == null ? action(rule) : lenientAction(rule, unknown);
+                    action.ifPresent(words ->
+                            conditions.alternatives().forEach(each -> rules.add((each + " " + words).strip())));
+                }
+            }
+            return name;
         }
-        return name;
-    }
 
-    private Optional<String> action(Rule rule) {
-        if (filter.containsKey(rule.target())) {
-            return Optional.of((rule.isGoto() ? "-g " : "-j ") + copy(rule.target()));
+        private Optional<String> action(Rule rule) {
+            if (filter.containsKey(rule.target())) {
+                return Optional.of((rule.isGoto() ? "-g " : "-j ") + copy(rule.target()));
+            }
+            return switch (rule.target()) {
+                case "", "ACCEPT", "DROP", "LOG", "NFLOG", "RETURN", "SET" -> Optional.of(rule.action());
+                case "REJECT" -> Optional.of("-j DROP"); // Only the filter table can reject.
+                case "TCPMSS" -> Optional.empty(); // The host's own sockets know the path MTU.
+                default -> lenientAction(rule, "-j " + rule.target());
+            };
         }
-        return switch (rule.target()) {
-            case "", "ACCEPT", "DROP", "LOG", "NFLOG", "RETURN", "SET" -> Optional.of(rule.action());
-            case "REJECT" -> Optional.of("-j DROP"); // Only the filter table can reject.
-            case "TCPMSS" -> Optional.empty(); // The host's own sockets know the path MTU.
-            default -> lenientAction(rule, "-j " + rule.target());
-        };
-    }
 
-    /** Returns what a rule does if it may or may not match: it permits, but does not drop. */
-    private Optional<String> lenientAction(Rule rule, String unknown) {
-        boolean isHarmless = !unknown.equals(Rule.UNREADABLE) && List.of("LOG", "NFLOG", "TCPMSS").contains(rule.target());
-        if (obstacle == null && !isHarmless) {
-            obstacle =
-                    "the rule \"" + rule.text() + "\" cannot apply to overlay networks, because of \"" + unknown + "\"";
+        /** Returns what a rule does if it may or may not match: it permits, but does not drop. */
+        private Optional<String> lenientAction(Rule rule, String unknown) {
+            boolean isHarmless = !unknown.equals(Rule.UNREADABLE)
+                    && List.of("LOG", "NFLOG", "TCPMSS").contains(rule.target());
+            if (obstacle == null && !isHarmless) {
+                obstacle = "the rule \"" + rule.text() + "\" cannot apply to overlay networks, because of \"" + unknown
+                        + "\"";
+            }
+            if (mayAccept(rule.target(), new HashSet<>())) {
+                return Optional.of("-j ACCEPT");
+            }
+            return rule.isGoto() || rule.target().equals("RETURN") ? Optional.of("-j RETURN") : Optional.empty();
         }
-        if (mayAccept(rule.target(), new HashSet<>())) {
-            return Optional.of("-j ACCEPT");
-        }
-        return rule.isGoto() || rule.target().equals("RETURN") ? Optional.of("-j RETURN") : Optional.empty();
-    }
 
-    private boolean mayAccept(String target, Set<String> seen) {
-        return PERMITS.contains(target)
-                || (seen.add(target)
-                        && filter.getOrDefault(target, List.of()).stream()
-                                .anyMatch(rule -> mayAccept(rule.target(), seen)));
+        private boolean mayAccept(String target, Set<String> seen) {
+            return PERMITS.contains(target)
+                    || (seen.add(target)
+                            && filter.getOrDefault(target, List.of()).stream()
+                                    .anyMatch(rule -> mayAccept(rule.target(), seen)));
+        }
     }
-}
 }

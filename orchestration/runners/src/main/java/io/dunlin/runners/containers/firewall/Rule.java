@@ -28,7 +28,8 @@ record Rule(String text, List<Match> matches, String target, String action) {
     /** Parses the words of a line that starts with {@code -A CHAIN}. */
     static Rule parse(List<String> words) {
         String line = String.join(" ", words);
-        if (!words.stream().skip(2).allMatch(SavedTable::isRestorable) || words.getLast().equals("!")) {
+        if (!words.stream().skip(2).allMatch(SavedTable::isRestorable)
+                || words.getLast().equals("!")) {
             return unreadable(line);
         }
         var matches = new ArrayList<>(List.of(new Match("", new ArrayList<>())));

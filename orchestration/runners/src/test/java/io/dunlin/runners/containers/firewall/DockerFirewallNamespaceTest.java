@@ -205,7 +205,9 @@ class DockerFirewallNamespaceTest {
     void aRuleThatCannotBeParsedIsAnObstacleOnlyWhereTheChainLeads(String iptables) throws IOException {
         program = iptables;
         for (String name : List.of("two\nlines", "\"open")) {
-            setRules("node", "-m comment --comment not-dunlin-acknowledged; -m comment --comment dunlin-acknowledged-not");
+            setRules(
+                    "node",
+                    "-m comment --comment not-dunlin-acknowledged; -m comment --comment dunlin-acknowledged-not");
             addRule("BANS", "-m", "recent", "--rcheck", "--name", name, "-j", "DROP");
             update();
             assertThat(firewall.problems()).as(name).isEmpty();
@@ -217,7 +219,10 @@ class DockerFirewallNamespaceTest {
     }
 
     private void addRule(String... words) {
-        lab.run("node", Stream.concat(Stream.of(program, "-A"), Stream.of(words)).toArray(String[]::new))
+        lab.run(
+                        "node",
+                        Stream.concat(Stream.of(program, "-A"), Stream.of(words))
+                                .toArray(String[]::new))
                 .orFail();
     }
 

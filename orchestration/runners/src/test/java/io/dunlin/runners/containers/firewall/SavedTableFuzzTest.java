@@ -18,11 +18,14 @@ class SavedTableFuzzTest {
 
         String comment = "-m comment --comment \"" + text.replaceAll("[\"'\\\\]", "\\\\$0") + "\" ";
         ChainCopy commented = copyOf(RULE.formatted(comment), false);
-        assertThat(commented.chains()).isEqualTo(copyOf(RULE.formatted(""), false).chains());
+        assertThat(commented.chains())
+                .isEqualTo(copyOf(RULE.formatted(""), false).chains());
         assertThat(commented.obstacle()).isEmpty();
 
         for (boolean isForIpv6 : List.of(false, true)) {
-            assertThat(copyOf("-A DOCKER-USER " + text + "\n", isForIpv6).chains().values())
+            assertThat(copyOf("-A DOCKER-USER " + text + "\n", isForIpv6)
+                            .chains()
+                            .values())
                     .flatMap(rules -> rules)
                     .allMatch(rule -> rule.toString().indexOf('\n') < 0);
         }

@@ -153,7 +153,8 @@ public final class FilterChain {
 
     private void count(ByteBuffer rule, boolean onlyReturns) {
         rules += onlyReturns ? 0 : 1;
-        // A comment is stored in one of three ways, but always as a C string that follows a zero byte or its own length.
+        // A comment is stored in one of three ways, but always as a C string that follows a zero byte or its own
+        // length.
         String bytes = ISO_8859_1.decode(rule.duplicate()).toString();
         String whole = comment + '\0';
         hasComment |= bytes.contains('\0' + whole) || bytes.contains("\0" + (char) whole.length() + whole);

@@ -32,8 +32,7 @@ record NextHop(int index, @Nullable IpAddress gateway, boolean exists) {
                 .attribute(RTA_DST, destination);
         var found = new ArrayList<NextHop>(1);
         try {
-            netlink.query(
-                    "find route", "to " + destination, (_, body) -> found.add(decode(body)));
+            netlink.query("find route", "to " + destination, (_, body) -> found.add(decode(body)));
         } catch (LinuxException e) {
             return switch (e.errno()) {
                 case Errno.ENETUNREACH -> new NextHop(0, null, false);

@@ -139,7 +139,8 @@ public record RouteEntry(Selector selector, Cidr destination, IpAddress nextHop,
                 .forEach(value -> routers.add(address(copyOf(value, Short.BYTES))));
         for (ByteBuffer paths : NetlinkSocket.attributes(attributes, RTA_MULTIPATH)) {
             for (int at = 0; at < paths.limit(); at += paths.getChar(at)) {
-                addRouters(paths.slice(at + HOP_SIZE, paths.getChar(at) - HOP_SIZE).order(paths.order()), routers);
+                addRouters(
+                        paths.slice(at + HOP_SIZE, paths.getChar(at) - HOP_SIZE).order(paths.order()), routers);
             }
         }
     }
