@@ -224,7 +224,8 @@ public final class EndpointOptions {
      * Keeps the workload's device, addresses, routes and resolv.conf in place when the node is closed or killed.
      * Its packets are lost until the next node attaches the endpoint again and adopts the device, but
      * nothing becomes "unreachable". Closing the endpoint or its network still deletes the device, so close only the node before
-     * a restart. Afterwards, call {@link OverlayNode#removeLeftovers}. A node that is closed with a persistent endpoint does
+     * a restart. Afterwards, call {@link OverlayNode#removeLeftovers}. Until then, an adopted backend accepts
+     * connections only once its service has been declared on some node, or its access rules are known. A node that is closed with a persistent endpoint does
      * not leave its cluster, so its peers keep its routes and names, and report it as failed unless it returns.
      *
      * <p>The endpoint needs a {@linkplain EndpointSpec#namespace namespace} or a {@linkplain EndpointSpec#pid process},

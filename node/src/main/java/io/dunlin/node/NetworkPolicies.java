@@ -30,10 +30,22 @@ public final class NetworkPolicies {
      * @param policy the new policy, or {@link AccessPolicy#OPEN} to remove all rules
      * @throws IllegalArgumentException if the name is invalid
      * @throws IllegalStateException if the service belongs to a swarm, this node has its own policy for it, the network
-     *     has too many rules, or the network is closed
+     *     has too many rules, or the network is closed; or if a backend is in this node's own network namespace, and the
+     *     policy lacks the rule {@code outside}
      */
     public void set(String service, AccessPolicy policy) {
         enforced.set(service, policy);
+    }
+
+    /**
+     * Checks that a policy would survive this node's restart. A command calls this first, because no later start repeats it.
+     *
+     * @throws IllegalStateException if the policy has rules, and the node cannot store them
+     * @hidden
+     */
+    @SuppressWarnings("InvalidBlockTag")
+    public void requireStorable(AccessPolicy policy) {
+        enforced.requireStorable(policy);
     }
 
     /**
@@ -42,7 +54,8 @@ public final class NetworkPolicies {
      *
      * @param policy the policy, or {@link AccessPolicy#OPEN} to accept everything
      * @throws IllegalArgumentException if the name is invalid
-     * @throws IllegalStateException if the service belongs to a swarm, or the network is closed
+     * @throws IllegalStateException if the service belongs to a swarm, or the network is closed; or if a backend is in this
+     *     node's own network namespace, and the policy lacks the rule {@code outside}
      */
     public void setOwn(String service, AccessPolicy policy) {
         enforced.setOwn(service, policy);

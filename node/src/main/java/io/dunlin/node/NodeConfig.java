@@ -201,10 +201,12 @@ public final class NodeConfig {
      * Enables gossip, and encrypts it with the cluster's key. Only nodes with that key can join, and the keys of
      * its networks are derived from it. This replaces any key set before.
      *
-     * <p>The file is read once, by this call. It has the format that {@code overlay-node keys create} writes: one
+     * <p>The file is read by this call. It has the format that {@code overlay-node keys create} writes: one
      * base64-encoded key of 16, 24 or 32 bytes per line, with the primary key first. It must be private, unless another
-     * user owns it or it is mounted read-only, as a platform's secrets are. To change the keys of a running node, use
-     * the {@linkplain GossipConfig#keyRing() key ring} of {@link #gossip()}.
+     * user owns it or it is mounted read-only, as a platform's secrets are.
+     *
+     * <p>A running node applies a change of the file within about two seconds. If the primary key leaves the file, it is accepted
+     * for five more minutes. That key, and a file that is missing or malformed, are reported in {@link OverlayNode#health}.
      *
      * @throws IllegalArgumentException if the file cannot be read, is malformed, has a key of zeros or is accessible
      *     to other users

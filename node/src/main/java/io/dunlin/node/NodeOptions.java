@@ -190,7 +190,9 @@ public final class NodeOptions {
 
     /**
      * Stores the {@linkplain NetworkPolicies access policies} that the node sets or learns through gossip, so that they
-     * guard its endpoints from their first packet after a restart. By default they are kept only in memory.
+     * guard its endpoints from their first packet after a restart. The default is the name of the
+     * {@linkplain PoolsConfig#stateFile() state file} followed by {@code .policies}. A node that has neither file keeps them only
+     * in memory.
      *
      * <p>The file and its directory are created with the first rule. A write that fails is retried, and reported in
      * {@link OverlayNode#health}. A damaged file makes {@link OverlayNode#start} fail.
@@ -201,7 +203,7 @@ public final class NodeOptions {
         return with(NodeSettings.POLICY_FILE, file);
     }
 
-    /** Returns the file in which the node stores access policies, or empty if it stores none. */
+    /** Returns the file for access policies, or empty if none has been set. */
     public Optional<Path> policyFile() {
         return Optional.ofNullable(settings.getOrNull(NodeSettings.POLICY_FILE));
     }

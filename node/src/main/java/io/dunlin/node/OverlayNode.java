@@ -17,6 +17,7 @@ import io.dunlin.node.platform.Platform;
 import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.node.state.keys.ClusterKeys;
 import io.dunlin.node.state.peers.ClusterMember;
+import io.dunlin.node.state.security.FollowedKeys;
 import io.dunlin.node.state.services.ServiceWatches;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -156,6 +157,16 @@ public final class OverlayNode implements AutoCloseable {
     /** Returns the options that the node was started with. */
     public NodeOptions options() {
         return options;
+    }
+
+    /**
+     * Returns the follower of the node's key file for Dunlin's other modules, or empty if its keys are not from a file.
+     *
+     * @hidden
+     */
+    @SuppressWarnings("exports")
+    public Optional<FollowedKeys> followedKeys() {
+        return node.followedKeys;
     }
 
     /** Returns the node's name. */
@@ -427,6 +438,8 @@ public final class OverlayNode implements AutoCloseable {
      * EndpointOptions#persistent persistent} endpoints that are not attached now. Call this after a restart, once all
      * surviving workloads have been attached again. An earlier run is one with the same name, cluster name and
      * {@linkplain PoolsConfig#stateFile() state file}. The leftovers of other nodes are not touched.
+     *
+     * <p>Declare the services first, because this call also opens the adopted backends whose access rules are not known.
      *
      * @return the number of deleted devices
      * @throws RefusedException if the node is closed

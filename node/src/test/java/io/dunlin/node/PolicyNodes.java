@@ -10,6 +10,7 @@ import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.lb.dns.upstream.UpstreamConfig;
+import io.dunlin.node.platform.Platform;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -17,6 +18,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Starts {@link LoopbackNodes} in 127.0.202.0/24 for the tests of access policies. An endpoint's addresses in both IP
@@ -67,14 +70,26 @@ final class PolicyNodes implements AutoCloseable {
     }
 
     OverlayNode start(int number, NodeOptions options) throws IOException {
-        String name = "n" + number;
-        OverlayNode node = loopback.start(
-                loopback.config(name, address(number))
-                        .names(NamesConfig.DEFAULT.upstream(UpstreamConfig.of(List.of())))
-                        .gossip(gossip(name)),
-                options);
+        OverlayNode node = loopback.start(config(number), options);
         nodes.add(node);
         return node;
+    }
+
+    /** Starts a node without seeds, which the later ones join. */
+    OverlayNode start(int number, UnaryOperator<NodeConfig> settings, Platform platform, LongSupplier nanoClock)
+            throws IOException {
+        loopback.joinAt("");
+        OverlayNode node = OverlayNode.start(settings.apply(config(number)), platform, nanoClock);
+        nodes.add(node);
+        joinAt(node);
+        return node;
+    }
+
+    private NodeConfig config(int number) {
+        String name = "n" + number;
+        return loopback.config(name, address(number))
+                .names(NamesConfig.DEFAULT.upstream(UpstreamConfig.of(List.of())))
+                .gossip(gossip(name));
     }
 
     void joinAt(OverlayNode seed) {

@@ -143,8 +143,6 @@ public final class AgentNode {
                         options.config().orElseThrow(),
                         each.location(),
                         withoutExitHook(each.values()),
-                        Optional.ofNullable(each.settings().get("gossip.keyFile"))
-                                .map(options.config().orElseThrow()::resolveSibling),
                         !each.associations().equals(SecurityAssociations.NONE))),
                 false,
                 options.wording(),

@@ -18,11 +18,11 @@ import io.dunlin.kubernetes.routing.Dispatcher;
 import io.dunlin.kubernetes.routing.ProxyTrials;
 import io.dunlin.kubernetes.routing.UnencryptedPeers;
 import io.dunlin.node.Problem;
+import io.dunlin.node.state.security.FollowedKeys;
 import io.dunlin.node.syntax.files.KeyFileReader;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.join.Resources;
-import io.dunlin.overlay.secrets.FollowedKeys;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -134,9 +134,14 @@ public final class PodMember implements Closeable {
         } finally {
             resources.add(node); // It closes before the sessions, whose end makes peers reset their connections.
         }
-        var followed = new FollowedKeys(candidate.keyFile(), keys, System::nanoTime, Console::notice);
-        resources.add(followed);
-        followed.start(node.node());
+        // A pod's node has no gossip, so it does not know of the keys.
+        FollowedKeys followed =
+                FollowedKeys.of(keys, System::nanoTime, Console::notice).orElse(null);
+        if (followed != null) {
+            resources.add(followed);
+            node.node().health().include(followed::problems);
+            followed.start(node.node().supervisor());
+        }
         include(supervisor);
 
         // The rules run on the data path, which must not wait for standard error.

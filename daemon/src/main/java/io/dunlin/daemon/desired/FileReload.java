@@ -7,24 +7,29 @@ import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.node.reconcile.StateDiff;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
+import io.dunlin.node.state.security.FollowedKeys;
 import io.dunlin.overlay.input.BadInput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Rereads a running node's configuration file and applies the changes. Thread-safe.
  *
  * @param file reads and parses the file, as at startup
+ * @param keys follows the node's key file, if it has one
  */
-public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconciler networks) {
+public record FileReload(
+        Supplier<NodePlan> file, PlanRules rules, NetworkReconciler networks, Optional<FollowedKeys> keys) {
     /**
      * The maximum time that a reload waits for new networks, endpoints and services, which usually start within
      * milliseconds. Any that take longer are reported as pending.
@@ -38,7 +43,8 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
     public static FileReload of(
             OverlayNode node, NodePlan plan, Supplier<NodePlan> file, ReconcileLoop loop, Consumer<String> log) {
         var rules = new PlanRules(plan);
-        return new FileReload(file, rules, new NetworkReconciler(node, rules.initialState(), loop, log));
+        return new FileReload(
+                file, rules, new NetworkReconciler(node, rules.initialState(), loop, log), node.followedKeys());
     }
 
     /**
@@ -46,9 +52,12 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
      *
      * @param needsRestart the keys of the changed settings that take effect only after a restart
      * @param waiting the networks, endpoints and services that are still pending, each with the reason
+     * @param keyFile lines about the key file: its change, and how the keys in use differ from it
      */
-    public record Outcome(StateDiff difference, List<String> needsRestart, List<Waiting> waiting) {
+    public record Outcome(
+            StateDiff difference, List<String> needsRestart, List<Waiting> waiting, List<String> keyFile) {
         public Outcome {
+            keyFile = List.copyOf(keyFile);
             needsRestart = List.copyOf(needsRestart);
             waiting = List.copyOf(waiting);
         }
@@ -69,12 +78,14 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
                 StateDiff.between(
                         current.networks(), rules.reload(current, plan).networks()),
                 rules.needsRestart(plan),
-                List.of());
+                List.of(),
+                describeKeys(Optional.empty()));
     }
 
     /**
      * Applies the configuration file: removes the networks, endpoints and services that were deleted from it, and
-     * creates those that were added. Reloads are serialized, so that an older version of the file is never applied last.
+     * creates those that were added. It also applies the key file at once. Reloads are serialized, so that an older version of
+     * the file is never applied last.
      *
      * @throws BadInput if the file is invalid or cannot be applied; nothing has changed in that case
      */
@@ -86,6 +97,7 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
         } catch (RejectedStateException e) {
             throw new BadInput(String.valueOf(e.getMessage()), e);
         }
+        Optional<String> keyChange = keys.flatMap(FollowedKeys::reload);
         await(change.progress().values().stream()
                 .map(ReconcileLoop.Progress::tried)
                 .toList());
@@ -93,7 +105,14 @@ public record FileReload(Supplier<NodePlan> file, PlanRules rules, NetworkReconc
         for (StateDiff.ResourceId item : change.progress().keySet()) {
             networks.pendingReason(item).ifPresent(why -> waiting.add(new Waiting(item, why)));
         }
-        return new Outcome(change.diff(), rules.needsRestart(plan), waiting);
+        return new Outcome(change.diff(), rules.needsRestart(plan), waiting, describeKeys(keyChange));
+    }
+
+    private List<String> describeKeys(Optional<String> change) {
+        Stream<String> differences = keys.stream()
+                .flatMap(followed -> followed.problems().stream())
+                .map(problem -> problem.subject() + ": " + problem.detail());
+        return Stream.concat(change.stream(), differences).toList();
     }
 
     private NodePlan read() {

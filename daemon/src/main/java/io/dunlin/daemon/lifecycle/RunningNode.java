@@ -16,15 +16,14 @@ import io.dunlin.node.Problem;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.join.Resources;
 import io.dunlin.swarm.overlay.FailureLog;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -47,7 +46,7 @@ public final class RunningNode implements AutoCloseable {
     private static final String WAITING =
             "the node has not opened its networks yet: \"overlay-node status\" shows what it waits for";
 
-    private final Deque<Closeable> components = new ConcurrentLinkedDeque<>();
+    private final Resources components = new Resources();
     private final OverlayNode node;
     private final ReconcileLoop loop;
     private final Consumer<String> log;
@@ -71,10 +70,19 @@ public final class RunningNode implements AutoCloseable {
         this.log = log;
         this.loop = new ReconcileLoop(node.supervisor());
         this.reload = FileReload.of(node, plan, file, loop, log);
-        components.push(plan.associations()::wipe);
-        components.push(reload.networks()::onNodeClosed);
-        components.push(node::close);
-        components.push(loop::close);
+        node.followedKeys().ifPresent(keys -> keys.reportTo(line -> LOG.info(log, line)));
+        own(plan.associations()::wipe);
+        own(reload.networks()::onNodeClosed);
+        own(node::close);
+        own(loop::close);
+    }
+
+    /** Makes {@link #close} close a component. If the node has been closed, it closes it at once, and ends the start. */
+    private void own(Closeable component) {
+        runStep("", () -> {
+            components.add(component);
+            return component;
+        });
     }
 
     /**
@@ -190,7 +198,7 @@ public final class RunningNode implements AutoCloseable {
             controlSocket.servePartly(Routes.forWaitingNode(node, reload, mayRevealKeys), WAITING);
             return controlSocket;
         });
-        components.push(withdrawRoutes(controlSocket));
+        own(withdrawRoutes(controlSocket));
         LOG.warn(log, "node " + node.name() + " waits to open its networks" + (causes.isEmpty() ? "" : ": " + causes));
     }
 
@@ -198,7 +206,7 @@ public final class RunningNode implements AutoCloseable {
     private void openNetworks(NodePlan plan, ClusterMode mode, ControlSocket controlSocket, boolean mayRevealKeys) {
         reload.networks().start();
         ClusterMode.Session session = mode.startSession(node, reload.networks(), plan, log);
-        components.push(session::close);
+        own(session::close);
         node.health().include(() -> FailureLog.asProblems(controlSocket.recentErrors()));
         node.health().include(() -> FailureLog.asProblems(session.failures()));
         RouteTable routes = Routes.forNode(node, reload, mayRevealKeys, session.joinPolicy(), session.swarm())
@@ -212,7 +220,7 @@ public final class RunningNode implements AutoCloseable {
             isServing = true;
             mustReload = isReloadDue;
         }
-        components.push(withdrawRoutes(controlSocket));
+        own(withdrawRoutes(controlSocket));
         LOG.info(
                 log,
                 "control socket " + controlSocket.path()
@@ -316,24 +324,11 @@ public final class RunningNode implements AutoCloseable {
     @Override
     public void close() throws IOException {
         isClosed = true;
-        NetworkStartup background = startup;
-        if (background != null) {
-            background.close();
-        }
-        IOException first = null;
-        while (!components.isEmpty()) {
-            try {
-                components.pop().close();
-            } catch (IOException e) {
-                if (first == null) {
-                    first = e;
-                } else {
-                    first.addSuppressed(e);
-                }
+        try (components) {
+            NetworkStartup background = startup;
+            if (background != null) {
+                background.close();
             }
-        }
-        if (first != null) {
-            throw first;
         }
     }
 }

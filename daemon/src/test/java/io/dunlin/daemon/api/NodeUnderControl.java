@@ -9,6 +9,7 @@ import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.ipsec.internal.SecurityAssociations;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.JoinPolicy;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
@@ -54,7 +55,7 @@ public class NodeUnderControl {
                 .port(freePort())
                 .underlayMtu(1500)
                 .socket(NodeConfig.SocketKind.PORTABLE);
-        node = OverlayNode.start(config);
+        node = OverlayNode.start(config, NodeOptions.DEFAULT.policyFile(directory.resolve("n.policies")));
         file = plan(config);
         var reload = FileReload.of(node, file, () -> file, upkeep, _ -> {});
         server = ControlServer.start(

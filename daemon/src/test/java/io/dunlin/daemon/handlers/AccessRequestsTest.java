@@ -146,12 +146,12 @@ class AccessRequestsTest extends NodeUnderControl {
     }
 
     @Test
-    void aNetworkThatWasRemovedLeavesNoRulesToItsSuccessor() throws IOException {
+    void theStoredRulesOfARemovedNetworkApplyToItsSuccessor() throws IOException {
         reload("{name: db, allowFrom: [api]}");
         reloadNetworks("");
 
         reload("{name: db}");
-        assertThat(policy()).isEqualTo(AccessPolicy.OPEN);
+        assertThat(policy()).isEqualTo(AccessPolicy.allowFrom("api"));
     }
 
     @Test

@@ -4,11 +4,13 @@ import io.dunlin.common.crypto.Sha256;
 import java.io.NotSerializableException;
 import java.io.ObjectOutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,8 @@ public final class KeyRing implements Keys, AutoCloseable {
      */
     private volatile List<Key> keys;
 
+    private volatile @Nullable Path file;
+
     // Both are guarded by this.
     private int users;
     private boolean isClosed;
@@ -59,6 +63,24 @@ public final class KeyRing implements Keys, AutoCloseable {
             }
         }
         return ring;
+    }
+
+    /**
+     * Records the file that the keys were read from. A node that runs with this ring follows that file.
+     *
+     * @hidden
+     */
+    public void setFile(Path source) {
+        file = source;
+    }
+
+    /**
+     * Returns the file that the keys were read from, if it can be read again.
+     *
+     * @hidden
+     */
+    public Optional<Path> file() {
+        return Optional.ofNullable(file);
     }
 
     /**

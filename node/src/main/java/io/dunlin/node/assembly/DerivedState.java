@@ -172,6 +172,7 @@ final class DerivedState {
             network.endpoints().routing().resolveConflicts();
             network.services().adoptOlderDefinitions();
             network.services().resolveConflicts();
+            network.policies().onServicesDeclared();
         }
         peers.membershipLog().flush();
     }

@@ -1,6 +1,7 @@
 package io.dunlin.node.assembly;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.dunlin.common.log.DefaultListener;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
@@ -96,6 +97,7 @@ import io.dunlin.node.state.peers.ClusterMember;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.peers.PeerVteps;
 import io.dunlin.node.state.queries.PeerQueries;
+import io.dunlin.node.state.security.FollowedKeys;
 import io.dunlin.node.state.security.KeyPolicy;
 import io.dunlin.node.state.services.AddressConflicts;
 import io.dunlin.node.state.services.HealthChecks;
@@ -108,8 +110,10 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
@@ -146,6 +150,7 @@ public final class NodeAssembly {
     public final FlowReports flows;
     public final HiddenHosts hiddenHosts;
     public final NodeExplainAdapter explainer;
+    public final Optional<FollowedKeys> followedKeys;
     public final List<Supplier<List<Problem>>> problemSources;
 
     @GuardedBy("lock")
@@ -214,6 +219,9 @@ public final class NodeAssembly {
         this.membership = new NodeMembership(name, lock, managers);
         Supervisor supervisor = env.supervisor();
         this.policyStore = loadPolicies(config, options, managers != null, supervisor);
+        this.followedKeys = Optional.ofNullable(config.gossip())
+                .map(GossipConfig::keyRing)
+                .flatMap(ring -> FollowedKeys.of(ring, nanoClock, DefaultListener.of(name)));
         SecureRandom entropy = env.entropy();
         ErrorLog errors = env.errors();
         Limits limits = env.limits();
@@ -357,6 +365,7 @@ public final class NodeAssembly {
                     traversal::problems,
                     multicast::problems,
                     this::storeProblems,
+                    this::keyFileProblems,
                     this::rebuildProblems,
                     () -> Supervision.problems(supervisor),
                     hiddenHosts,
@@ -382,6 +391,7 @@ public final class NodeAssembly {
                     new NodeLostPeersAdapter(env, lock, membership, peers, services, networks, sockets, traversal),
                     new NodeKeyAdapter(lock, membership, peers, encryption, traversal::renewKey),
                     new NodeProbeAdapter(env, lock, membership, peers, dataPaths, traversal));
+            followedKeys.ifPresent(keys -> keys.start(supervisor));
         } catch (IOException | RuntimeException | Error e) {
             // A node that fails to start, even for lack of threads, must release its ports and devices.
             supervisor.close();
@@ -423,7 +433,9 @@ public final class NodeAssembly {
             NodeConfig config, NodeOptions options, boolean isInSwarm, Supervisor supervisor) throws IOException {
         GossipConfig gossip = config.gossip();
         String cluster = (isInSwarm ? "swarm/" : "gossip/") + (gossip == null ? "" : gossip.label());
-        return PolicyStore.load(options.policyFile().orElse(null), cluster, supervisor);
+        Optional<Path> besideState = Optional.ofNullable(config.pools().stateFile())
+                .map(state -> state.resolveSibling(state.getFileName() + ".policies"));
+        return PolicyStore.load(options.policyFile().or(() -> besideState).orElse(null), cluster, supervisor);
     }
 
     private boolean isPublished(int protocol, IpAddress address, int port) {
@@ -461,7 +473,8 @@ public final class NodeAssembly {
             var reservations = new Reservations(lock, membership, state, assignment);
             var remotes = new StaticRemotes(
                     env, lock, membership, encryption::hasStaticKeysFor, state, services, multicast.directory());
-            var policies = new ServicePolicies(env, lock, membership, state, guards, policyStore);
+            var policies =
+                    new ServicePolicies(env, lock, membership, state, guards, services.definitions(), policyStore);
             var catalog = new ServiceCatalog(
                     lock, state, services, identityUpdates, services.table(), services.directory(), env.nanoClock());
             var own = new LocalServices(env, lock, membership, state, policies, assignment, services);
@@ -624,6 +637,10 @@ public final class NodeAssembly {
                 .toList();
     }
 
+    private List<Problem> keyFileProblems() {
+        return followedKeys.map(FollowedKeys::problems).orElse(List.of());
+    }
+
     // The next methods let a part call another that is created after it.
 
     private void endChange() {
@@ -655,6 +672,7 @@ public final class NodeAssembly {
     public int removeLeftovers() throws IOException {
         synchronized (lock) {
             shutdown.requireOpen();
+            networks.all().forEach(network -> network.policies().endRecovery());
             names.removeLeftovers();
         }
         membership.addresses().removeLeftovers();
@@ -669,6 +687,7 @@ public final class NodeAssembly {
     }
 
     private void stop() throws IOException {
+        followedKeys.ifPresent(FollowedKeys::close);
         env.supervisor().close();
         boolean keepsDevices =
                 networks.endpoints().stream().anyMatch(each -> each.options().isPersistent());

@@ -214,6 +214,7 @@ public final class LocalEndpoints {
     private Attachment attachRouted(EndpointRequest request) throws IOException {
         EndpointSpec endpoint = request.spec();
         EndpointOptions options = request.options();
+        backends.requireEnforceable(endpoint, options);
         // Create the device outside the lock: system calls are slow, and endpoints need not wait for each other.
         var failure = new CompletableFuture<IOException>();
         Devices.Opened opened = devices.open(

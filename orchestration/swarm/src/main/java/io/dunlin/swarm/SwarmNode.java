@@ -2,6 +2,7 @@ package io.dunlin.swarm;
 
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.background.NodeClosing;
@@ -171,7 +172,11 @@ public final class SwarmNode implements AutoCloseable {
             NodeConfig own = config.isTemporary() && config.node().port() == NodeConfig.VXLAN_PORT
                     ? config.node().port(membership.dataPathPort())
                     : config.node();
-            OverlayNode overlay = membership.startNode(own, config.options(), config.advertisedAddress());
+            NodeOptions options =
+                    config.isTemporary() || config.options().policyFile().isPresent()
+                            ? config.options()
+                            : config.options().policyFile(config.directory().resolve(own.name() + ".policies"));
+            OverlayNode overlay = membership.startNode(own, options, config.advertisedAddress());
             started.push(overlay::close);
             for (TaskRunner runner : config.agent().runners()) {
                 if (runner instanceof NodeExtension extension && !config.isTemporary()) {

@@ -58,7 +58,7 @@ public sealed interface Cluster permits GossipCluster, SwarmCluster {
     /** Starts the node, without any network. */
     OverlayNode start(Settings setup) throws IOException;
 
-    /** Begins to follow the file of the key or the token, if the secret comes from one. */
+    /** Begins to report the changes of the key file, or to follow the token file, if the secret comes from a file. */
     void followSecret(OverlayNode node) throws IOException;
 
     /**

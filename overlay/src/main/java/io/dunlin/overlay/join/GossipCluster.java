@@ -15,7 +15,6 @@ import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.node.settings.Settings;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.overlay.secrets.FollowedKeys;
 import io.dunlin.overlay.seeds.DataPathDiscovery;
 import io.dunlin.overlay.seeds.SeedSearch;
 import io.dunlin.overlay.seeds.Underlay;
@@ -23,7 +22,6 @@ import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.Progress;
-import io.dunlin.overlay.settings.Secret;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import io.dunlin.swarm.assembly.SwarmMembership;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -206,17 +204,8 @@ final class GossipCluster implements Cluster {
     }
 
     @Override
-    public void followSecret(OverlayNode node) throws IOException {
-        Optional<Path> file = settings.file().isPresent()
-                ? settings.file().get().keyFile()
-                : settings.key().flatMap(Secret::file);
-        GossipConfig gossip = node.config().gossip();
-        KeyRing ring = gossip == null ? null : gossip.keyRing();
-        if (file.isPresent() && ring != null) {
-            var keys = new FollowedKeys(file.get(), ring, System::nanoTime, progress::announce);
-            resources.add(keys);
-            keys.start(node);
-        }
+    public void followSecret(OverlayNode node) {
+        node.followedKeys().ifPresent(keys -> keys.reportTo(progress::announce));
     }
 
     @Override

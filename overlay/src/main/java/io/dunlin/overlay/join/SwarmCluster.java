@@ -213,6 +213,9 @@ final class SwarmCluster implements Cluster {
     public OverlayNode start(Settings setup) throws IOException {
         NodeConfig config = NodeConfig.of(setup);
         NodeOptions options = NodeOptions.of(setup).sharedHeap();
+        if (settings.state().isPresent()) {
+            options = options.policyFile(settings.state().get().resolve(config.name() + ".policies"));
+        }
         return member().startNode(config, options, String.valueOf(options.reachedAt(config)));
     }
 
@@ -220,7 +223,7 @@ final class SwarmCluster implements Cluster {
     public void followSecret(OverlayNode node) throws IOException {
         if (token.isPresent()) {
             resources.add(token.get());
-            token.get().start(node);
+            token.get().follow(node);
         }
     }
 

@@ -1,6 +1,10 @@
 package io.dunlin.overlay.secrets;
 
+import io.dunlin.node.OverlayNode;
+import io.dunlin.node.state.security.FollowedFile;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.JoinTokenText;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -14,14 +18,26 @@ public final class FollowedToken extends FollowedFile {
         this.token = token;
     }
 
+    /** Follows the file until this is closed. A pipe can be read only once, so it is not followed. */
+    public void follow(OverlayNode node) {
+        if (Files.isRegularFile(file)) {
+            node.health().include(this::problems);
+            start(node.supervisor());
+        }
+    }
+
     public String current() {
         return token;
     }
 
     @Override
-    Optional<String> apply() {
+    protected Optional<String> apply() {
         String previous = token;
-        token = JoinTokenText.readValid(file);
+        try {
+            token = JoinTokenText.readValid(file);
+        } catch (BadInput e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
         return token.equals(previous)
                 ? Optional.empty()
                 : Optional.of("this node uses the new token if it must join again");

@@ -1,4 +1,4 @@
-/** Follows the key file and the token file of a running program, so that rotating a secret needs no restart. */
+/** Follows the token file of a running program, so that rotating the token needs no restart. */
 @NullMarked
 package io.dunlin.overlay.secrets;
 

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * The source of a key or a token.
  *
  * @param reader returns the value to start with
- * @param file the file whose changes the running node follows
+ * @param file the file that the value is read from
  */
 public record Secret<T>(Supplier<T> reader, Optional<Path> file) {
     public static <T> Secret<T> fixed(Supplier<T> reader) {

@@ -13,9 +13,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param needsRestart the configuration keys whose new values take effect only after a restart
  * @param waiting the networks, endpoints and services that are still pending
+ * @param keyFile lines about a change of the key file and about retiring keys, or null if there are none
  */
 public record ReloadReply(
-        List<Item> removed, List<Item> added, List<Item> changed, List<String> needsRestart, List<Item> waiting) {
+        List<Item> removed,
+        List<Item> added,
+        List<Item> changed,
+        List<String> needsRestart,
+        List<Item> waiting,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> keyFile) {
     /**
      * The maximum number of entries that {@link #lines} prints per category (removed, added, changed, pending). Further
      * entries are summarized as a count.
@@ -61,7 +67,8 @@ public record ReloadReply(
                 outcome.needsRestart(),
                 outcome.waiting().stream()
                         .map(each -> Item.of(each.item(), each.why()))
-                        .toList());
+                        .toList(),
+                outcome.keyFile().isEmpty() ? null : outcome.keyFile());
     }
 
     private static List<Item> items(List<StateDiff.ResourceId> items) {
@@ -79,6 +86,9 @@ public record ReloadReply(
         add(lines, "waits: ", waiting);
         if (lines.isEmpty()) {
             lines.add("no changes to networks, endpoints or services");
+        }
+        if (keyFile != null) {
+            lines.addAll(keyFile);
         }
         if (!needsRestart.isEmpty()) {
             lines.add("needs a restart: " + String.join(", ", needsRestart));

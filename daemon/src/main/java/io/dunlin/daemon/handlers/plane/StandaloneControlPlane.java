@@ -127,6 +127,7 @@ public final class StandaloneControlPlane implements ControlPlane {
         }
         PublishedPort.check(spec, published);
         AccessPolicy policy = settings.access().applyTo(spec.name(), AccessPolicy.OPEN);
+        overlay.policies().requireStorable(policy);
         // A request without rules must not remove those that another node has set for the same service.
         OverlayService created = policy.isOpen() ? overlay.service(spec) : overlay.service(spec.policy(policy));
         if (isReconciled) {
@@ -166,6 +167,7 @@ public final class StandaloneControlPlane implements ControlPlane {
     private void changeAccess(OverlayNetwork overlay, String service, AccessChange change) {
         synchronized (reconciler) {
             AccessPolicy policy = change.applyTo(service, overlay.policies().get(service));
+            overlay.policies().requireStorable(policy);
             overlay.policies().set(service, policy);
             var _ = reconciler.change(desired -> desired.restrict(overlay.spec().name(), service, policy));
         }

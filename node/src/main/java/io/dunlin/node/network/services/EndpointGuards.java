@@ -3,6 +3,7 @@ package io.dunlin.node.network.services;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.EndpointSpec;
+import io.dunlin.node.Problem;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.packet.policy.Guards;
 import io.dunlin.node.runtime.NodeEnvironment;
@@ -10,10 +11,9 @@ import io.dunlin.node.state.services.ClientPorts;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -31,8 +31,8 @@ final class EndpointGuards {
     /** The endpoints that accept nothing, because their policies are not known yet. */
     private final Set<Attachment> pending = new HashSet<>();
 
-    /** The endpoints that have had a policy. */
-    private final Set<Attachment> guarded = new HashSet<>();
+    /** The {@linkplain HostBackends bypasses} of policies that this node could not refuse, because they were set elsewhere. */
+    private final Map<Attachment, String> bypassed = new HashMap<>();
 
     EndpointGuards(NodeEnvironment env, Guards guards, Vni vni) {
         this.env = env;
@@ -48,15 +48,21 @@ final class EndpointGuards {
         }
         pending.remove(endpoint);
         applied.put(endpoint, byService);
-        if (!byService.isEmpty()
-                && guarded.add(endpoint)
-                && isInNodesNamespace(endpoint.spec().place())) {
-            LOG.warn(
-                    "node {}: endpoint {} has access rules, but is in the host's network namespace, where they do not apply to"
-                            + " clients on the host's networks: give it its own namespace, or firewall its ports",
-                    env.name(),
-                    endpoint.name());
+        String bypass = HostBackends.bypass(endpoint.spec(), endpoint.options(), byService)
+                .orElse(null);
+        if (bypass == null) {
+            bypassed.remove(endpoint);
+        } else if (bypassed.put(endpoint, bypass) == null) {
+            LOG.warn("node {}: {}", env.name(), bypass);
         }
+    }
+
+    /** Returns a problem for each endpoint whose policies do not hold against the host's networks. */
+    List<Problem> problems() {
+        return bypassed.entrySet().stream()
+                .map(entry -> new Problem(
+                        Problem.SECURITY, "rules of endpoint " + entry.getKey().name(), entry.getValue()))
+                .toList();
     }
 
     /** Closes an endpoint to new flows until the next {@link #update}. */
@@ -67,27 +73,10 @@ final class EndpointGuards {
         }
     }
 
-    private static boolean isInNodesNamespace(EndpointSpec.Place place) {
-        return switch (place) {
-            case EndpointSpec.Place.OwnNamespace() -> true;
-            case EndpointSpec.Place.InMemory _ -> false;
-            case EndpointSpec.Place.NamespacePath(Path path) -> isNodesNamespace(path);
-            case EndpointSpec.Place.NamespacePid(long pid) -> isNodesNamespace(Path.of("/proc/" + pid + "/ns/net"));
-        };
-    }
-
-    private static boolean isNodesNamespace(Path namespace) {
-        try {
-            return Files.isSameFile(namespace, Path.of("/proc/self/ns/net"));
-        } catch (IOException e) {
-            return false; // The workload has gone, and nobody can reach it.
-        }
-    }
-
     void remove(Attachment endpoint) {
         applied.remove(endpoint);
         pending.remove(endpoint);
-        guarded.remove(endpoint);
+        bypassed.remove(endpoint);
         guards.remove(vni, endpoint.spec().addresses());
     }
 

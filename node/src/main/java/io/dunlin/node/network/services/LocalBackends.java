@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.common.text.Excerpt;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.internal.LegalName;
+import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.HealthCheck;
 import io.dunlin.node.background.RareEvents;
@@ -98,6 +99,14 @@ public final class LocalBackends {
         }
     }
 
+    /** Refuses a new endpoint that the policy of its service cannot protect. */
+    public void requireEnforceable(EndpointSpec endpoint, EndpointOptions options) {
+        String service = endpoint.service();
+        if (service != null) {
+            policies.requireEnforceable(endpoint, options, List.of(service));
+        }
+    }
+
     /**
      * Adds the expected services to the record of a new endpoint, and guards it. Call this before the record is
      * announced and the route is published.
@@ -154,6 +163,7 @@ public final class LocalBackends {
                 List<String> missing = missingFrom(services, assigned);
                 List<String> all = union(services, missing);
                 var _ = withServices(assigned, all); // validates the number of services
+                policies.requireEnforceable(assigned.spec(), assigned.options(), all);
                 if (missing.isEmpty()) {
                     assigned.health().setAwaitsAssignment(false);
                 }

@@ -238,6 +238,7 @@ public final class LocalServices {
         services.put(name, service);
         announce(record);
         service.declaration.resolveConflict();
+        policies.onServicesDeclared();
         return service;
     }
 

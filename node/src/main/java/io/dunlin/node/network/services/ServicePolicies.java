@@ -4,6 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.gossip.Row;
 import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.AccessPolicy;
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.Problem;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.NetworkState;
@@ -14,11 +16,13 @@ import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.services.GossipedPolicies;
+import io.dunlin.node.state.services.NameInNetwork;
 import io.dunlin.node.state.services.OwnPolicies;
 import io.dunlin.node.state.services.PolicyAnnouncements;
 import io.dunlin.node.state.services.PolicyDigests;
 import io.dunlin.node.state.services.PolicyStore;
 import io.dunlin.node.state.services.Seniority;
+import io.dunlin.node.state.services.ServiceDefinitions;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An endpoint accepts no new flow while its policies are unknown. That is so while it awaits its services, and, for a
  * backend that follows shared policies, until the node has {@linkplain PolicyDigests caught up} with the network's other
- * nodes, or has found that none answers.
+ * nodes, or has found that none answers. An {@linkplain AdoptedBackends adopted backend} also waits for its services.
  */
 public final class ServicePolicies {
     private static final Duration JOIN_POLL_INTERVAL = Duration.ofMillis(20);
@@ -72,6 +76,9 @@ public final class ServicePolicies {
 
     @GuardedBy("lock")
     private final EndpointGuards endpointGuards;
+
+    @GuardedBy("lock")
+    private final AdoptedBackends adopted;
 
     @GuardedBy("lock")
     private final Map<Attachment, OutsideClients> outsideClients = new HashMap<>();
@@ -107,6 +114,7 @@ public final class ServicePolicies {
             NodeMembership membership,
             NetworkState network,
             Guards guards,
+            ServiceDefinitions definitions,
             PolicyStore policyStore) {
         this.env = env;
         this.lock = lock;
@@ -118,6 +126,15 @@ public final class ServicePolicies {
         this.digests = new PolicyDigests(env.name(), network.vni(), gossiped, table);
         this.own = new OwnPolicies(env.name(), network.vni(), table);
         this.endpointGuards = new EndpointGuards(env, guards, network.vni());
+        this.adopted = new AdoptedBackends(
+                env.platform(), service -> definitions.oldest(NameInNetwork.of(network.vni(), service)) != null);
+    }
+
+    /** Implements {@link io.dunlin.node.NetworkPolicies#requireStorable}. */
+    public void requireStorable(AccessPolicy policy) {
+        if (!policy.isOpen()) {
+            policyStore.requireWritable();
+        }
     }
 
     /** Replaces the shared policy of a service, and writes it to disk unless the caller holds the lock. */
@@ -144,12 +161,16 @@ public final class ServicePolicies {
                 network.requireOpen();
                 learn();
                 before = sharedPolicyOf(name);
+                requireEnforceable(name, policy);
                 if (!policy.equals(before)) {
                     requireUnmanaged(service);
                     gossiped.set(name, policy, env.wallClock().getAsLong());
                     policyStore.save(network.name(), gossiped);
                 }
                 own.remove(name);
+                if (policy.isOpen()) {
+                    adopted.release(name);
+                }
                 guardAll();
             }
         }
@@ -169,9 +190,26 @@ public final class ServicePolicies {
             try (var _ = lock.change()) {
                 network.requireOpen();
                 requireUnmanaged(service);
+                requireEnforceable(nameOf(service), policy);
                 own.set(nameOf(service), policy);
                 guardAll();
             }
+        }
+    }
+
+    @GuardedBy("lock")
+    private void requireEnforceable(String service, AccessPolicy policy) {
+        for (Attachment endpoint : network.endpoints()) {
+            if (servicesOf(endpoint).contains(service)) {
+                HostBackends.requireNoBypass(endpoint.spec(), endpoint.options(), Map.of(service, policy));
+            }
+        }
+    }
+
+    /** Refuses to make an endpoint the backend of services whose policies {@linkplain HostBackends cannot protect} it. */
+    void requireEnforceable(EndpointSpec endpoint, EndpointOptions options, List<String> services) {
+        synchronized (lock) {
+            HostBackends.requireNoBypass(endpoint, options, policiesOf(lowerCase(services)));
         }
     }
 
@@ -183,11 +221,18 @@ public final class ServicePolicies {
         }
     }
 
-    /** Undoes a {@link #set} whose service could not be created, unless the policy has been changed again. */
+    /**
+     * Undoes a {@link #set} whose service could not be created, unless the policy has been changed again, or adopted backends
+     * would be left open.
+     */
     void restore(String service, AccessPolicy attempted, AccessPolicy previous) {
         synchronized (lock) {
             String name = nameOf(service);
-            if (!isClosed && !attempted.equals(previous) && gossiped.get(name).equals(attempted)) {
+            boolean wouldOpen = previous.isOpen() && adopted.isAwaited(name);
+            if (!isClosed
+                    && !wouldOpen
+                    && !attempted.equals(previous)
+                    && gossiped.get(name).equals(attempted)) {
                 gossiped.set(name, previous, env.wallClock().getAsLong());
                 changed();
             }
@@ -371,6 +416,28 @@ public final class ServicePolicies {
         }
     }
 
+    /** Opens the adopted backends whose services have been declared, here or on another node. Call this within a change. */
+    public void onServicesDeclared() {
+        synchronized (lock) {
+            if (adopted.releaseDeclared()) {
+                wasInterrupted = true; // until all endpoints are guarded
+                learnedRows = null;
+                learn(); // The rules that arrived with a service come first.
+                guardAll();
+            }
+        }
+    }
+
+    /** Opens the adopted backends whose services have not been declared, because the program will declare no more. */
+    public void endRecovery() {
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                adopted.endRecovery();
+                guardAll();
+            }
+        }
+    }
+
     /** Guards an endpoint at its new addresses. Call this before their routes are published. */
     public void moved(Attachment endpoint, List<IpAddress> previous) {
         synchronized (lock) {
@@ -409,17 +476,28 @@ public final class ServicePolicies {
 
     /** Returns the reasons why the network's policies are not enforced as they were written. */
     public List<Problem> problems() {
+        var problems = new ArrayList<Problem>();
         var details = new ArrayList<String>();
         synchronized (lock) {
+            problems.addAll(endpointGuards.problems());
             details.addAll(gossiped.faults());
-            if (awaitsOthers && env.nanoClock().getAsLong() - openedAtNanos > USUAL_WAIT.toNanos()) {
+            boolean isOverdue = env.nanoClock().getAsLong() - openedAtNanos > USUAL_WAIT.toNanos();
+            var undeclared = new TreeSet<String>();
+            network.endpoints().forEach(endpoint -> undeclared.addAll(unknownServicesOf(endpoint)));
+            if (isOverdue && !undeclared.isEmpty()) {
+                details.add(
+                        "the adopted backends of " + String.join(", ", undeclared) + " accept no connections, because"
+                                + " their rules are not known: declare these services, or call removeLeftovers()");
+            }
+            if (isOverdue && awaitsOthers) {
                 details.add("other nodes know rules that have not arrived, so this node's backends accept no"
                         + " connections: check gossip between the nodes");
             }
         }
-        return details.isEmpty()
-                ? List.of()
-                : List.of(new Problem(Problem.SERVICE, table.subject(), String.join("; ", details)));
+        if (!details.isEmpty()) {
+            problems.add(new Problem(Problem.SERVICE, table.subject(), String.join("; ", details)));
+        }
+        return problems;
     }
 
     @GuardedBy("lock")
@@ -450,11 +528,27 @@ public final class ServicePolicies {
     private void updateGuard(Attachment endpoint) {
         if (endpoint.isCutOff()) {
             endpointGuards.remove(endpoint);
-        } else if (endpoint.awaitsServices() || awaitsOthers && followsSharedPolicies(endpoint)) {
+        } else if (!unknownServicesOf(endpoint).isEmpty()
+                || endpoint.awaitsServices()
+                || awaitsOthers && followsSharedPolicies(endpoint)) {
             endpointGuards.markPending(endpoint);
         } else {
-            endpointGuards.update(endpoint, policiesOf(endpoint));
+            endpointGuards.update(endpoint, policiesOf(servicesOf(endpoint)));
         }
+    }
+
+    /** Returns the services of an adopted backend that have neither been declared, nor have a policy from any source. */
+    @GuardedBy("lock")
+    private List<String> unknownServicesOf(Attachment endpoint) {
+        List<String> awaited = adopted.awaitedBy(endpoint, servicesOf(endpoint));
+        if (awaited.isEmpty() || !followsSharedPolicies(endpoint)) {
+            return List.of();
+        }
+        Set<String> ofSwarm = managed.keySet();
+        Set<String> shared = gossiped.services();
+        return awaited.stream()
+                .filter(service -> !ofSwarm.contains(service) && !shared.contains(service))
+                .toList();
     }
 
     @GuardedBy("lock")
@@ -464,8 +558,8 @@ public final class ServicePolicies {
     }
 
     @GuardedBy("lock")
-    private Map<String, AccessPolicy> policiesOf(Attachment endpoint) {
-        Map<String, AccessPolicy> policies = withRules(servicesOf(endpoint));
+    private Map<String, AccessPolicy> policiesOf(List<String> services) {
+        Map<String, AccessPolicy> policies = withRules(services);
         // An endpoint admits the union of its services' rules, so a gossiped policy could loosen a managed or own one.
         Set<String> ofSwarm = managed.keySet();
         boolean isManaged = policies.entrySet().stream()
@@ -473,7 +567,7 @@ public final class ServicePolicies {
                         ofSwarm.contains(entry.getKey()) && !entry.getValue().isAudit());
         if (isManaged) {
             policies.keySet().retainAll(ofSwarm);
-        } else if (!Collections.disjoint(own.services(), servicesOf(endpoint))) {
+        } else if (!Collections.disjoint(own.services(), services)) {
             policies.keySet().retainAll(own.services());
         }
         return policies;
@@ -506,7 +600,11 @@ public final class ServicePolicies {
     }
 
     private static List<String> servicesOf(Attachment endpoint) {
-        return endpoint.record().services().stream()
+        return lowerCase(endpoint.record().services());
+    }
+
+    private static List<String> lowerCase(List<String> services) {
+        return services.stream()
                 .map(service -> service.toLowerCase(Locale.ROOT))
                 .toList();
     }

@@ -200,6 +200,38 @@ public final class PolicyStore {
         }
     }
 
+    /**
+     * Writes the file as it is, to prove that a change can be stored. Must not be called under the node's lock.
+     *
+     * @throws IllegalStateException if there is no file, or it cannot be written
+     */
+    public void requireWritable() {
+        if (file == null) {
+            throw new IllegalStateException(
+                    "this node has no state directory, so it would forget the access rules when it"
+                            + " restarts: run the command on a node that has one, start this JVM with the option state=DIR, or give it"
+                            + " its own rules with the option allow-from");
+        }
+        synchronized (writeLock) {
+            Map<Network, Map<String, PolicyRevision>> snapshot;
+            synchronized (this) {
+                if (isClosed) {
+                    throw new IllegalStateException("the node is closed");
+                }
+                snapshot = new LinkedHashMap<>(networks);
+            }
+            try {
+                write(file, PolicyFile.encode(snapshot));
+            } catch (IOException | UnsupportedOperationException e) {
+                throw new IllegalStateException(
+                        "cannot store the access rules in " + file + " (" + e
+                                + "), so they have not been changed: make the"
+                                + " directory writable, free disk space, or run the command on another node",
+                        e);
+            }
+        }
+    }
+
     private static void write(Path file, byte[] content) throws IOException {
         if (content.length > MAX_FILE_BYTES) {
             throw new IOException("the rules exceed the maximum of " + MAX_FILE_BYTES + " bytes");

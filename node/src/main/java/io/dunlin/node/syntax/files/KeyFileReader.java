@@ -3,6 +3,7 @@ package io.dunlin.node.syntax.files;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.text.Utf8Text;
 import io.dunlin.gossip.wire.KeyRing;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -33,7 +34,7 @@ public final class KeyFileReader {
     }
 
     /**
-     * Returns the keys in the file.
+     * Returns the keys in the file. A node that runs with them follows the file.
      *
      * @throws IllegalArgumentException if the file cannot be read, is accessible to other users, or is malformed
      */
@@ -63,7 +64,12 @@ public final class KeyFileReader {
         }
         SecretFileReader.checkPermissions(file);
         try {
-            return KeyRing.of(keys.getFirst(), keys.subList(1, keys.size()).toArray(byte[][]::new));
+            KeyRing ring =
+                    KeyRing.of(keys.getFirst(), keys.subList(1, keys.size()).toArray(byte[][]::new));
+            if (Files.isRegularFile(file)) { // A pipe can be read only once.
+                ring.setFile(file);
+            }
+            return ring;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("key file " + file + ": " + e.getMessage(), e);
         }

@@ -15,10 +15,5 @@ enum Entrance {
     POD,
 
     /** {@code overlay-node run}, with an unchanged program behind a TUN device. */
-    DAEMON;
-
-    /** Returns whether a running member applies a change of its key file. */
-    boolean followsKeyFile() {
-        return this != NODE && this != DAEMON;
-    }
+    DAEMON
 }

@@ -89,12 +89,10 @@ enum Event {
     WRONG_KEY {
         @Override
         void happen(Cluster cluster, Observer observer) throws Exception {
-            changeKey(cluster, Cluster.KEY.replace('M', 'N'));
-            if (cluster.entrance().followsKeyFile()) {
-                observer.fastForward(Duration.ofHours(2)); // The old key, and those of the data path, last a while.
-            }
+            cluster.second().writeKey(Cluster.KEY.replace('M', 'N'));
+            observer.fastForward(Duration.ofHours(2)); // The old key, and those of the data path, last a while.
             observer.awaitProblem("has another key|no installed key can decrypt");
-            changeKey(cluster, Cluster.KEY);
+            cluster.second().writeKey(Cluster.KEY);
         }
     },
     ROLLING_RESTART {
@@ -147,13 +145,6 @@ enum Event {
         if (cluster.entrance() == Entrance.NODE || cluster.entrance() == Entrance.DAEMON) {
             observer.awaitCalls();
             cluster.skip(Duration.ofHours(1));
-        }
-    }
-
-    private static void changeKey(Cluster cluster, String key) throws Exception {
-        cluster.second().writeKey(key);
-        if (!cluster.entrance().followsKeyFile()) {
-            cluster.second().restart();
         }
     }
 }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
 import io.dunlin.interop.lab.Lab;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the agent's options for access rules and labels. */
 @Tag("slow")
@@ -21,7 +23,7 @@ class AgentAccessTest {
     }
 
     @Test
-    void aReplicaEnforcesItsOwnRulesOrElseThoseOfItsService() {
+    void aReplicaEnforcesItsOwnRulesOrElseThoseOfItsService(@TempDir Path state) {
         Host host = lab.loopbackHost();
         String common = ",network=backend,join=" + host.address();
         Child first = host.java(Puppet.class, "listen")
@@ -29,7 +31,7 @@ class AgentAccessTest {
                 .start();
         first.awaitLine("ready");
         Child second = host.java(Puppet.class, "listen")
-                .agent("name=second,service=db,label=team=ops" + common)
+                .agent("name=second,service=db,label=team=ops,state=" + state + common)
                 .start();
         second.awaitLine("ready");
         Child api =

@@ -1,17 +1,18 @@
-package io.dunlin.overlay.secrets;
+package io.dunlin.node.state.security;
 
 import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.node.Problem;
 import io.dunlin.node.syntax.files.KeyFileReader;
-import io.dunlin.overlay.input.BadInput;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -28,17 +29,40 @@ public final class FollowedKeys extends FollowedFile {
     private final KeyRing ring;
     private final LongSupplier nanoClock;
 
-    /** When each former primary key has left the file. All of them are in the ring. */
-    private final Map<KeyRing.Key, Long> retiring = new HashMap<>();
+    /** When each former primary key has left the file. All of them are in the ring. Written under this object's lock. */
+    private final Map<KeyRing.Key, Long> retiring = new ConcurrentHashMap<>();
 
-    public FollowedKeys(Path file, KeyRing ring, LongSupplier nanoClock, Consumer<String> report) {
+    private FollowedKeys(Path file, KeyRing ring, LongSupplier nanoClock, Consumer<String> report) {
         super("key file", file, report);
         this.ring = ring;
         this.nanoClock = nanoClock;
     }
 
+    /** Returns a follower that has not been started, or empty if the ring was not read from a file that can be read again. */
+    public static Optional<FollowedKeys> of(KeyRing ring, LongSupplier nanoClock, Consumer<String> report) {
+        return ring.file().map(file -> new FollowedKeys(file, ring, nanoClock, report));
+    }
+
     @Override
-    void poll() {
+    public List<Problem> problems() {
+        var problems = new ArrayList<>(super.problems());
+        long now = nanoClock.getAsLong();
+        String accepted = retiring.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
+                .map(entry -> "key " + entry.getKey().fingerprint() + " has left the file, but is accepted for another "
+                        + Math.max(1, GRACE.minusNanos(now - entry.getValue()).toSeconds()) + " s")
+                .collect(Collectors.joining("; "));
+        if (!accepted.isEmpty()) {
+            problems.add(new Problem(
+                    Problem.SECURITY,
+                    subject,
+                    accepted + ": give every member the new file, or restart this node to refuse it now"));
+        }
+        return problems;
+    }
+
+    @Override
+    public synchronized void poll() {
         Map.copyOf(retiring).forEach((key, since) -> {
             if (nanoClock.getAsLong() - since >= GRACE.toNanos()) {
                 retiring.remove(key);
@@ -49,9 +73,9 @@ public final class FollowedKeys extends FollowedFile {
     }
 
     @Override
-    Optional<String> apply() {
+    protected Optional<String> apply() {
         String before = describe();
-        try (KeyRing wanted = BadInput.validated(() -> KeyFileReader.read(file))) {
+        try (KeyRing wanted = KeyFileReader.read(file)) {
             KeyRing.Key primary = ring.primary();
             List<KeyRing.Key> absent = ring.keys().stream()
                     .filter(key -> wanted.keys().stream().noneMatch(other -> isSame(key, other)))
@@ -60,14 +84,16 @@ public final class FollowedKeys extends FollowedFile {
                     .filter(key -> key.equals(primary) || retiring.containsKey(key))
                     .toList();
             if (wanted.keys().size() + kept.size() > KeyRing.MAX_KEYS) {
-                throw new BadInput("key file " + file + " has too many keys: the maximum is " + KeyRing.MAX_KEYS
-                        + ", including " + kept.size() + " that it replaces");
+                throw new IllegalArgumentException("key file " + file + " has too many keys: the maximum is "
+                        + KeyRing.MAX_KEYS + ", including " + kept.size() + " that it replaces");
             }
             absent.stream().filter(key -> !kept.contains(key)).forEach(key -> change(ring::remove, key));
             wanted.keys().forEach(key -> change(ring::install, key));
             change(ring::use, wanted.primary());
             retiring.keySet().retainAll(kept);
             kept.forEach(key -> retiring.putIfAbsent(key, nanoClock.getAsLong()));
+        } catch (IllegalStateException e) { // The application has closed the ring.
+            throw new IllegalArgumentException("key file " + file + " cannot be applied: " + e.getMessage(), e);
         }
         return Optional.of(describe()).filter(after -> !after.equals(before));
     }

@@ -1,12 +1,14 @@
-package io.dunlin.overlay.secrets;
+package io.dunlin.node.state.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.node.Problem;
+import io.dunlin.node.syntax.files.KeyFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -15,19 +17,24 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class FollowedFileTest {
+final class FollowedKeysTest {
     private static final String OLD = "E".repeat(43) + "=";
     private static final String NEW = "Q".repeat(43) + "=";
 
-    private final KeyRing ring = KeyRing.of(Base64.getDecoder().decode(OLD));
+    private final KeyRing ring;
     private final List<String> reports = new ArrayList<>();
     private final Path file;
     private final FollowedKeys keys;
     private long nanos;
 
-    FollowedFileTest(@TempDir Path directory) throws IOException {
-        file = Files.createTempFile(directory, "secret", "");
-        keys = new FollowedKeys(file, ring, () -> nanos, reports::add);
+    FollowedKeysTest(@TempDir Path directory) throws IOException {
+        file = Files.writeString(Files.createTempFile(directory, "secret", ""), OLD);
+        ring = KeyFileReader.read(file);
+        keys = follow();
+    }
+
+    private FollowedKeys follow() {
+        return FollowedKeys.of(ring, () -> nanos, reports::add).orElseThrow();
     }
 
     private void change(FollowedFile follower, String... lines) throws IOException {
@@ -101,15 +108,43 @@ class FollowedFileTest {
     }
 
     @Test
-    void onlyAValidTokenReplacesTheCurrentOne() throws IOException {
-        String next = "SWMTKN-1-" + "1".repeat(50) + "-" + "2".repeat(25);
-        var token = new FollowedToken(file, "first", reports::add);
-        change(token, next.substring(0, 30));
-        assertThat(token.current()).isEqualTo("first");
-        assertThat(token.problems()).hasSize(1);
-        change(token, next);
-        assertThat(token.problems()).isEmpty();
-        assertThat(token.current()).isEqualTo(next);
-        assertThat(reports).singleElement().asString().doesNotContain("SWMTKN");
+    void aRetiringKeyIsNamedByItsFingerprintUntilItIsRefused() throws IOException {
+        String fingerprint = ring.primary().fingerprint();
+        change(keys, NEW);
+        nanos += Duration.ofSeconds(100).toNanos();
+        assertThat(keys.problems()).extracting(Problem::kind).containsExactly(Problem.SECURITY);
+        assertThat(keys.problems().toString())
+                .contains(fingerprint, "another 200 s")
+                .doesNotContain("EEEE", "QQQQ");
+        nanos += FollowedKeys.GRACE.toNanos();
+        keys.poll();
+        assertThat(keys.problems()).isEmpty();
+    }
+
+    @Test
+    void aBrokenFileDoesNotExtendTheGracePeriod() throws IOException {
+        change(keys, NEW);
+        change(keys, "not a key");
+        assertThat(keys.problems()).extracting(Problem::kind).containsExactly(Problem.ERROR, Problem.SECURITY);
+        nanos += FollowedKeys.GRACE.toNanos();
+        keys.poll();
+        assertThat(installed()).containsExactly(NEW);
+    }
+
+    @Test
+    void aRestartWithTheSameRingEndsTheGracePeriod() throws IOException {
+        change(keys, NEW);
+        keys.close();
+        change(follow(), NEW);
+        assertThat(installed()).containsExactly(NEW);
+    }
+
+    @Test
+    void aClosedRingIsAProblem() throws IOException {
+        var _ = ring.retain();
+        ring.close();
+        change(keys, NEW);
+        assertThat(installed()).containsExactly(OLD);
+        assertThat(keys.problems().toString()).contains("the key ring is closed");
     }
 }

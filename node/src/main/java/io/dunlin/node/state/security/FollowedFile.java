@@ -1,11 +1,10 @@
-package io.dunlin.overlay.secrets;
+package io.dunlin.node.state.security;
 
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.threads.Flag;
 import io.dunlin.common.threads.Loop;
-import io.dunlin.node.OverlayNode;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.Problem;
-import io.dunlin.overlay.input.BadInput;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +24,7 @@ import java.util.zip.CRC32;
  * <p>It compares contents, because platforms replace a secret by swapping a symbolic link somewhere in its path. A change
  * counts only when two polls in a row have seen it, because the beginning of a half-written key can be a valid key.
  */
-public abstract sealed class FollowedFile implements Closeable permits FollowedKeys, FollowedToken {
+public abstract class FollowedFile implements Closeable {
     private static final PrintableLog LOG = PrintableLog.of(FollowedFile.class);
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -34,9 +33,9 @@ public abstract sealed class FollowedFile implements Closeable permits FollowedK
 
     private static final long UNREADABLE = -1;
 
-    final Path file;
-    private final String subject;
-    private final Consumer<String> report;
+    protected final Path file;
+    final String subject;
+    private volatile Consumer<String> report;
     private final Flag closed = new Flag();
     private volatile List<Problem> problems = List.of();
 
@@ -44,7 +43,7 @@ public abstract sealed class FollowedFile implements Closeable permits FollowedK
     private OptionalLong seen = OptionalLong.empty();
     private OptionalLong applied = OptionalLong.empty();
 
-    FollowedFile(String kind, Path file, Consumer<String> report) {
+    protected FollowedFile(String kind, Path file, Consumer<String> report) {
         this.file = file;
         this.subject = kind + " " + file;
         this.report = report;
@@ -53,18 +52,20 @@ public abstract sealed class FollowedFile implements Closeable permits FollowedK
     /**
      * Reads the file and applies it. Returns a description of the change, or empty if the secret is the same.
      *
-     * @throws BadInput if the file is unusable, in which case nothing has changed
+     * @throws IllegalArgumentException if the file is unusable, in which case nothing has changed
      */
-    abstract Optional<String> apply();
+    protected abstract Optional<String> apply();
 
-    /** Follows the file until this is closed. A pipe can be read only once, so it is not followed. */
-    public final void start(OverlayNode node) {
-        if (Files.isRegularFile(file)) {
-            node.health().include(this::problems);
-            node.supervisor()
-                    .loop("dunlin-secret-file", Loop.OnFailure.RESTART, this::step)
-                    .start();
-        }
+    /** Replaces the listener for the changes. */
+    public final void reportTo(Consumer<String> listener) {
+        report = listener;
+    }
+
+    /** Follows the file until this is closed. */
+    public final void start(Supervisor supervisor) {
+        supervisor
+                .loop("dunlin-secret-file", Loop.OnFailure.RESTART, this::step)
+                .start();
     }
 
     private boolean step() throws InterruptedException {
@@ -78,20 +79,34 @@ public abstract sealed class FollowedFile implements Closeable permits FollowedK
         }
     }
 
-    /** Looks at the file once. Not thread-safe. */
-    void poll() {
+    /** Looks at the file once. */
+    public synchronized void poll() {
         OptionalLong previous = seen;
         seen = OptionalLong.of(checksum());
         if (!seen.equals(previous) || (seen.equals(applied) && problems.isEmpty())) {
             return;
         }
+        var _ = tryToApply();
+    }
+
+    /** Applies the file without waiting for a second poll, because a user says that it is complete. Returns the change. */
+    public final synchronized Optional<String> reload() {
+        seen = OptionalLong.of(checksum());
+        return closed.isSet() ? Optional.empty() : tryToApply();
+    }
+
+    private Optional<String> tryToApply() {
+        Optional<String> change;
         try {
-            apply().ifPresent(change -> report.accept(subject + " has changed: " + change));
-            applied = seen;
-            problems = List.of();
-        } catch (BadInput e) {
+            change = apply().map(detail -> subject + " has changed: " + detail);
+        } catch (IllegalArgumentException e) {
             fail(e.getMessage() + "; its previous contents stay in use");
+            return Optional.empty();
         }
+        applied = seen;
+        problems = List.of();
+        change.ifPresent(report);
+        return change;
     }
 
     private long checksum() {
@@ -114,7 +129,8 @@ public abstract sealed class FollowedFile implements Closeable permits FollowedK
         }
     }
 
-    final List<Problem> problems() {
+    /** Returns why the secret in use differs from the file. */
+    public List<Problem> problems() {
         return problems;
     }
 

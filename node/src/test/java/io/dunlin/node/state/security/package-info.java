@@ -1,0 +1,4 @@
+@NullMarked
+package io.dunlin.node.state.security;
+
+import org.jspecify.annotations.NullMarked;
