@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.dunlin</groupId>
   <artifactId>dunlin</artifactId>
-  <version>0.8.0-SNAPSHOT</version>
+  <version>0.9.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Dunlin</name>
   <description>An overlay network in user space that embeds in a JVM</description>

@@ -4,7 +4,7 @@
   <!-- The BOM has no parent, so that importing it sets only the versions of our modules. -->
   <groupId>io.dunlin</groupId>
   <artifactId>bom</artifactId>
-  <version>0.8.0-SNAPSHOT</version>
+  <version>0.9.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Dunlin: bom</name>
   <description>The bill of materials: import it in dependencyManagement to align the versions of all modules</description>

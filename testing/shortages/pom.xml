@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.dunlin</groupId>
     <artifactId>dunlin</artifactId>
-    <version>0.8.0-SNAPSHOT</version>
+    <version>0.9.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>shortages</artifactId>

@@ -10,7 +10,7 @@ patch: |
     path: /spec/template/spec/initContainers/0
     value:
       name: dunlin-agent
-      image: localhost/dunlin-agent:0.8.0-SNAPSHOT
+      image: localhost/dunlin-agent:0.9.0-SNAPSHOT
       volumeMounts: [{name: dunlin, mountPath: /dunlin}]
       securityContext:
         runAsNonRoot: true
