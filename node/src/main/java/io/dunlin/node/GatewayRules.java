@@ -76,7 +76,7 @@ public final class GatewayRules {
     /**
      * Restricts egress to the given address ranges. Link-local and cloud metadata addresses remain blocked even if a
      * broader range includes them. To allow them, list a range that contains only such addresses, for example
-     * {@code 169.254.169.254/32}.
+     * {@code 169.254.169.254/32}. The same holds for the containers and virtual machines behind the host's bridges.
      */
     public GatewayRules allow(List<Cidr> ranges) {
         return new GatewayRules(ranges, denied, closedPorts, closedHostPorts, openHostPorts);

@@ -71,7 +71,10 @@ class ClosedNetworkNamespaceTest {
 
     private OverlayNetwork attach(OverlayNetwork network, EndpointOptions options) throws IOException {
         network.attach(
-                EndpointSpec.named("box").address("10.0.0.2").namespace(lab.path("box").toString()), options);
+                EndpointSpec.named("box")
+                        .address("10.0.0.2")
+                        .namespace(lab.path("box").toString()),
+                options);
         return network;
     }
 
@@ -145,7 +148,8 @@ class ClosedNetworkNamespaceTest {
         lab.ip("box", "link", "set", "eth9", "up");
         lab.ip("h9", "link", "set", "box9", "up");
         assertThat(lookUp()).as("without an address").containsOnly("NXDOMAIN");
-        assertThat(node.stats().counters().getOrDefault(Counter.NAMES_ASKED_UPSTREAM, 0L)).isZero();
+        assertThat(node.stats().counters().getOrDefault(Counter.NAMES_ASKED_UPSTREAM, 0L))
+                .isZero();
 
         lab.ip("box", "address", "add", "192.0.2.2/24", "dev", "eth9");
         Await.await(() -> lookUp().equals(List.of("SERVFAIL", "SERVFAIL")));

@@ -232,8 +232,7 @@ class DnsNamespaceTest {
         hosts.attach(other, "w3", "10.1.0.3");
         assertThat(dig("w3", "@10.1.0.1", "+short", "w3.other")).isEqualTo("10.1.0.3\n");
         for (String name : List.of("w1", "w1.backend", "w2")) {
-            assertThat(dig("w3", "@10.1.0.1", name))
-                    .contains("status: NXDOMAIN");
+            assertThat(dig("w3", "@10.1.0.1", name)).contains("status: NXDOMAIN");
             assertThat(dig("w3", "@10.1.0.1", "+tcp", name)).contains("status: NXDOMAIN");
         }
         assertThat(dig("w1", "@10.0.0.1", "w3.other")).contains("status: NXDOMAIN");

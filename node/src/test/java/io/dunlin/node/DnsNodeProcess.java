@@ -39,7 +39,9 @@ final class DnsNodeProcess {
         // A killed node keeps its names for the grace period.
         var node = OverlayNode.start(config, NodeOptions.DEFAULT.gracePeriod(Duration.ofSeconds(1)));
         node.network(NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24"))
-                .attach(endpoint(arguments).address("10.0.0." + host).device("eth0"), EndpointOptions.DEFAULT.gateway());
+                .attach(
+                        endpoint(arguments).address("10.0.0." + host).device("eth0"),
+                        EndpointOptions.DEFAULT.gateway());
         OverlayNetwork closed = node.network(
                 NetworkSpec.named("closed").vni(4097).subnet("10.1.0.0/24").internal());
         closed.attach(endpoint(arguments).address("10.1.0." + host).device("eth1"));

@@ -80,12 +80,14 @@ class GatewayDnsTest {
                 .servers(List.of(server))
                 .timeout(patience)
                 .inFlight(MOST_IN_FLIGHT, SHARE);
-        node = OverlayNode.start(NodeConfig.named("n1")
-                .dataPath("127.0.13.1")
-                .port(FreePort.find())
-                .underlayMtu(1500)
-                .socket(SocketKind.PORTABLE)
-                .names(NamesConfig.DEFAULT.upstream(servers).ttlSeconds(17)), NodeOptions.DEFAULT.gateway(NODE_RULES));
+        node = OverlayNode.start(
+                NodeConfig.named("n1")
+                        .dataPath("127.0.13.1")
+                        .port(FreePort.find())
+                        .underlayMtu(1500)
+                        .socket(SocketKind.PORTABLE)
+                        .names(NamesConfig.DEFAULT.upstream(servers).ttlSeconds(17)),
+                NodeOptions.DEFAULT.gateway(NODE_RULES));
         backend = node.network(
                 NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").subnet("fd00::/64"));
         web = backend.attach(EndpointSpec.named("web").address("10.0.0.2").inMemory(), GATEWAY);
@@ -167,7 +169,8 @@ class GatewayDnsTest {
         Await.await(() -> node.stats().drops().getOrDefault(DropReason.UNKNOWN_DESTINATION, 0L) == 2);
 
         backend.useOwnDnsServers("container", false);
-        assertThat(receive(container, send(container, "198.51.100.53", "example.org")).getRcode())
+        assertThat(receive(container, send(container, "198.51.100.53", "example.org"))
+                        .getRcode())
                 .isEqualTo(Rcode.NXDOMAIN);
     }
 
@@ -184,8 +187,8 @@ class GatewayDnsTest {
     @Test
     void theNodeAnswersForAServerThatTheEndpointsRulesBlock() throws IOException, InterruptedException {
         GatewayRules rules = GatewayRules.DEFAULT.deny(List.of(Cidr.parse("198.51.100.0/24")));
-        Endpoint box = backend.attach(
-                EndpointSpec.named("box").address("10.0.0.77").inMemory(), GATEWAY.egress(rules));
+        Endpoint box =
+                backend.attach(EndpointSpec.named("box").address("10.0.0.77").inMemory(), GATEWAY.egress(rules));
         backend.useOwnDnsServers("box", true);
 
         Message query = send(box, "198.51.100.53", "example.org");
@@ -240,7 +243,10 @@ class GatewayDnsTest {
     }
 
     private static List<Cidr> ranges(String text) {
-        return Stream.of(text.split(" ")).filter(each -> !each.isEmpty()).map(Cidr::parse).toList();
+        return Stream.of(text.split(" "))
+                .filter(each -> !each.isEmpty())
+                .map(Cidr::parse)
+                .toList();
     }
 
     @ParameterizedTest
@@ -405,10 +411,12 @@ class GatewayDnsTest {
 
     @Test
     void anEndpointHasOneShareForAllItsAddresses() throws Exception {
-        var several = backend.attach(EndpointSpec.named("several")
-                .address("10.0.0.11")
-                .address("fd00::11")
-                .inMemory(), GATEWAY);
+        var several = backend.attach(
+                EndpointSpec.named("several")
+                        .address("10.0.0.11")
+                        .address("fd00::11")
+                        .inMemory(),
+                GATEWAY);
         send(several, "10.0.0.1", "slow-1.test");
         for (int i = 2; i <= SHARE + 1; i++) {
             var udp =

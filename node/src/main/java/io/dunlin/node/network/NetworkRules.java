@@ -39,7 +39,8 @@ public record NetworkRules(
         membership
                 .addresses()
                 .watchEgressHolders(
-                        network.name(), () -> env.supervisor().complete("dunlin-egress-" + network.name(), this::apply));
+                        network.name(),
+                        () -> env.supervisor().complete("dunlin-egress-" + network.name(), this::apply));
     }
 
     /** Replaces this node's rules, or removes them. */
@@ -60,7 +61,9 @@ public record NetworkRules(
             if (!network.isClosed()) {
                 egress.updateRules();
                 routing.updateEgress();
-                problem().ifPresent(problem -> LOG.warn("node {}: {}: {}", env.name(), problem.subject(), problem.detail()));
+                problem()
+                        .ifPresent(problem ->
+                                LOG.warn("node {}: {}: {}", env.name(), problem.subject(), problem.detail()));
             }
         }
     }
@@ -68,7 +71,8 @@ public record NetworkRules(
     /** Returns why endpoints that have asked for a gateway have none. */
     public Optional<Problem> problem() {
         return network.closingNode()
-                .filter(_ -> network.endpoints().stream().map(Attachment::options).anyMatch(each -> each.hasGateway()))
+                .filter(_ ->
+                        network.endpoints().stream().map(Attachment::options).anyMatch(each -> each.hasGateway()))
                 .map(node -> new Problem(
                         Problem.SECURITY,
                         "network " + network.name(),

@@ -207,7 +207,8 @@ public final class GatewayDns {
             case FORWARD -> forward(query);
             case REFUSE -> defer(query, batch -> refuse(batch, query));
             case UNKNOWN ->
-                gate.decide(query.vni(), query.client(), verdict -> defer(query, batch -> resume(batch, query, verdict)));
+                gate.decide(
+                        query.vni(), query.client(), verdict -> defer(query, batch -> resume(batch, query, verdict)));
         }
     }
 

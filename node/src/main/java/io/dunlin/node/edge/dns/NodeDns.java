@@ -130,7 +130,8 @@ public final class NodeDns implements AutoCloseable {
      * @param deferred receives asynchronous responses; see {@link GatewayDns}
      */
     public GatewayDns forWorker(Counters counters, Consumer<GatewayDns.DeferredResponse> deferred) {
-        return new GatewayDns(directory, workloads, interception, exits, forwarder, inFlight, random, counters, deferred);
+        return new GatewayDns(
+                directory, workloads, interception, exits, forwarder, inFlight, random, counters, deferred);
     }
 
     /** Registers a network and the gateway addresses at which the node serves DNS. */
@@ -147,11 +148,7 @@ public final class NodeDns implements AutoCloseable {
      *
      * @param reachable the gateways that the endpoint can reach
      */
-    public void attached(
-            Vni vni,
-            NetworkSpec network,
-            EndpointSpec endpoint,
-            List<IpAddress> reachable) {
+    public void attached(Vni vni, NetworkSpec network, EndpointSpec endpoint, List<IpAddress> reachable) {
         workloads.attached(vni, endpoint);
         if (files != null) {
             files.attached(vni, endpoint, reachable, network.isInternal() ? List.of() : search.get());

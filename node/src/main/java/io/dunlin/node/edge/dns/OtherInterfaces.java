@@ -123,7 +123,10 @@ final class OtherInterfaces {
         } catch (IOException e) {
             if (!hasFailed) {
                 hasFailed = true;
-                LOG.warn("endpoint {}: cannot read its routes, so it resolves no external names: {}", endpoint, e.toString());
+                LOG.warn(
+                        "endpoint {}: cannot read its routes, so it resolves no external names: {}",
+                        endpoint,
+                        e.toString());
             }
             return false;
         }
@@ -132,6 +135,8 @@ final class OtherInterfaces {
     /** Every interface that is up has link-local and multicast routes, even if it leads nowhere. A blackhole has the device "*". */
     private static boolean isConfigured(KernelRoute route) {
         var destination = route.destination().base().toInetAddress();
-        return !destination.isLinkLocalAddress() && !destination.isMulticastAddress() && !route.device().equals("*");
+        return !destination.isLinkLocalAddress()
+                && !destination.isMulticastAddress()
+                && !route.device().equals("*");
     }
 }

@@ -125,7 +125,8 @@ public final class NetworkGateway {
     private boolean isDenied(GatewayClient client, GatewayClient previous, int protocol, Flow flow) {
         try {
             return !allows(client, protocol, flow)
-                    || (dialer.isRefusedOnHost(client, protocol, flow) && !dialer.isRefusedOnHost(previous, protocol, flow));
+                    || (dialer.isRefusedOnHost(client, protocol, flow)
+                            && !dialer.isRefusedOnHost(previous, protocol, flow));
         } catch (IOException e) {
             sockets.errors().record("egress gateway", e);
             return true;

@@ -24,8 +24,10 @@ class WorkloadExitsTest {
     private static final IpAddress ADDRESS = IpAddress.parse("10.1.0.2");
     private static final EndpointSpec IN_FRONT =
             EndpointSpec.named("app").address("10.1.0.2").namespace("/run/netns/app");
-    private static final EndpointSpec IN_BACK =
-            EndpointSpec.named("app").address("10.2.0.2").namespace("/run/netns/app").device("dunlin1");
+    private static final EndpointSpec IN_BACK = EndpointSpec.named("app")
+            .address("10.2.0.2")
+            .namespace("/run/netns/app")
+            .device("dunlin1");
 
     private final Queue<Runnable> reads = new ArrayDeque<>();
     private long now;

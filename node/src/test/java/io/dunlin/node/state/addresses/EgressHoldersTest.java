@@ -104,7 +104,12 @@ class EgressHoldersTest {
 
         boolean isClosed(String host) {
             assertThat(world.host(host).open).containsKey(JOB);
-            return world.host(host).protocol.networks().egress().firstHolder(JOB).isPresent();
+            return world.host(host)
+                    .protocol
+                    .networks()
+                    .egress()
+                    .firstHolder(JOB)
+                    .isPresent();
         }
     }
 
@@ -126,58 +131,82 @@ class EgressHoldersTest {
     static Stream<Arguments> histories() {
         return Stream.of(
                         closed("nothing", _ -> {}),
-                        closed("h2 opens it only if it exists", s -> s.close("h2")
-                                .openClosed("h2", NetworkOptions.DEFAULT.existing())),
+                        closed(
+                                "h2 opens it only if it exists",
+                                s -> s.close("h2").openClosed("h2", NetworkOptions.DEFAULT.existing())),
                         closed("h2 opens it before the row of h1 can arrive", s -> {
                             s.close("h1").close("h2").run(100);
                             s.world().host("h1").open(JOB);
                             s.run(0.02).openClosed("h2");
                         }),
-                        closed("rules are added later", s -> s.setRules("h1", false).setRules("h1", true)),
-                        closed("a later member has the rules", s -> s.close("h1").open("h3", RULES)),
-                        closed("one of two removes its rules", s -> s.open("h3", RULES).setRules("h1", false)),
-                        closed("the other of two is down", s -> s.open("h3", RULES).kill("h3").close("h1")),
+                        closed(
+                                "rules are added later",
+                                s -> s.setRules("h1", false).setRules("h1", true)),
+                        closed(
+                                "a later member has the rules",
+                                s -> s.close("h1").open("h3", RULES)),
+                        closed(
+                                "one of two removes its rules",
+                                s -> s.open("h3", RULES).setRules("h1", false)),
+                        closed(
+                                "the other of two is down",
+                                s -> s.open("h3", RULES).kill("h3").close("h1")),
                         closed("h1 fails", s -> s.kill("h1").run(4000)),
                         closed("h1 stops", s -> s.stop("h1")),
                         closed("h1 is cut off", s -> s.cutOff("h1")),
-                        closed("h1 restarts, and is slow to open it", s -> s.kill("h1").restart("h1", true).run(600)),
-                        closed("h2 restarts while h1 is down", s -> s.kill("h1")
-                                .kill("h2")
-                                .restart("h2", true)
-                                .openClosed("h2")),
-                        closed("both stop, and h2 creates it again", s -> s.stop("h1")
-                                .stop("h2")
-                                .kill("h0")
-                                .kill("h3")
-                                .restart("h0", false)
-                                .restart("h2", true)
-                                .removeLeftovers("h2")
-                                .openClosed("h2")),
-                        closed("h2 loses its disk while h1 is down", s -> s.open("h3")
-                                .kill("h1")
-                                .kill("h2")
-                                .restart("h2", false)
-                                .openClosed("h2")),
-                        closed("h2 opens it again while h1 is down", s -> s.close("h2").kill("h1").openClosed("h2")),
+                        closed(
+                                "h1 restarts, and is slow to open it",
+                                s -> s.kill("h1").restart("h1", true).run(600)),
+                        closed(
+                                "h2 restarts while h1 is down",
+                                s -> s.kill("h1").kill("h2").restart("h2", true).openClosed("h2")),
+                        closed(
+                                "both stop, and h2 creates it again",
+                                s -> s.stop("h1")
+                                        .stop("h2")
+                                        .kill("h0")
+                                        .kill("h3")
+                                        .restart("h0", false)
+                                        .restart("h2", true)
+                                        .removeLeftovers("h2")
+                                        .openClosed("h2")),
+                        closed(
+                                "h2 loses its disk while h1 is down",
+                                s -> s.open("h3")
+                                        .kill("h1")
+                                        .kill("h2")
+                                        .restart("h2", false)
+                                        .openClosed("h2")),
+                        closed(
+                                "h2 opens it again while h1 is down",
+                                s -> s.close("h2").kill("h1").openClosed("h2")),
                         open("h1 removes its rules", s -> s.open("h3").setRules("h1", false)),
                         open("h1 closes it", s -> s.open("h3").close("h1")),
-                        open("h1 restarts without rules", s -> s.open("h3").kill("h1").restart("h1", true).open("h1")),
-                        open("h1 restarts without it", s -> s.open("h3").kill("h1").restart("h1", true).run(3700)),
-                        open("both remove their rules", s -> s.open("h3", RULES)
-                                .setRules("h1", false)
-                                .setRules("h3", false)),
-                        open("h1 closes it while h2 is down", s -> s.open("h3")
-                                .kill("h2")
-                                .close("h1")
-                                .restart("h2", true)
-                                .open("h2")),
-                        open("h1 removes its rules in a partition", s -> s.open("h3")
-                                .cutOff("h1")
-                                .setRules("h1", false)
-                                .heal()),
-                        open("h1 removes its rules while a witness is down", s -> s.open("h3")
-                                .kill("h3")
-                                .setRules("h1", false)),
+                        open(
+                                "h1 restarts without rules",
+                                s -> s.open("h3").kill("h1").restart("h1", true).open("h1")),
+                        open(
+                                "h1 restarts without it",
+                                s -> s.open("h3").kill("h1").restart("h1", true).run(3700)),
+                        open(
+                                "both remove their rules",
+                                s -> s.open("h3", RULES).setRules("h1", false).setRules("h3", false)),
+                        open(
+                                "h1 closes it while h2 is down",
+                                s -> s.open("h3")
+                                        .kill("h2")
+                                        .close("h1")
+                                        .restart("h2", true)
+                                        .open("h2")),
+                        open(
+                                "h1 removes its rules in a partition",
+                                s -> s.open("h3")
+                                        .cutOff("h1")
+                                        .setRules("h1", false)
+                                        .heal()),
+                        open(
+                                "h1 removes its rules while a witness is down",
+                                s -> s.open("h3").kill("h3").setRules("h1", false)),
                         open("h2 reclaims h1", s -> s.open("h3").kill("h1").reclaim("h2", "h1")))
                 .flatMap(history -> LongStream.rangeClosed(1, 3).mapToObj(seed -> Arguments.of(history, seed)));
     }

@@ -130,25 +130,23 @@ final class SimulatedHost {
         if (open.containsKey(network) || openings.putIfAbsent(network, attempt) != null) {
             return;
         }
-        var _ = protocol.open(specs.apply(NetworkSpec.named(network)), options)
-                .whenComplete((record, failure) -> {
-                    if (!Objects.equals(openings.get(network), attempt)) {
-                        return;
-                    }
-                    if (failure == null) {
-                        openings.remove(network);
-                        open.put(network, record);
-                        world.referee.onOpened(this, network, record, world.now - since);
-                        List.copyOf(waitingIn(network))
-                                .forEach(holder -> world.at(0, this, () -> request(network, holder)));
-                    } else {
-                        retry(failure, () -> {
-                            if (openings.remove(network, attempt)) {
-                                open(network);
-                            }
-                        });
+        var _ = protocol.open(specs.apply(NetworkSpec.named(network)), options).whenComplete((record, failure) -> {
+            if (!Objects.equals(openings.get(network), attempt)) {
+                return;
+            }
+            if (failure == null) {
+                openings.remove(network);
+                open.put(network, record);
+                world.referee.onOpened(this, network, record, world.now - since);
+                List.copyOf(waitingIn(network)).forEach(holder -> world.at(0, this, () -> request(network, holder)));
+            } else {
+                retry(failure, () -> {
+                    if (openings.remove(network, attempt)) {
+                        open(network);
                     }
                 });
+            }
+        });
     }
 
     private void retry(Throwable failure, Runnable again) {

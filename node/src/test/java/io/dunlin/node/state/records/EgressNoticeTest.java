@@ -25,7 +25,8 @@ class EgressNoticeTest {
                 Arguments.of(EgressNotice.NONE, "0109" + DEFINITION),
                 Arguments.of(EgressNotice.OWN_RULES, "0119" + DEFINITION),
                 Arguments.of(
-                        new EgressNotice(false, Map.of("b", 258L)), "0229" + DEFINITION + "01" + "0162" + "0000000000000102"));
+                        new EgressNotice(false, Map.of("b", 258L)),
+                        "0229" + DEFINITION + "01" + "0162" + "0000000000000102"));
     }
 
     @ParameterizedTest
@@ -37,7 +38,8 @@ class EgressNoticeTest {
         assertThat(NetworkRecord.decode(Bytes.wrap(bytes))).contains(JOB.with(notice));
         assertThat(NetworkRecord.showsEgressRules(Bytes.wrap(bytes))).isEqualTo(notice.hasOwnRules());
         for (int length = 0; length < bytes.length; length++) {
-            assertThat(NetworkRecord.decode(Bytes.wrap(Arrays.copyOf(bytes, length)))).isEmpty();
+            assertThat(NetworkRecord.decode(Bytes.wrap(Arrays.copyOf(bytes, length))))
+                    .isEmpty();
         }
     }
 }
