@@ -347,6 +347,7 @@ public final class IpamState {
      *
      * @hidden
      */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
     public Stream<Map.Entry<Address, Requester>> inQuarantine(Subnet subnet) {
         SubnetAddresses pool = addresses.get(subnet);
         return pool == null

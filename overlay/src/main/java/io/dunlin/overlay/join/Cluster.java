@@ -1,7 +1,7 @@
 package io.dunlin.overlay.join;
 
-import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.common.host.JdkModule;
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.settings.Settings;

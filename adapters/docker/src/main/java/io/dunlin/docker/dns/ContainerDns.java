@@ -220,7 +220,10 @@ public final class ContainerDns {
     /** Returns the names that a container can resolve in a network, which are none if it is isolated there. */
     private static Optional<Zone> zoneOf(Member member) {
         boolean isIsolated = member.overlay().isIsolated(member.container());
-        return member.overlay().services().zone().map(zone -> isIsolated ? Zone.of(zone.spec()) : zone)
+        return member.overlay()
+                .services()
+                .zone()
+                .map(zone -> isIsolated ? Zone.of(zone.spec()) : zone)
                 .map(zone -> member.overlay().allowsEgress() ? zone : zone.internal());
     }
 

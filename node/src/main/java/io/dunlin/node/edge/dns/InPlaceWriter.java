@@ -1,5 +1,6 @@
 package io.dunlin.node.edge.dns;
 
+import io.dunlin.common.host.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -19,9 +20,9 @@ import java.util.Arrays;
 final class InPlaceWriter {
     private InPlaceWriter() {}
 
-    /** Writes the text to the file, creating it if necessary. Does not follow symbolic links. */
+    /** Writes the text to the file, creating it with mode 0600 if necessary. Does not follow symbolic links. */
     static void write(Path file, byte[] text) throws IOException {
-        try (var channel = FileChannel.open(
+        try (var channel = PrivateFiles.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
             int before = Math.toIntExact(channel.size());
             if (before > 0 && before < text.length) {

@@ -172,7 +172,8 @@ final class Allocator {
         }
         Binding asked = theirs == null ? null : theirs.binding();
         AddressSet given = gift != null && gift.round() == message.round() ? gift.addresses() : AddressSet.EMPTY;
-        return new Addresses(id, state(asked == null ? null : declared(asked.holder(), message.from())), given, false, remembered);
+        return new Addresses(
+                id, state(asked == null ? null : declared(asked.holder(), message.from())), given, false, remembered);
     }
 
     /** Returns the virtual IP that a service has on this host, or else the one that it had on the host that asks. */

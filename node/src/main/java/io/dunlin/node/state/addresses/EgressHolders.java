@@ -222,16 +222,13 @@ final class EgressHolders {
             holder.evidence = evidence;
             holder.since = now;
         }
-        long lifetime =
-                switch (evidence) {
-                    case HAS_RULES, ENDED -> AddressTimes.NEVER;
-                    case SILENT ->
-                        isOpen.test(network)
-                                ? AddressTimes.NEVER
-                                : context.times().reclaimAfter();
-                    case RESTARTED -> AddressTimes.KEEP_STORED;
-                    case REMOVED -> REMOVAL_PERIODS * context.times().settle();
-                };
+        long lifetime = switch (evidence) {
+            case HAS_RULES, ENDED -> AddressTimes.NEVER;
+            case SILENT ->
+                isOpen.test(network) ? AddressTimes.NEVER : context.times().reclaimAfter();
+            case RESTARTED -> AddressTimes.KEEP_STORED;
+            case REMOVED -> REMOVAL_PERIODS * context.times().settle();
+        };
         if (now - holder.since >= lifetime) {
             holder.evidence = Evidence.ENDED;
         } else if (evidence == Evidence.REMOVED) {

@@ -150,7 +150,9 @@ public final class GossipedAddresses implements AddressAuthority {
                 new SplittableRandom(env.entropy().nextLong()),
                 store,
                 stored);
-        protocol.networks().egress().watch(network -> stateOf(network).egressListener.run());
+        protocol.networks()
+                .egress()
+                .watch(network -> stateOf(network).egressListener.run());
         agent.execute(protocol::start);
         agent.repeat(Duration.ofNanos(AddressTimes.TICK), protocol::tick);
         cluster.watch(new QueuedWatcher(), !isSelfAssigning);

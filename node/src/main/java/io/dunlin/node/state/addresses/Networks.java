@@ -60,8 +60,8 @@ final class Networks {
         this.context = context;
         this.known = new KnownNetworks(context);
         this.rivals = new RivalNetworks(context, known);
-        this.egress = new EgressHolders(
-                context, known, stored.egressHolders(), name -> find(name) != null, this::announce);
+        this.egress =
+                new EgressHolders(context, known, stored.egressHolders(), name -> find(name) != null, this::announce);
         this.search = search;
         this.subnets = subnets;
         this.knowsCluster = knowsCluster;
@@ -225,11 +225,13 @@ final class Networks {
         known.onMessage(message, body);
         body.definitions().stream()
                 .filter(each -> !each.record().egress().equals(EgressNotice.NONE))
-                .forEach(each -> egress.onMessage(message.from(), each.name(), each.record().egress()));
+                .forEach(each -> egress.onMessage(
+                        message.from(), each.name(), each.record().egress()));
         Opening opening = openings.get(body.network());
         if (!message.isAnswer()) {
             List<Definition> answer = known.answerTo(body).stream()
-                    .map(each -> new Definition(each.name(), egress.forMessage(each.name(), each.record()), each.status()))
+                    .map(each ->
+                            new Definition(each.name(), egress.forMessage(each.name(), each.record()), each.status()))
                     .toList();
             context.messenger().answer(message, new Names(body.network(), answer));
         } else if (opening != null) {

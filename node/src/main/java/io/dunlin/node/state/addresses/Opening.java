@@ -129,7 +129,10 @@ final class Opening {
         } else if (round != null) {
             NetworkRecord proposed = proposal;
             alarm.setFor(round.ask(() -> new Names(
-                    name, proposed == null ? List.of() : List.of(new Definition(name, egress.forMessage(name, proposed), Status.PROPOSED)))));
+                    name,
+                    proposed == null
+                            ? List.of()
+                            : List.of(new Definition(name, egress.forMessage(name, proposed), Status.PROPOSED)))));
         } else {
             alarm.setFor(
                     notBefore > context.now()

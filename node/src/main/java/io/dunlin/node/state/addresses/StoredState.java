@@ -99,7 +99,13 @@ final class StoredState {
     private Content decode() {
         var self = new RecordReader(journal.entries().getOrDefault("self", Bytes.EMPTY));
         var content = new Content(
-                self.varint(), self.varint(), new ArrayList<>(), new TreeMap<>(), new TreeMap<>(), new ArrayList<>(), new TreeMap<>());
+                self.varint(),
+                self.varint(),
+                new ArrayList<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new ArrayList<>(),
+                new TreeMap<>());
         journal.entries().forEach((key, value) -> {
             List<String> words = List.of(key.split(" ", -1));
             var in = new RecordReader(value);
@@ -201,7 +207,9 @@ final class StoredState {
     void putEgressHolders(String network, Map<String, Long> holders) {
         journal.put(
                 EGRESS + network,
-                holders.isEmpty() ? Bytes.EMPTY : EgressNotice.write(holders, new RecordWriter()).bytes());
+                holders.isEmpty()
+                        ? Bytes.EMPTY
+                        : EgressNotice.write(holders, new RecordWriter()).bytes());
     }
 
     void putAbsent(Absent absent) {

@@ -36,7 +36,9 @@ public record EgressNotice(boolean hasOwnRules, Map<String, Long> holders) {
         var holders = new HashMap<String, Long>();
         for (long left = in.varint(); left != 0 && !in.isMalformed(); left--) {
             String node = in.string();
-            if (holders.size() == MAX_HOLDERS || !LegalName.isLegal(node) || holders.put(node, in.number(Long.BYTES)) != null) {
+            if (holders.size() == MAX_HOLDERS
+                    || !LegalName.isLegal(node)
+                    || holders.put(node, in.number(Long.BYTES)) != null) {
                 in.markMalformed();
             }
         }

@@ -155,8 +155,8 @@ public record NetworkRecord(
                                 | (isInternal ? INTERNAL : 0)
                                 | (hasMulticast ? MULTICAST : 0)
                                 | OWNERLESS
-| (egress.hasOwnRules() ? OWN_EGRESS_RULES : 0)
-| (hasHolders ? EGRESS_HOLDERS : 0),
+                                | (egress.hasOwnRules() ? OWN_EGRESS_RULES : 0)
+                                | (hasHolders ? EGRESS_HOLDERS : 0),
                         1)
                 .number(vni.value(), VNI_BYTES)
                 .number(createdAtMillis, TIME_BYTES)

@@ -1,7 +1,7 @@
 package io.dunlin.runners.containers;
 
-import io.dunlin.common.host.PrivateFiles;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.WorkloadEndpoints;

@@ -1,7 +1,7 @@
 package io.dunlin.runners.programs;
 
-import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.common.host.OwnFiles;
+import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.swarm.TaskConfig;
 import io.dunlin.swarm.TaskOption;
 import io.dunlin.swarm.TaskOrder;

@@ -28,7 +28,8 @@ import java.util.Set;
 public final class PrivateFiles {
     private static final Set<PosixFilePermission> FILE_MODE = PosixFilePermissions.fromString("rw-------");
     private static final Set<PosixFilePermission> DIRECTORY_MODE = PosixFilePermissions.fromString("rwx------");
-    private static final Set<PosixFilePermission> READABLE_DIRECTORY_MODE = PosixFilePermissions.fromString("rwxr-xr-x");
+    private static final Set<PosixFilePermission> READABLE_DIRECTORY_MODE =
+            PosixFilePermissions.fromString("rwxr-xr-x");
 
     /**
      * The maximum size of one write. The JDK copies each write into a direct buffer of the same size, which it then

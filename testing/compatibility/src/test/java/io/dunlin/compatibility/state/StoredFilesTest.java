@@ -49,7 +49,8 @@ class StoredFilesTest {
         List<String> found = new ArrayList<>(List.of(lines.getFirst()));
         Set<IpAddress> released = lines.stream()
                 .filter(line -> line.endsWith(" is in quarantine"))
-                .map(line -> IpAddress.parse(line.replace(" is in quarantine", "").strip()))
+                .map(line ->
+                        IpAddress.parse(line.replace(" is in quarantine", "").strip()))
                 .collect(Collectors.toSet());
         found.add("gossip.key");
         KeyFileReader.read(copy(release, "gossip.key")).keys().forEach(key -> found.add("  " + key.fingerprint()));

@@ -41,8 +41,8 @@ public record StoredAddresses(Path file, String node, Set<IpAddress> released) {
         var holders = new TreeMap<String, String>();
         var inQuarantine = new ArrayList<>(share.released.values());
         var holdings = new ArrayList<>(content.absent());
-        share.holdings.forEach(
-                (holder, holding) -> holdings.add(new StoredState.Absent(record.vni(), node, holder, holding.numbers())));
+        share.holdings.forEach((holder, holding) ->
+                holdings.add(new StoredState.Absent(record.vni(), node, holder, holding.numbers())));
         holdings.removeIf(each -> !each.vni().equals(record.vni()));
         for (StoredState.Absent each : holdings) {
             List<IpAddress> addresses = addresses(subnet, each.addresses());
