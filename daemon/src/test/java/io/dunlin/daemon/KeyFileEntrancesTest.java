@@ -68,7 +68,7 @@ class KeyFileEntrancesTest {
             case OVERLAY -> {
                 Overlay overlay =
                         Overlay.named("n").address(ADDRESS).keyFile(keyFile).start();
-                owner.add(overlay::close);
+                owner.add(overlay);
                 yield overlay.node();
             }
             case DAEMON -> {

@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.testkit.Ipv4Packet;
 import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.packet.DropReason;
-import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -100,6 +99,12 @@ class AdoptedBackendsTest {
         return received.position() > 0;
     }
 
+    private void reserveAllAddresses() throws IOException {
+        for (int i = 0; i < 256; i++) {
+            network.reserveAddresses("r" + i, List.of());
+        }
+    }
+
     private OverlayNetwork elsewhere() throws IOException {
         return nodes.start(2).network(NETWORK);
     }
@@ -122,9 +127,8 @@ class AdoptedBackendsTest {
             case OWN_RULES_SET -> network.policies().setOwn("db", API);
             case OPENED -> network.policies().set("db", AccessPolicy.OPEN);
             case FAILED_DECLARATION -> {
-                network.reserveAddresses("holder", List.of(IpAddress.parse(IPV4 + 77)));
-                assertThatThrownBy(() -> network.service(DB.vip(IPV4 + 77).policy(API)))
-                        .isInstanceOf(IllegalStateException.class);
+                assertThatThrownBy(this::reserveAllAddresses).isInstanceOf(RefusedException.class);
+                assertThatThrownBy(() -> network.service(DB.policy(API))).isInstanceOf(RefusedException.class);
             }
             case LEFTOVERS_REMOVED -> node.removeLeftovers();
         }
