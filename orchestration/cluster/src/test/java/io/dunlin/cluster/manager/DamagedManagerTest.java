@@ -123,7 +123,7 @@ class DamagedManagerTest {
         Membership third = joinManager("third", 3);
         await(() -> Files.exists(directory.resolve("third").resolve("node").resolve("seat")));
         third.close();
-        ManagerDirectory.remove(file("third", ""));
+        MembershipFiles.ofManager(file("third", "")).delete();
         Membership again = hosts.resume("third", 3);
         assertThat(again.problem()).contains("has lost its files", "node demote third");
 
