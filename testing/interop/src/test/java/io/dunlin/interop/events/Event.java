@@ -93,6 +93,8 @@ enum Event {
             observer.fastForward(Duration.ofHours(2)); // The old key, and those of the data path, last a while.
             observer.awaitProblem("has another key|no installed key can decrypt");
             cluster.second().writeKey(Cluster.KEY);
+            observer.awaitCalls();
+            observer.fastForward(Duration.ofMinutes(5)); // The wrong key is a problem while it is retiring.
         }
     },
     ROLLING_RESTART {
