@@ -265,13 +265,15 @@ class CryptographyVectorsTest {
                         new HybridKem(v.random("responder_private", "mlkem_randomness")).respond(initiator.share());
                 var workload = new Workload("", "", "", Map.of());
                 LongSupplier clock = () -> 0;
+                LongSupplier vmGeneration = () -> 0;
                 Object handshake = construct(
                         "io.dunlin.kubernetes.pairs.SessionHandshake",
                         workload,
                         IpAddress.parse("127.0.0.1"),
                         1500,
                         keys,
-                        clock);
+                        clock,
+                        vmGeneration);
                 Object dialer = call(handshake, "hello", (Object) initiator.share());
                 Object acceptor = call(handshake, "hello", (Object) response.share());
                 Object session = call(handshake, "open", null, true, dialer, acceptor, response.secret());
