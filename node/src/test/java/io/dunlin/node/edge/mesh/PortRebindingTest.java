@@ -35,7 +35,7 @@ class PortRebindingTest {
     private final HostSockets loop =
             HostSockets.start("test", HostSockets.NamespaceRunner.CURRENT, () -> 0, new ErrorLog("test"));
 
-    private enum Cause {
+    enum Cause {
         WAITS_FOR_THE_FIREWALL,
         GETS_ITS_FIRST_TARGET,
         MOVES_TO_ANOTHER_SERVICE
