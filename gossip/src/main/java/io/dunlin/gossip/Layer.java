@@ -62,7 +62,7 @@ interface Layer {
 
     void joined(Member member);
 
-    /** Called when a member's address, metadata or versions change. */
+    /** Called when a member's address, metadata, versions or run ID change. */
     void updated(Member member);
 
     /** Called when a member fails ({@link Member.State#DEAD}) or leaves ({@link Member.State#LEFT}). */
@@ -85,6 +85,9 @@ interface Layer {
         /** Returns the alive or suspect member with the given name, or null if there is none. */
         @Nullable
         Member member(String name);
+
+        /** Returns a member's {@linkplain Runs run ID}, or 0 if it is unknown. */
+        long runOf(String name);
 
         /** Returns a random alive member other than the local one, or null if there is none. */
         @Nullable

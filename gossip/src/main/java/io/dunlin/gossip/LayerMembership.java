@@ -83,6 +83,11 @@ final class LayerMembership implements Layer.Membership {
     }
 
     @Override
+    public long runOf(String name) {
+        return table.runOf(name);
+    }
+
+    @Override
     public @Nullable Member random() {
         List<NodeState> found = table.random(1, state -> state.state() == State.ALIVE && !roster.isSelf(state.name()));
         return found.isEmpty() ? null : MemberTable.member(found.getFirst());

@@ -5,7 +5,7 @@ public sealed interface RowChange {
     /** Returns the row after the change, or its last state if it was removed. */
     Row row();
 
-    /** A row that is new in the local view, or is visible again because its owner has returned. */
+    /** A row that is new in the local view, or is visible again because the same run of its owner has returned. */
     record Added(Row row) implements RowChange {}
 
     /**
@@ -22,8 +22,8 @@ public sealed interface RowChange {
         /** The member that owns the row removed it, or restarted and did not write it again. */
         REMOVED,
         /**
-         * The member that owns the row was declared dead. If it was only partitioned, its rows reappear when it
-         * rejoins.
+         * The member that owns the row was declared dead, or is known to have restarted. If it was only partitioned, its
+         * rows reappear when it rejoins.
          */
         OWNER_FAILED,
         /** The member that owns the row left the cluster gracefully. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A set of rows replicated to all members. Each row is owned by the member that wrote it. Several members may each own
  * a row with the same key; these rows coexist. The rows of a failed member are hidden until it returns, and the rows of
- * a member that left are deleted.
+ * a member that left are deleted. Once a member is known to have restarted, only the rows of its new run are visible.
  *
  * <p>Reads return the local replica, which is eventually consistent with the other members. All methods are
  * thread-safe. A change made by {@link #put} or {@link #remove} is visible locally once its future completes.

@@ -166,6 +166,12 @@ final class TableLayer implements Layer {
                     store.refetch(owner);
                 }
             }
+
+            @Override
+            public void confirmed(String owner, long generation) {
+                store.confirm(owner, generation);
+                store.joined(owner);
+            }
         });
         running = new Running(peers, gossip, fetch, sync, new RowServer(peers, store));
         generationStartNanos = clock.nanoTime();
@@ -184,7 +190,8 @@ final class TableLayer implements Layer {
     private void prune() {
         try {
             store.prune(clock.nanoTime());
-            store.follow(running().peers::isMember, clock.nanoTime());
+            // The report of a join or a departure may have run out of memory.
+            store.outOfStep(running().peers::isMember).forEach(this::follow);
             publishStats();
         } finally { // reschedule even after a failure
             clock.schedule(PRUNE_INTERVAL.toNanos(), this::prune);
@@ -242,10 +249,27 @@ final class TableLayer implements Layer {
         if (applied == TableStore.ApplyResult.REFUSED) {
             refused++;
             reportFull();
-        } else if (!store.isPresent(range.owner()) && running().peers.isMember(range.owner())) {
-            store.joined(range.owner());
+        } else if (!store.isPresent(range.owner())) {
+            follow(range.owner());
         }
         return applied;
+    }
+
+    /** Shows a member's rows if it is live and its current run has written them, and hides them otherwise. */
+    private void follow(String name) {
+        TablePeers peers = running().peers;
+        if (!peers.isMember(name)) {
+            store.failed(name, clock.nanoTime());
+            return;
+        }
+        boolean hasRestarted = store.setRun(name, peers.runOf(name));
+        if (hasRestarted && !node.tellsRunsByGeneration()) {
+            store.failed(name, clock.nanoTime());
+        }
+        store.joined(name);
+        if (hasRestarted || store.isHidden(name)) {
+            running().sync.askOwner(name);
+        }
     }
 
     private void reportFull() {
@@ -306,7 +330,7 @@ final class TableLayer implements Layer {
 
     @Override
     public void joined(Member member) {
-        store.joined(member.name());
+        follow(member.name());
         running().sync.compareSoon();
         // An outbound-only node is often a program that a person has just started, and is waiting for.
         if (NodeIds.isStandIn(member.address()) && running().peers.isSmallCluster()) {
@@ -315,7 +339,9 @@ final class TableLayer implements Layer {
     }
 
     @Override
-    public void updated(Member member) {}
+    public void updated(Member member) {
+        follow(member.name());
+    }
 
     @Override
     public void departed(Member member) {

@@ -82,6 +82,10 @@ final class TablePeers {
         return membership.member(name) != null;
     }
 
+    long runOf(String name) {
+        return membership.runOf(name);
+    }
+
     /** Returns a random peer that supports replicated tables, or null if none was found. */
     @Nullable
     Member random() {

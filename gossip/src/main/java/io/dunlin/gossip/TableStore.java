@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores all table rows known to a member, including its own. Only rows written by live members are visible. The rows
- * of a failed member are hidden and retained for a while, and reappear if it rejoins. The store performs no I/O; time
- * and membership changes are passed in. Confined to the protocol thread, except for {@link #view}.
+ * of a failed member are hidden and retained for a while, and reappear if the {@linkplain OwnerRun same run} rejoins. The
+ * store performs no I/O; time and membership changes are passed in. Confined to the protocol thread, except for
+ * {@link #view}.
  */
 final class TableStore {
     /**
@@ -52,6 +53,7 @@ final class TableStore {
 
     /** The replica of the rows written by one member, and whether that member is currently live. */
     private static final class OwnerState {
+        final OwnerRun run = new OwnerRun();
         Replica replica;
         boolean present;
         /**
@@ -66,6 +68,10 @@ final class TableStore {
 
         OwnerRows rows() {
             return replica.rows();
+        }
+
+        boolean isCurrent() {
+            return run.hasWritten(rows().generation());
         }
     }
 
@@ -117,6 +123,11 @@ final class TableStore {
     boolean isPresent(String name) {
         OwnerState known = owners.get(name);
         return known != null && known.present;
+    }
+
+    /** Returns whether rows of a member are stored, but not visible. */
+    boolean isHidden(String name) {
+        return absent.containsKey(name);
     }
 
     /**
@@ -260,13 +271,31 @@ final class TableStore {
         }
     }
 
+    /** Records the run ID of a live member. Returns whether it has restarted since it wrote the stored rows. */
+    boolean setRun(String name, long run) {
+        OwnerState known = owners.get(name);
+        return known != null
+                && known != local
+                && known.run.update(run, known.rows().generation())
+                && !known.isCurrent();
+    }
+
+    /** Records the generation that a member has reported as its own. */
+    void confirm(String name, long generation) {
+        OwnerState known = owners.get(name);
+        if (known != null) {
+            known.run.confirm(generation);
+        }
+    }
+
     /**
-     * Marks a member as present and makes its rows visible. Members that have never sent table data are not tracked.
+     * Marks a member as present and makes its rows visible, unless they may be those of an earlier run. Members that have
+     * never sent table data are not tracked.
      */
     void joined(String name) {
         beginChange();
         OwnerState known = owners.get(name);
-        if (known != null && !known.present) {
+        if (known != null && !known.present && known.isCurrent()) {
             known.present = true;
             absent.remove(name);
             forgotten = name;
@@ -298,18 +327,11 @@ final class TableStore {
         endChange();
     }
 
-    /** Catches up with the joins and departures whose report has run out of memory. */
-    void follow(Predicate<String> isMember, long nowNanos) {
-        List<String> outdated = owners.keySet().stream()
+    /** Returns the members whose rows are hidden although they are live, or visible although they are not. */
+    List<String> outOfStep(Predicate<String> isMember) {
+        return owners.keySet().stream()
                 .filter(name -> !name.equals(localName) && isPresent(name) != isMember.test(name))
                 .toList();
-        for (String name : outdated) {
-            if (isMember.test(name)) {
-                joined(name);
-            } else {
-                failed(name, nowNanos);
-            }
-        }
     }
 
     private void hide(OwnerState known, Cause cause) {
@@ -477,7 +499,7 @@ final class TableStore {
 
     // ---- digests
 
-    private static int bucket(String name) {
+    static int bucket(String name) {
         return (int) (OwnerRows.mix(name.hashCode()) >>> 58);
     }
 

@@ -91,6 +91,9 @@ final class TableSync {
          * is true if the conflicting digest came from {@code owner} itself.
          */
         void contradicted(String owner, boolean fromOwner);
+
+        /** Called when a live member has itself reported the generation of its rows. */
+        void confirmed(String owner, long generation);
     }
 
     TableSync(TablePeers peers, TableStore store, RowFetch fetch, BooleanSupplier hasBacklog, Listener listener) {
@@ -170,6 +173,13 @@ final class TableSync {
         return result;
     }
 
+    /** Asks a member for the digest of its own rows, by claiming to know nobody in its bucket. */
+    void askOwner(String owner) {
+        if (peers.supportsTables(owner)) {
+            peers.send(owner, new Digests(peers.localName(), 1L << TableStore.bucket(owner), List.of()));
+        }
+    }
+
     /**
      * Returns the bucket hashes. A peer takes equal hashes as the confirmation that this member knows its rows, so one
      * hash is deliberately wrong until the application has applied them. That costs the digests of one bucket.
@@ -227,6 +237,7 @@ final class TableSync {
         for (OwnerDigest digest : theirs.digests()) {
             received.add(digest.owner());
             compare(theirs, digest, lacking);
+            confirm(theirs, digest);
         }
         if (theirs.buckets() == 0) {
             return;
@@ -276,6 +287,19 @@ final class TableSync {
             } else {
                 sendDigests(digest.owner(), List.of(known));
             }
+        }
+    }
+
+    /** A question is repeated in each round that mentions a hidden member. A reply starts none, or they would never end. */
+    private void confirm(Digests theirs, OwnerDigest digest) {
+        String owner = digest.owner();
+        if (!store.isHidden(owner) || !peers.isMember(owner)) {
+            return;
+        }
+        if (owner.equals(theirs.sender())) {
+            listener.confirmed(owner, digest.generation());
+        } else if (theirs.buckets() != 0) {
+            askOwner(owner);
         }
     }
 

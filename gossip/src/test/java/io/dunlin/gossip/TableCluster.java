@@ -52,6 +52,9 @@ final class TableCluster {
     /** The bandwidth of streams, in bytes per second. */
     double bandwidth = 100e6;
 
+    /** The time between a starting member's first generation and its run ID. */
+    Duration startUp = Duration.ZERO;
+
     TableLimits limits = TableLimits.DEFAULT;
 
     long packets;
@@ -103,8 +106,23 @@ final class TableCluster {
         return node;
     }
 
+    /** Replaces a member at its address. Its run ID rises even if its clock does not, as {@link Runs} ensures. */
+    Node restart(String name, Duration clockAhead) {
+        Node old = node(name);
+        old.up = false;
+        var node = new Node(name, old.address.getPort(), wallMillis() + clockAhead.toMillis(), false);
+        node.run = Math.max(node.run, old.run + 1);
+        start(node);
+        presenceChanged();
+        return node;
+    }
+
     private Node start(Node node) {
-        byPort.add(node);
+        if (node.address.getPort() > byPort.size()) {
+            byPort.add(node);
+        } else {
+            byPort.set(node.address.getPort() - 1, node);
+        }
         nodes.put(node.name, node);
         node.layer.start(node);
         node.ticks();
@@ -203,7 +221,9 @@ final class TableCluster {
         private final long startedMillis;
         private final Map<String, Member> view = new HashMap<>();
         private final List<Member> others = new ArrayList<>();
+        private final Map<String, Long> runs = new HashMap<>();
         private final Member self;
+        long run;
         boolean up = true;
         private boolean left;
         private int part;
@@ -212,6 +232,7 @@ final class TableCluster {
         Node(String name, int port, long startedMillis, boolean isForeign) {
             this.name = name;
             this.startedMillis = startedMillis;
+            this.run = isForeign ? 0 : startedMillis + startUp.toMillis();
             this.address = address(port);
             this.versions = isForeign ? FOREIGN : ProtocolConfig.DEFAULT_VERSIONS;
             this.self = member(Member.State.ALIVE);
@@ -292,11 +313,20 @@ final class TableCluster {
                 Member member = seen.member(Member.State.ALIVE);
                 view.put(seen.name, member);
                 others.add(member);
+                runs.put(seen.name, seen.run);
                 layer.joined(member);
                 if (first) {
                     pushPull(seen.address, _ -> {});
                 }
+            } else if (known != null && runOf(seen.name) != seen.run) {
+                runs.put(seen.name, seen.run);
+                layer.updated(known);
             }
+        }
+
+        @Override
+        public long runOf(String wanted) {
+            return runs.getOrDefault(wanted, 0L);
         }
 
         @Override

@@ -23,6 +23,14 @@ public interface NonBlocking {
     }
 
     /**
+     * Returns whether the watchers take a peer for restarted only when the generation of its rows changes. The rows of a peer
+     * that restarts before it is declared dead then stay until the new ones replace them, so that it never seems to fail.
+     */
+    default boolean tellsRunsByGeneration() {
+        return false;
+    }
+
+    /**
      * Returns whether the watchers have passed on changes that the node has not applied yet. Until it has, the member
      * does not confirm to a peer that both have the same rows.
      */

@@ -25,6 +25,11 @@ record MemberListener(
     }
 
     @Override
+    public boolean tellsRunsByGeneration() {
+        return true;
+    }
+
+    @Override
     public void message(Bytes data) {
         messages.accept(data);
     }
