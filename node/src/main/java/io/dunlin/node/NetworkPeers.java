@@ -31,8 +31,8 @@ public final class NetworkPeers {
     }
 
     /**
-     * Returns the endpoint with the given name. If several nodes have an endpoint with that name, the node whose name
-     * sorts first is chosen.
+     * Returns the endpoint with the given name. If several nodes have an endpoint with that name, the oldest one on a
+     * live node is chosen.
      */
     public Optional<PeerEndpoint> find(String name) {
         return network.peerEndpoints(name::equals).stream().findFirst();

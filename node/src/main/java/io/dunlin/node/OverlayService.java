@@ -32,14 +32,20 @@ public final class OverlayService implements AutoCloseable {
         return spec().name();
     }
 
-    /** Returns the specification, including the allocated virtual IPs. */
+    /**
+     * Returns the specification, including the allocated virtual IPs. They are what this node asks for, and may have passed to
+     * another holder, so connect to {@link #vips}.
+     */
     public ServiceSpec spec() {
         return service.record().spec();
     }
 
-    /** Returns the virtual IPs, or an empty list in DNS round-robin mode. */
+    /**
+     * Returns the virtual IPs at which the service answers now. The list is empty in DNS round-robin mode, while the service
+     * has lost a virtual IP to another holder, and once no node announces the service.
+     */
     public List<IpAddress> vips() {
-        return spec().vips();
+        return service.vips();
     }
 
     /**

@@ -28,7 +28,10 @@ public interface RecentFlow {
         /** Returns the address in the latest call. All clients of published ports count as one caller. */
         IpAddress address();
 
-        /** Returns whether rules may match the endpoint's name. They do not if a scoped token's holder chose it. */
+        /**
+         * Returns whether rules may match the endpoint's name. They do not if a scoped token's holder chose it, or an older
+         * endpoint has it.
+         */
         boolean isNameTrusted();
     }
 

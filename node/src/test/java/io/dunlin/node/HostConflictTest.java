@@ -234,6 +234,8 @@ class HostConflictTest {
 
         await(() -> first.node.health().problems().toString().contains("is the virtual IP of service web"));
         assertThat(addressesOf(first.network, "db")).isEmpty();
+        assertThat(db.vips()).isEmpty();
+        assertThat(db.spec().vips()).containsExactly(CONTESTED);
         first.next("10.7.0.2", 1, 2).next("10.7.0.5", 1, 2); // The first is not free, so its stamp must not win.
 
         List<IpAddress> moved = List.of(IpAddress.parse("10.7.0.5"));
@@ -312,7 +314,8 @@ class HostConflictTest {
                 .attach(EndpointSpec.named("fixed").address(lost.toString()).sockets());
 
         cluster.cutOff.clear();
-        await(() -> !db.vips().contains(lost)
+        await(() -> !db.vips().isEmpty()
+                && !db.vips().contains(lost)
                 && joined.vips().equals(db.vips())
                 && networks.stream().allMatch(each -> addressesOf(each, "db").equals(db.vips())));
 

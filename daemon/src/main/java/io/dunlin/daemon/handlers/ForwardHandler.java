@@ -13,6 +13,7 @@ import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
 import java.io.IOException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Forwards a host port to a workload through a temporary endpoint, which exists for as long as the client stays connected. */
@@ -22,7 +23,10 @@ final class ForwardHandler {
 
     private final Supervisor supervisor;
     private final LocalNetworks networks;
-    private final AtomicInteger endpointNumber = new AtomicInteger();
+
+    /** It starts at random, because other hosts name their temporary endpoints in the same network. */
+    private final AtomicInteger endpointNumber =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(1_000_000));
 
     ForwardHandler(Supervisor supervisor, LocalNetworks networks) {
         this.supervisor = supervisor;

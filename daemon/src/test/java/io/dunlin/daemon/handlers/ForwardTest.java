@@ -93,11 +93,11 @@ class ForwardTest extends NodeUnderControl {
                         .asString(UTF_8)
                         .isEqualTo("there and back");
             }
-            assertThat(ask("{\"ask\":\"endpoints\"}\n")).contains("forward-1");
+            assertThat(ask("{\"ask\":\"endpoints\"}\n")).containsPattern("forward-\\d+");
         }
         await(
                 () -> "it ends with who asked for it",
-                () -> !ask("{\"ask\":\"endpoints\"}\n").contains("forward-1"));
+                () -> !ask("{\"ask\":\"endpoints\"}\n").contains("forward-"));
     }
 
     @Test

@@ -61,6 +61,7 @@ public record NodeProblems(
         }
         for (AttachedNetwork network : networks.snapshot()) {
             problems.addAll(network.policies().problems());
+            problems.addAll(network.catalog().nameProblems());
             remoteWithoutKeys(network).ifPresent(problems::add);
             network.catalog()
                     .all()

@@ -8,6 +8,7 @@ import io.dunlin.node.background.RareEvents;
 import io.dunlin.node.edge.dns.NodeDns;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.IsolatedEndpoints;
+import io.dunlin.node.network.endpoints.NameSuccession;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.endpoints.NodeMulticast;
 import io.dunlin.node.network.endpoints.SelfAssignment;
@@ -57,6 +58,9 @@ public final class EndpointRouting {
     private final KnownServices services;
 
     @GuardedBy("lock")
+    private final NameSuccession succession;
+
+    @GuardedBy("lock")
     private @Nullable Attachment ingress;
 
     public EndpointRouting(
@@ -86,6 +90,7 @@ public final class EndpointRouting {
         this.names = names;
         this.services = services;
         this.onCutOff = onCutOff;
+        this.succession = new NameSuccession(env, membership, network, services.names(), this::announce);
     }
 
     /** Connects a new endpoint, and cuts it off at once if it loses a conflict. Call this within a change. */
@@ -93,6 +98,7 @@ public final class EndpointRouting {
         synchronized (lock) {
             route(endpoint);
             beforeAnnouncement.run();
+            succession.date(endpoint);
             multicast.attached(endpoint);
             announce(endpoint);
             RareEvents.endpoint(env.name(), network.name(), endpoint.name(), "attached");
@@ -148,10 +154,11 @@ public final class EndpointRouting {
                 network.egressOf(EndpointOptions.DEFAULT), network.plan().gateways());
     }
 
-    @GuardedBy("lock")
     private void announce(Attachment endpoint) {
-        membership.member().ifPresent(member -> member.announce(endpoint.name(), endpoint.record()));
-        services.attached(env.name(), endpoint.name(), endpoint.record());
+        synchronized (lock) {
+            membership.member().ifPresent(member -> member.announce(endpoint.name(), endpoint.record()));
+            services.attached(env.name(), endpoint.name(), endpoint.record());
+        }
     }
 
     /** Moves or cuts off the endpoints that have lost a conflict, and resumes those that may. Call this within a change. */
@@ -160,6 +167,14 @@ public final class EndpointRouting {
             for (Attachment endpoint : network.endpoints()) {
                 resolveConflict(endpoint);
             }
+            succession.review();
+        }
+    }
+
+    /** Withdraws what the node announces about the names of other nodes, because it is leaving the network. */
+    void close() {
+        synchronized (lock) {
+            succession.close();
         }
     }
 

@@ -294,6 +294,7 @@ public final class NodeNetworks {
                 }
                 state.markClosed();
                 network.services().close();
+                network.endpoints().routing().close();
                 network.policies().close();
                 network.remotes().all().forEach(StaticRemotes.Remote::close);
                 try {

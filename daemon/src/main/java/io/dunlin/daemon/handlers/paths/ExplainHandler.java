@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class ExplainHandler {
     private final OverlayNode node;
     private final LocalNetworks networks;
-    private final AtomicInteger endpointNumber = new AtomicInteger();
+
+    /** It starts at random, because other hosts name their temporary endpoints in the same network. */
+    private final AtomicInteger endpointNumber =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(1_000_000));
 
     public ExplainHandler(OverlayNode node, LocalNetworks networks) {
         this.node = node;

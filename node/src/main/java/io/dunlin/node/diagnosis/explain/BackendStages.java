@@ -81,6 +81,8 @@ record BackendStages(NodeView node, Flow flow, Reply<BackendAnswer> reply, boole
             source = "service=" + client.services().getFirst();
         } else if (client.isTrusted() && client.isNameTrusted()) {
             source = "endpoint=" + client.endpoint();
+        } else if (!client.hasName()) {
+            return "rules cannot name this client, because an older endpoint has its name: give it another name";
         } else {
             return "rules cannot name this client, because the managers do not vouch for it: run it as a task, or"
                     + " with a scoped token that names its service, in an encrypted network";

@@ -150,6 +150,14 @@ public record SelfAssignment(
         }
     }
 
+    /** Returns the virtual IPs at which the named service answers, which are none while one of them belongs to another. */
+    public List<IpAddress> vipsOf(String service) {
+        synchronized (lock) {
+            ServiceRecord effective = conflicts.definitions().service(NameInNetwork.of(network.vni(), service));
+            return effective == null ? List.of() : effective.vips();
+        }
+    }
+
     /** Returns why the named service, wherever it is defined, cannot keep its virtual IPs. */
     public Optional<String> lossOfService(String name) {
         return oldest(name).flatMap(this::lossOf);

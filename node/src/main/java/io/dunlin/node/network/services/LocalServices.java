@@ -84,6 +84,10 @@ public final class LocalServices {
             return declaration.record();
         }
 
+        public List<IpAddress> vips() {
+            return assignment.vipsOf(record().spec().name());
+        }
+
         public FacadeSlot facade() {
             return facade;
         }

@@ -8,6 +8,7 @@ import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.dns.internal.ServiceDirectory;
 import io.dunlin.lb.internal.AvoidedPort;
 import io.dunlin.lb.internal.LegalName;
+import io.dunlin.node.Problem;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.ServiceWatcher;
 import io.dunlin.node.network.endpoints.NetworkState;
@@ -46,6 +47,33 @@ public record ServiceCatalog(
     public Optional<ServiceStatus> status(String name) {
         synchronized (lock) {
             return services.status(NameInNetwork.of(network.vni(), name));
+        }
+    }
+
+    /** Returns false if the name of a node's endpoint leads to an older endpoint instead. */
+    public boolean hasName(String node, String endpoint) {
+        synchronized (lock) {
+            return services.names().hasName(network.vni(), node, endpoint);
+        }
+    }
+
+    /** Returns false if the name of a local endpoint leads to an older endpoint instead. */
+    public boolean hasName(String endpoint) {
+        synchronized (lock) {
+            return hasName(services.self(), endpoint);
+        }
+    }
+
+    /** Reports the names that do not lead to all of their live endpoints. */
+    public List<Problem> nameProblems() {
+        synchronized (lock) {
+            return services.names().contests(network.vni()).stream()
+                    .flatMap(contest -> contest.describe().stream()
+                            .map(detail -> new Problem(
+                                    Problem.ERROR,
+                                    "name " + network.name() + "/" + contest.name().lowerCase(),
+                                    detail)))
+                    .toList();
         }
     }
 

@@ -55,10 +55,12 @@ record EndpointNames(
                 : causes.ofMissingName(host);
     }
 
+    /** An endpoint resolves its own name to itself even while an older one has it, because a program may bind to that name. */
     private Optional<List<IpAddress>> findLocal(String host) {
         return network.endpoints().stream()
-                .filter(endpoint -> endpoint.name().equalsIgnoreCase(host))
-                .map(endpoint -> endpoint.spec().addresses())
+                .filter(each -> each.name().equalsIgnoreCase(host))
+                .filter(each -> each.name().equals(endpoint) || services.hasName(each.name()))
+                .map(each -> each.spec().addresses())
                 .findFirst();
     }
 
@@ -66,8 +68,8 @@ record EndpointNames(
     private Optional<List<IpAddress>> findPeer(String host) {
         return LegalName.mayBeExternal(host)
                 ? Optional.empty()
-                : network.peerEndpoints(_ -> true).stream()
-                        .filter(peer -> peer.name().equalsIgnoreCase(host) && network.isRoutedTo(peer))
+                : network.peerEndpoints(host::equalsIgnoreCase).stream()
+                        .filter(peer -> services.hasName(peer.node(), peer.name()) && network.isRoutedTo(peer))
                         .map(PeerEndpoint::addresses)
                         .findFirst();
     }

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -37,6 +38,7 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
     private volatile IdentityTable table = IdentityTable.EMPTY;
 
     private Admissions admissions = Admissions.UNCHECKED;
+    private Predicate<Claim> hasName = _ -> true;
 
     /** Returns the current snapshot. Thread-safe and lock-free. */
     public IdentityTable snapshot() {
@@ -45,7 +47,22 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
 
     /** Registers a network that this node has attached to. The next {@link #publish} adds its known endpoints. */
     public void opened(NetworkSpec network, GossipedPeers.Addresses addresses, CallerFactory callers) {
-        networks.put(Objects.requireNonNull(network.vni()), new NetworkIdentities(network, addresses, callers));
+        var identities = new NetworkIdentities(network, addresses, callers, claim -> hasName.test(claim));
+        networks.put(Objects.requireNonNull(network.vni()), identities);
+    }
+
+    /** Sets the test for the endpoints that hold their names, which are the only ones that rules match by name. */
+    public void setNameHolders(Predicate<Claim> test) {
+        hasName = test;
+    }
+
+    /** Notes that an endpoint may have gained or lost its name. */
+    public void nameChanged(Claim claim) {
+        NetworkIdentities network = networks.get(claim.endpoint().vni());
+        if (network != null) {
+            changed.add(network);
+            claim.endpoint().addresses().forEach(network::changed);
+        }
     }
 
     /** Replaces the specification of an open network, which has become encrypted. */

@@ -21,6 +21,7 @@ public final class Identity {
     private final boolean isIngress;
     private final boolean isTrusted;
     private final boolean isNameTrusted;
+    private final boolean hasName;
 
     /** Wrapped in advance, so that a lookup allocates nothing. */
     private final Optional<Caller> caller;
@@ -33,6 +34,7 @@ public final class Identity {
             boolean isIngress,
             boolean isTrusted,
             boolean isNameTrusted,
+            boolean hasName,
             Optional<Caller> caller) {
         this.endpoint = endpoint;
         this.lowerCaseEndpoint = endpoint.toLowerCase(Locale.ROOT);
@@ -42,11 +44,12 @@ public final class Identity {
         this.isIngress = isIngress;
         this.isTrusted = isTrusted;
         this.isNameTrusted = isNameTrusted;
+        this.hasName = hasName;
         this.caller = caller;
     }
 
     /** Returns the identity of a workload. */
-    static Identity of(Caller caller, LabelSet labels, boolean isTrusted, boolean isNameTrusted) {
+    static Identity of(Caller caller, LabelSet labels, boolean isTrusted, boolean isNameTrusted, boolean hasName) {
         return new Identity(
                 caller.endpoint(),
                 caller.node(),
@@ -55,6 +58,7 @@ public final class Identity {
                 false,
                 isTrusted,
                 isNameTrusted,
+                hasName,
                 Optional.of(caller));
     }
 
@@ -64,12 +68,12 @@ public final class Identity {
      * @param services the services' names in lower case
      */
     public static Identity of(String endpoint, String node, List<String> services, Map<String, String> labels) {
-        return new Identity(endpoint, node, services, LabelSet.of(labels), false, true, true, Optional.empty());
+        return new Identity(endpoint, node, services, LabelSet.of(labels), false, true, true, true, Optional.empty());
     }
 
     /** Returns the identity of an ingress endpoint, which has neither services nor labels. */
     public static Identity ofIngress(String endpoint, String node) {
-        return new Identity(endpoint, node, List.of(), LabelSet.EMPTY, true, false, false, Optional.empty());
+        return new Identity(endpoint, node, List.of(), LabelSet.EMPTY, true, false, false, true, Optional.empty());
     }
 
     /** Returns the endpoint's name, as it was given. */
@@ -112,7 +116,15 @@ public final class Identity {
         return isTrusted;
     }
 
-    /** Returns whether rules may also match the name. They do not if the holder of a scoped token has chosen it. */
+    /** Returns false if the name leads to an older endpoint instead. */
+    public boolean hasName() {
+        return hasName;
+    }
+
+    /**
+     * Returns whether rules may also match the name. They do not if the holder of a scoped token has chosen it, or an older
+     * endpoint {@linkplain #hasName has it}.
+     */
     public boolean isNameTrusted() {
         return isNameTrusted;
     }
@@ -129,6 +141,7 @@ public final class Identity {
                 && isIngress == other.isIngress
                 && isTrusted == other.isTrusted
                 && isNameTrusted == other.isNameTrusted
+                && hasName == other.hasName
                 && caller.equals(other.caller);
     }
 

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the identities of one network from its endpoints and the labels of its services. Guarded by the node's lock. */
@@ -27,6 +28,7 @@ final class NetworkIdentities {
     private final Vni vni;
     private final GossipedPeers.Addresses addresses;
     private final CallerFactory callers;
+    private final Predicate<Claim> hasName;
     private NetworkSpec network;
 
     /** The local and static endpoints, which take precedence over gossiped ones. */
@@ -41,7 +43,8 @@ final class NetworkIdentities {
     private Set<IpAddress> changed = new HashSet<>();
     private Set<String> relabeled = new HashSet<>();
 
-    NetworkIdentities(NetworkSpec network, GossipedPeers.Addresses addresses, CallerFactory callers) {
+    NetworkIdentities(NetworkSpec network, GossipedPeers.Addresses addresses, CallerFactory callers, Predicate<Claim> hasName) {
+        this.hasName = hasName;
         this.network = network;
         this.vni = Objects.requireNonNull(network.vni());
         this.addresses = addresses;
@@ -184,6 +187,7 @@ final class NetworkIdentities {
         Caller caller =
                 callers.create(admitted.name(), claim.owner(), network, services, labels.map(), assignable, isGranted);
         boolean isTrusted = caller.isVerified() || !admissions.filtering().requiresVerified();
-        return Identity.of(caller, labels, isTrusted, isTrusted && admitted.authority() != Authority.TOKEN);
+        boolean isNameTrusted = isTrusted && admitted.authority() != Authority.TOKEN && hasName.test(claim);
+        return Identity.of(caller, labels, isTrusted, isNameTrusted, hasName.test(claim));
     }
 }

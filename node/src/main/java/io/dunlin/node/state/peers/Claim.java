@@ -24,6 +24,26 @@ public record Claim(boolean isRetained, long generation, String owner, String ke
             .thenComparing(Claim::owner)
             .thenComparing(Claim::key);
 
+    /**
+     * Orders the endpoints that have one name: those of live nodes first, and then by {@linkplain #since age}. All nodes agree on
+     * it too.
+     */
+    public static final Comparator<Claim> OLDEST_FIRST = Comparator.comparing(Claim::isRetained)
+            .thenComparingLong(Claim::since)
+            .thenComparing(Claim::owner)
+            .thenComparing(Claim::key);
+
+    /** The age of an endpoint that announces none. It follows every time, but leaves room for the endpoints that knew of it. */
+    private static final long UNDATED = 1L << 47;
+
+    /** Returns the endpoint's place among those of its name. A static remote precedes all that are announced. */
+    public long since() {
+        if (owner.isEmpty()) {
+            return 0;
+        }
+        return endpoint.since() == 0 ? UNDATED : endpoint.since();
+    }
+
     /** Returns the announced rank. An endpoint without one counts from the start of its node. */
     public Rank rank() {
         Rank announced = endpoint.rank();

@@ -26,6 +26,7 @@ import io.dunlin.node.state.records.NodeRecordSigner;
 import io.dunlin.node.state.records.PolicyRecord;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.node.state.records.ServiceRecord;
+import io.dunlin.node.state.records.SuccessionRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import io.dunlin.vxlan.wire.internal.StandInAddress;
@@ -182,6 +183,7 @@ public final class ClusterMember implements AutoCloseable {
         member.watch(member.endpoints);
         member.watch(member.services);
         member.watch(member.table(PolicyRecord.TABLE));
+        member.watch(member.table(SuccessionRecord.TABLE));
         member.dispatcher.start();
         return member;
     }

@@ -519,15 +519,15 @@ public final class GossipedPeers implements RowConsumer {
     }
 
     /**
-     * Returns the remote endpoints of a network that match the filter, sorted by name and then by node. The retained
-     * endpoints of failed nodes are included.
+     * Returns the remote endpoints of a network that match the filter, sorted by name, and each name's holder first.
+     * The retained endpoints of failed nodes are included.
      */
     public List<Claim> endpoints(Vni vni, Predicate<Claim> filter) {
         return peers.values().stream()
                 .filter(peer -> peer.vtep != null)
                 .flatMap(peer -> peer.endpoints.valuesIn(vni).stream())
                 .filter(filter)
-                .sorted(Comparator.comparing(Claim::key).thenComparing(Claim::owner))
+                .sorted(Comparator.comparing(Claim::key).thenComparing(Claim.OLDEST_FIRST))
                 .toList();
     }
 

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * labels: count (1), each, sorted by key: length (1), key │ length (1), value
  * version 6, used for an endpoint with a rank, even without a service, adds:
  * {@linkplain Rank rank} (13)
+ * version 7, used for an endpoint with an age, even without a rank, whose bytes are then 0, adds:
+ * since (6)
  * </pre>
  *
  * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest. A
@@ -49,6 +51,8 @@ import org.jspecify.annotations.Nullable;
  * @param hasUserSpaceTcp whether the endpoint's TCP stack runs in the node's process, and therefore ends with it
  * @param isMovable whether the endpoint takes other addresses, while it runs, if it loses a conflict
  * @param rank the rank of its addresses, or null in a swarm, and if a self-assigning node has chosen them
+ * @param since the place among the endpoints of this name, of which the lowest holds it, or 0 if none is announced. It is
+ *     the time of the attachment in milliseconds since 1970, unless another endpoint of the name was known
  */
 public record EndpointRecord(
         Vni vni,
@@ -60,8 +64,11 @@ public record EndpointRecord(
         Map<String, String> labels,
         boolean hasUserSpaceTcp,
         boolean isMovable,
-        @Nullable Rank rank) {
+        @Nullable Rank rank,
+        long since) {
     public static final String TABLE = "endpoint";
+
+    static final int SINCE_BYTES = 6;
 
     /**
      * The maximum number of addresses per endpoint. The limit keeps the encoded record to about a kilobyte, so that it
@@ -75,6 +82,7 @@ public record EndpointRecord(
     private static final int WITH_READINESS = 4;
     private static final int WITH_LABELS = 5;
     private static final int WITH_RANK = 6;
+    private static final int WITH_AGE = 7;
 
     // Flags. Unknown flags are ignored.
     private static final int STARTING = 1;
@@ -112,6 +120,21 @@ public record EndpointRecord(
         labels = validLabels(labels);
     }
 
+    /** Creates a record that has no age yet. */
+    public EndpointRecord(
+            Vni vni,
+            long mac,
+            List<IpAddress> addresses,
+            @Nullable ServiceRole role,
+            List<String> additionalServices,
+            String reservation,
+            Map<String, String> labels,
+            boolean hasUserSpaceTcp,
+            boolean isMovable,
+            @Nullable Rank rank) {
+        this(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable, rank, 0);
+    }
+
     /** Creates a record for an endpoint that cannot move. */
     public EndpointRecord(
             Vni vni,
@@ -146,24 +169,37 @@ public record EndpointRecord(
 
     /** Returns a copy of this record with the given backend role and additional services. */
     public EndpointRecord withServices(@Nullable ServiceRole role, List<String> additionalServices) {
-        return new EndpointRecord(
-                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable, rank);
+        return copy(addresses, role, additionalServices, labels, rank, since);
     }
 
     /** Returns a copy of this record with the given labels. */
     public EndpointRecord withLabels(Map<String, String> labels) {
-        return new EndpointRecord(
-                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable, rank);
+        return copy(addresses, role, additionalServices, labels, rank, since);
     }
 
     public EndpointRecord withAddresses(List<IpAddress> addresses) {
-        return new EndpointRecord(
-                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable, rank);
+        return copy(addresses, role, additionalServices, labels, rank, since);
     }
 
     public EndpointRecord withRank(@Nullable Rank rank) {
+        return copy(addresses, role, additionalServices, labels, rank, since);
+    }
+
+    /** Returns a copy of this record with the given age, or the nearest one that can be announced. */
+    public EndpointRecord withSince(long since) {
+        long latest = (1L << Byte.SIZE * SINCE_BYTES) - 1;
+        return copy(addresses, role, additionalServices, labels, rank, Math.clamp(since, 1, latest));
+    }
+
+    private EndpointRecord copy(
+            List<IpAddress> addresses,
+            @Nullable ServiceRole role,
+            List<String> additionalServices,
+            Map<String, String> labels,
+            @Nullable Rank rank,
+            long since) {
         return new EndpointRecord(
-                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable, rank);
+                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable, rank, since);
     }
 
     /** Returns the MAC address of one of the endpoint's addresses. */
@@ -243,11 +279,19 @@ public record EndpointRecord(
         }
         if (rank != null) {
             rank.write(out);
+        } else if (version >= WITH_RANK) {
+            Rank.writeNone(out);
+        }
+        if (version >= WITH_AGE) {
+            out.number(since, SINCE_BYTES);
         }
         return out.bytes();
     }
 
     private int oldestSufficientVersion(Readiness readiness) {
+        if (since != 0) {
+            return WITH_AGE;
+        }
         if (rank != null) {
             return WITH_RANK;
         }
@@ -270,7 +314,7 @@ public record EndpointRecord(
         int vni = (int) in.number(VNI_BYTES);
         long mac = in.number(MAC_BYTES);
         List<IpAddress> addresses = in.addresses(MAX_ADDRESSES);
-        ServiceRole role = version >= WITH_ROLE ? readRole(in, version > WITH_RANK) : null;
+        ServiceRole role = version >= WITH_ROLE ? readRole(in, version > WITH_AGE) : null;
         List<String> additionalServices =
                 version >= WITH_ADDITIONAL_SERVICES ? readAdditionalServices(in, role) : List.of();
         String reservation = version >= WITH_ADDITIONAL_SERVICES ? readName(in) : "";
@@ -284,7 +328,8 @@ public record EndpointRecord(
         }
         Map<String, String> labels = version >= WITH_LABELS ? readLabels(in) : Map.of();
         Rank rank = version >= WITH_RANK ? Rank.read(in, version > WITH_RANK) : null;
-        boolean hasValidLength = version > WITH_RANK || version >= WITHOUT_ROLE && in.isAtEnd();
+        long since = version >= WITH_AGE ? in.number(SINCE_BYTES) : 0;
+        boolean hasValidLength = version > WITH_AGE || version >= WITHOUT_ROLE && in.isAtEnd();
         boolean isRecord = !in.isMalformed() && vni != 0 && !MacAddress.isGroup(mac) && hasValidLength;
         return isRecord
                 ? Optional.of(new EndpointRecord(
@@ -297,7 +342,8 @@ public record EndpointRecord(
                         labels,
                         (flags & USER_SPACE_TCP) != 0,
                         (flags & MOVABLE) != 0,
-                        rank))
+                        rank,
+                        since))
                 : Optional.empty();
     }
 

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The place of an endpoint or a virtual IP among the claims to one address. The lower rank wins. A row announces the rank
- * that its readers cannot derive, as its last field:
+ * that its readers cannot derive:
  * <pre>
  * tier (1): 1 static, 2 allocated, 3 late static │ founding or time (6) │ stamp (6)
  * </pre>
@@ -55,6 +55,11 @@ public record Rank(Tier tier, Precedence precedence) implements Comparable<Rank>
         out.number(1 + ANNOUNCED.indexOf(tier), 1)
                 .number(precedence.founding(), TIME_BYTES)
                 .number(precedence.stamp(), TIME_BYTES);
+    }
+
+    /** Fills the place of a rank with an unknown tier, in a row that has later fields. */
+    static void writeNone(RecordWriter out) {
+        out.number(0, 1).number(0, TIME_BYTES).number(0, TIME_BYTES);
     }
 
     /** Reads a rank. An unknown tier is malformed, except in a row of a newer version, which then has no rank. */

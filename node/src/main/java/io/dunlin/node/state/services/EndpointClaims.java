@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,16 +27,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes endpoints by name and by service. If endpoints on several nodes share a name, the name resolves to all of
- * them, but each keeps its own service membership. An endpoint whose node has failed is the last resort for its
+ * Indexes endpoints by name and by service. If several endpoints announce a name, it resolves to its
+ * {@linkplain NameHolders holders}, but each keeps its own service membership. An endpoint whose node has failed is the last resort for its
  * name and its services, until it is {@linkplain SuspectedEndpoints given up}. Guarded by the node's lock.
  */
 final class EndpointClaims {
     private static final Comparator<Claim> BY_NAME =
             Comparator.comparing(Claim::key).thenComparing(Claim.BEST_FIRST);
-
-    /** The maximum number of endpoints to list in a warning about a duplicate name. */
-    private static final int MAX_LISTED = 4;
 
     /** The drain time of a suspected backend, which is never reached: {@link GracePeriods} decides when its flows end. */
     private static final Duration UNLIMITED = Duration.ofDays(365);
@@ -167,7 +163,7 @@ final class EndpointClaims {
         });
     }
 
-    private Set<Claim> claimsOf(NameInNetwork name) {
+    Set<Claim> claimsOf(NameInNetwork name) {
         TreeSet<Claim> claims = byName.get(name);
         return claims == null ? Set.of() : claims;
     }
@@ -258,45 +254,23 @@ final class EndpointClaims {
     }
 
     /**
-     * Returns the DNS entry for an endpoint name. The entry contains the addresses of all endpoints that have this name
-     * and are on live nodes, or else of those that are suspected. Returns null if there is no such endpoint.
+     * Returns the DNS entry for an endpoint name. The entry contains the addresses of all holders of this name that
+     * are on live nodes, or else of those that are suspected. Returns null if there is no such endpoint.
      */
     @Nullable
-    NamedEndpoint named(NameInNetwork name, GossipedPeers.Addresses network) {
+    NamedEndpoint named(NameInNetwork name, GossipedPeers.Addresses network, Predicate<Claim> hasName) {
         var addresses = new LinkedHashSet<IpAddress>();
         String text = null;
         boolean isLive = isLive(name);
         for (Claim claim : claimsOf(name)) {
             if ((isLive ? !claim.isRetained() : grace.isSuspected(claim))
+                    && hasName.test(claim)
                     && addresses.size() < Service.MAX_BACKENDS
                     && addresses.addAll(reachable(claim, network))) {
                 text = text == null ? text(claim) : text;
             }
         }
         return text == null ? null : new NamedEndpoint(name.vni(), text, List.copyOf(addresses));
-    }
-
-    /**
-     * Returns the address and node of each endpoint with the given name, for a duplicate name warning. Returns an empty
-     * list if the name is unique, or if all these endpoints are backends of the same service.
-     */
-    List<String> unrelatedDuplicates(NameInNetwork name) {
-        var services = new HashSet<String>();
-        var locations =
-                // keyed by address, so that each endpoint is counted once. An endpoint can have several entries if it
-                // is also configured statically or has recently moved
-                new TreeMap<IpAddress, String>();
-        for (Claim claim : claimsOf(name)) {
-            ServiceRole role = claim.endpoint().role();
-            if (!claim.isRetained() && locations.size() < MAX_LISTED) {
-                services.add(role == null ? "" : servicesOf(claim).getFirst().lowerCase());
-                IpAddress address = claim.endpoint().addresses().getFirst();
-                locations.putIfAbsent(
-                        address, address + (claim.owner().isEmpty() ? " (static)" : " on node " + claim.owner()));
-            }
-        }
-        boolean isOneService = services.size() == 1 && !services.contains("");
-        return locations.size() < 2 || isOneService ? List.of() : List.copyOf(locations.values());
     }
 
     /**

@@ -1,7 +1,5 @@
 package io.dunlin.node.state.services;
 
-import io.dunlin.common.log.LogOnce;
-import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.Row;
 import io.dunlin.lb.Backend;
 import io.dunlin.lb.NamedEndpoint;
@@ -56,8 +54,6 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain #adopt adopted} the contents of a copy.
  */
 public final class KnownServices implements RowConsumer, GossipedPeers.EndpointWatcher {
-    private static final PrintableLog LOG = PrintableLog.of(KnownServices.class);
-
     /**
      * The sentinel gossip generation number for local and statically configured endpoints. It is lower than any real
      * generation number, so these endpoints precede the gossiped ones that announce no rank. A local endpoint that loses
@@ -85,6 +81,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final ServiceWatches watches;
     private final RejectionLog refusals;
     private final PeerNames peerNames;
+    private final NameHolders names;
     private final SuspectedEndpoints suspected;
 
     private final ServiceDefinitions definitions =
@@ -97,7 +94,6 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final EndpointClaims endpoints = new EndpointClaims(holders, grace);
     private EndpointAliases endpointAliases = new EndpointAliases();
     private final List<GossipedPeers.EndpointWatcher> ownEndpointWatchers = new ArrayList<>();
-    private final LogOnce warned = new LogOnce();
     private final Set<NameInNetwork> changedServices = new LinkedHashSet<>();
     private final Set<NameInNetwork> changedEndpoints = new LinkedHashSet<>();
     private BiConsumer<Vni, Set<IpAddress>> onHandover = (_, _) -> {};
@@ -130,6 +126,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         this.watches = new ServiceWatches(errors);
         this.self = self;
         this.peerNames = new PeerNames(self);
+        this.names = new NameHolders(self, endpoints, this::isInOpenNetwork);
         this.nanoClock = nanoClock;
         this.table = new AtomicReference<>(ServiceTable.empty(self));
         this.directory = new AtomicReference<>(ServiceDirectory.of(table.getPlain()));
@@ -161,6 +158,8 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         changedEndpoints.addAll(copy.changedEndpoints);
         table.getPlain().forEachService(each -> changedServices.add(NameInNetwork.of(each.network(), each.name())));
         table.getPlain().forEachEndpoint(each -> changedEndpoints.add(NameInNetwork.of(each.network(), each.name())));
+        changedEndpoints.forEach(names::update);
+        names.updateContested();
         // The failure may have kept these two from running for the last publication.
         onPublished.run();
         onChanged.accept(Set.copyOf(networks.keySet()));
@@ -203,6 +202,10 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         return holders;
     }
 
+    public NameHolders names() {
+        return names;
+    }
+
     /** Sets the action for addresses that pass to another holder. It runs before any name leads to the new one. */
     public void onHandover(BiConsumer<Vni, Set<IpAddress>> action) {
         onHandover = action;
@@ -219,6 +222,12 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
 
     private List<Cidr> derivableSubnets(Vni vni) {
         return isInSwarm ? List.of() : subnets.getOrDefault(vni, List.of());
+    }
+
+    /** Another network may have the same VNI, but other subnets. */
+    private boolean isInOpenNetwork(Claim claim) {
+        GossipedPeers.Addresses network = networks.get(claim.endpoint().vni());
+        return network != null && claim.endpoint().addresses().stream().anyMatch(network::admits);
     }
 
     private boolean hasAssignableVips(ServiceRecord record) {
@@ -238,7 +247,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
             subnets.put(vni, zone.subnets());
             publish(directory.getPlain().with(edit -> edit.putZone(vni, zone)));
             definitions.review(vni, changedServices);
-            changedEndpoints.addAll(endpoints.namesIn(vni));
+            endpoints.namesIn(vni).forEach(this::markChanged);
             definitions.allIn(vni).forEach(announcement -> validate(announcement, addresses));
         });
     }
@@ -252,7 +261,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
             networks.remove(vni);
             subnets.remove(vni);
             changedServices.addAll(definitions.namesIn(vni));
-            changedEndpoints.addAll(endpoints.namesIn(vni));
+            endpoints.namesIn(vni).forEach(this::markChanged);
         });
         watches.closeNetwork(vni);
         publishPending();
@@ -458,7 +467,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         holders.update(claim, true);
         definitions.touchRivals(claim.endpoint(), changedServices);
         endpoints.add(claim, nanoClock.getAsLong(), changedServices);
-        changedEndpoints.add(EndpointClaims.nameOf(claim));
+        markChanged(EndpointClaims.nameOf(claim));
     }
 
     @Override
@@ -467,7 +476,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         holders.update(claim, false);
         definitions.touchRivals(claim.endpoint(), changedServices);
         endpoints.leave(claim, changedServices);
-        changedEndpoints.add(EndpointClaims.nameOf(claim));
+        markChanged(EndpointClaims.nameOf(claim));
     }
 
     private void setIngress(Claim claim, boolean isPresent) {
@@ -527,8 +536,14 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
                 handedOver.computeIfAbsent(each.vni(), _ -> new HashSet<>()).add(each.address());
             }
         }
+        names.settle();
         handedOver.forEach(onHandover);
         holders.clearHandovers();
+    }
+
+    private void markChanged(NameInNetwork endpoint) {
+        changedEndpoints.add(endpoint);
+        names.update(endpoint);
     }
 
     private void markChanged(Claim claim) {
@@ -547,13 +562,10 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         }
         for (NameInNetwork name : changedEndpoints) {
             GossipedPeers.Addresses network = networks.get(name.vni());
-            NamedEndpoint endpoint = network == null ? null : endpoints.named(name, network);
+            NamedEndpoint endpoint = network == null ? null : endpoints.named(name, network, names::hasName);
             changes.setEndpoint(name, endpoint);
             peerNames.setEndpoint(name, endpoint != null);
             endpointAliases.onChanged(name);
-            if (network != null) {
-                warnIfShared(name);
-            }
         }
         changes.setQualifiedOnly(peerNames.takeChanges());
         changes.setEndpointAliases(endpointAliases.takeChanges(changes::addressesOf, endpoints::isLive));
@@ -579,22 +591,6 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private void publish(ServiceDirectory after) {
         table.setRelease(after.table());
         directory.setRelease(after);
-    }
-
-    /**
-     * Logs a warning if several endpoints have the same name. Backends of the same service are exempt, because they
-     * legitimately have the same name when all nodes use the same configuration file.
-     */
-    private void warnIfShared(NameInNetwork name) {
-        List<String> locations = endpoints.unrelatedDuplicates(name);
-        if (!locations.isEmpty() && warned.isNew(name + " " + locations)) {
-            LOG.warn(
-                    "node {}: VNI {} has several endpoints called {}: {}; the name resolves to all of them: give each a unique name, or make them backends of one service",
-                    self,
-                    name.vni(),
-                    name.lowerCase(),
-                    String.join(", ", locations));
-        }
     }
 
     private @Nullable Service service(

@@ -22,7 +22,7 @@ public record Seniority(String self, long generation, Collection<Row> attached, 
     }
 
     /** Counts the live nodes that have been running for longer than this one, up to a limit. */
-    long rank(long limit) {
+    public long rank(long limit) {
         return attached.stream()
                 .filter(row -> isSenior(row) && isAlive(row.owner()))
                 .limit(limit)

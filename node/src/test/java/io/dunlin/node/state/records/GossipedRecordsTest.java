@@ -43,6 +43,7 @@ class GossipedRecordsTest {
             "01" + "001000" + "02420a000002" + "02" + "040a000002" + "06fd00000a000000000000000000000002";
 
     private static final String ROLE = "03776562" + "02" + "01" + "00007530";
+    private static final String NO_AGE = "000000000000";
     private static final String BACKEND = "02" + ENDPOINT.substring(2) + ROLE;
     private static final String FURTHER = "01" + "03617069" + "026431";
     private static final String CONTAINER = "03" + ENDPOINT.substring(2) + ROLE + FURTHER;
@@ -212,7 +213,7 @@ class GossipedRecordsTest {
     void readsTheKnownPrefixOfALaterVersion() {
         assertThat(NodeRecord.decode(bytes("05" + FREE_PORT_NODE.substring(2) + "cafe")))
                 .contains(FREE_PORT_NODE_RECORD);
-        assertThat(EndpointRecord.decode(bytes("ff" + CONTAINER.substring(2) + "0000" + "00" + UNKNOWN_RANK + "cafe")))
+        assertThat(EndpointRecord.decode(bytes("ff" + CONTAINER.substring(2) + "0000" + "00" + UNKNOWN_RANK + NO_AGE + "cafe")))
                 .contains(CONTAINER_RECORD);
         assertThat(ServiceRecord.decode(bytes("03" + SERVICE.substring(2) + UNKNOWN_RANK + "cafe")))
                 .contains(SERVICE_RECORD);
@@ -236,7 +237,7 @@ class GossipedRecordsTest {
         assertThat(EndpointRecord.decode(bytes("02" + ENDPOINT.substring(2) + "00")))
                 .contains(ENDPOINT_RECORD);
         assertThat(EndpointRecord.decode(bytes(
-                        "07" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000" + "00" + UNKNOWN_RANK + "cafe")))
+                        "08" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000" + "00" + UNKNOWN_RANK + NO_AGE + "cafe")))
                 .contains(ENDPOINT_RECORD);
     }
 
@@ -307,6 +308,37 @@ class GossipedRecordsTest {
         }
     }
 
+    /** A reader of version 6 takes the tier 0 of a later version for no rank, and skips the rest. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAgeFollowsTheRankOrItsPlace(boolean hasRank) {
+        String rank = hasRank ? "02" + "000000000102" + "000000000304" : "00".repeat(13);
+        String hex = "07" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000" + "00" + rank + "010203040506";
+        EndpointRecord record = ENDPOINT_RECORD
+                .withSince(0x010203040506L)
+                .withRank(hasRank ? Rank.allocated(new Precedence(0x102, 0x304)) : null);
+
+        assertThat(record.encode()).isEqualTo(bytes(hex));
+        assertThat(EndpointRecord.decode(bytes(hex))).contains(record);
+        assertThat(EndpointRecord.decode(bytes(hex + "00"))).isEmpty();
+        for (int length = 0; length < hex.length(); length += 2) {
+            assertThat(EndpointRecord.decode(bytes(hex.substring(0, length)))).isEmpty();
+        }
+    }
+
+    @Test
+    void aSuccessionHasTwoAgesOfWhichTheFailedOneIsNotTheLater() {
+        String hex = "01" + "000000000304" + "000000000102";
+        var record = new SuccessionRecord(0x304, 0x102);
+
+        assertThat(record.encode()).isEqualTo(bytes(hex));
+        assertThat(SuccessionRecord.decode(bytes("02" + hex.substring(2) + "cafe"))).contains(record);
+        assertThat(SuccessionRecord.decode(new SuccessionRecord(1, 2).encode())).isEmpty();
+        for (int length = 0; length < hex.length(); length += 2) {
+            assertThat(SuccessionRecord.decode(bytes(hex.substring(0, length)))).isEmpty();
+        }
+    }
+
     /** Version 3 ends before the last field, so its readers see the states 2 (unhealthy) and 0 (healthy). */
     @Test
     void readinessIsAppendedToTheFieldsOfVersion3() {
@@ -335,8 +367,8 @@ class GossipedRecordsTest {
     @Test
     void unknownValuesOfALaterVersionMapToSafeDefaults() {
         String paused =
-                "07" + ENDPOINT.substring(2) + "03776562" + "02" + "07" + "00007530" + "00" + "00" + "0000" + "00";
-        assertThat(EndpointRecord.decode(bytes(paused + UNKNOWN_RANK))
+                "08" + ENDPOINT.substring(2) + "03776562" + "02" + "07" + "00007530" + "00" + "00" + "0000" + "00";
+        assertThat(EndpointRecord.decode(bytes(paused + UNKNOWN_RANK + NO_AGE))
                         .orElseThrow()
                         .role())
                 .isEqualTo(ServiceRole.of("web", 2).state(Backend.State.UNHEALTHY));

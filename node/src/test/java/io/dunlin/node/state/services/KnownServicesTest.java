@@ -31,7 +31,6 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -253,20 +252,41 @@ class KnownServicesTest {
     }
 
     @Test
-    void endpointsOfOneNameThatServeDifferentThingsAreNamedWithTheirPlaces() {
-        var claims = new EndpointClaims(
-                new AddressHolders(new ServiceDefinitions(_ -> true, (_, _) -> List.of(), _ -> List.of())),
-                new GracePeriods());
-        var agent = NameInNetwork.of(VNI, "agent");
-        claims.add(backend("a", "agent", "10.0.0.12"), 0, new HashSet<>());
-        claims.add(backend("b", "agent", "10.0.0.13"), 0, new HashSet<>());
-        assertThat(claims.unrelatedDuplicates(agent)).as("one service").isEmpty();
-        Claim stranger = claim("c", "Agent", "10.0.0.14", null);
-        claims.add(stranger, 0, new HashSet<>());
-        assertThat(claims.unrelatedDuplicates(agent))
-                .containsExactly("10.0.0.12 on node a", "10.0.0.13 on node b", "10.0.0.14 on node c");
-        claims.leave(stranger, new HashSet<>());
-        assertThat(claims.unrelatedDuplicates(agent)).isEmpty();
+    void aNameLeadsToItsOldestEndpointAndThatOnesReplicasAlsoAfterARebuild() {
+        Claim first = dated(backend("b", "agent", "10.0.0.12"), 1);
+        Claim stranger = dated(claim("a", "Agent", "10.0.0.14", null), 2);
+        Claim replica = dated(backend("c", "agent", "10.0.0.13"), 3);
+        List.of(stranger, replica, first).forEach(services::entered);
+        assertThat(addressesOf("agent")).containsExactly("10.0.0.12", "10.0.0.13");
+        assertThat(services.names().contests(VNI).getFirst().describe().orElseThrow())
+                .startsWith("it stays with its oldest holder, 10.0.0.12 on node b, and does not lead to 10.0.0.14 on node a:");
+
+        rebuildWith(record("web", "10.0.0.5", "a", 1), stranger, replica);
+        assertThat(addressesOf("agent")).containsExactly("10.0.0.14");
+
+        rebuildWith(record("web", "10.0.0.5", "a", 1), replica);
+        assertThat(addressesOf("agent")).containsExactly("10.0.0.13");
+        assertThat(services.names().contests(VNI)).isEmpty();
+    }
+
+    @Test
+    void anEndpointInAnotherSubnetHoldsNoName() {
+        services.entered(dated(claim("a", "db", "10.9.0.2", null), 1));
+        services.entered(dated(claim("b", "db", "10.0.0.2", null), 2));
+        assertThat(addressesOf("db")).containsExactly("10.0.0.2");
+    }
+
+    @Test
+    void aStaticRemoteKeepsItsNameAndSharesItWithItsOwnAnnouncement() {
+        services.attached("", "db", claim("", "db", "10.0.0.2", null).endpoint());
+        services.entered(dated(claim("a", "db", "10.0.0.2", null), 2));
+        assertThat(services.names().contests(VNI)).isEmpty();
+        services.entered(dated(claim("b", "db", "10.0.0.3", null), 1));
+        assertThat(addressesOf("db")).containsExactly("10.0.0.2");
+    }
+
+    private static Claim dated(Claim claim, long since) {
+        return new Claim(false, 1, claim.owner(), claim.key(), claim.endpoint().withSince(since));
     }
 
     @Test
