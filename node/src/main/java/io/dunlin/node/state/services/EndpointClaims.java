@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Indexes endpoints by name and by service. If several endpoints announce a name, it resolves to its
- * {@linkplain NameHolders holders}, but each keeps its own service membership. An endpoint whose node has failed is the last resort for its
- * name and its services, until it is {@linkplain SuspectedEndpoints given up}. Guarded by the node's lock.
+ * {@linkplain NameHolders holders}, but each keeps its own service membership. An endpoint whose node has failed is the last
+ * resort for its name and its services, until it is {@linkplain SuspectedEndpoints given up}. Guarded by the node's lock.
  */
 final class EndpointClaims {
     private static final Comparator<Claim> BY_NAME =
