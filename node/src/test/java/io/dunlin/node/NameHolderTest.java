@@ -11,8 +11,10 @@ import io.dunlin.node.state.services.NameInNetwork;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,9 @@ class NameHolderTest {
     private final MemoryCluster cluster = MemoryCluster.start();
     private final Map<String, Host> hosts = new TreeMap<>();
 
+    /** Keeps the listeners reachable, because the garbage collector would close them. */
+    private final List<ServerSocket> listeners = new ArrayList<>();
+
     /** The last byte of each host's addresses. The host's client has that plus 100. */
     private final Map<String, Integer> numbers = new HashMap<>();
 
@@ -69,7 +74,7 @@ class NameHolderTest {
         Endpoint attach(UnaryOperator<EndpointSpec> change) throws IOException {
             Endpoint db = network.attach(
                     change.apply(EndpointSpec.named("db").address(address(0)).sockets()));
-            var _ = db.serverSocketFactory().createServerSocket(PORT, 1000);
+            listeners.add(db.serverSocketFactory().createServerSocket(PORT, 1000));
             return db;
         }
 
@@ -255,7 +260,7 @@ class NameHolderTest {
         Endpoint server = host("c")
                 .network
                 .attach(EndpointSpec.named("api.1").address("10.7.0.50").service("api").sockets());
-        var _ = server.serverSocketFactory().createServerSocket(PORT);
+        listeners.add(server.serverSocketFactory().createServerSocket(PORT));
         host("c").network.policies().set("api", AccessPolicy.allowFrom("endpoint=db"));
         Endpoint first = host("a").attach(spec -> spec);
         awaitAgreement();
