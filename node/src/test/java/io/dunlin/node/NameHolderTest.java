@@ -88,7 +88,17 @@ class NameHolderTest {
             Attachment db = attachment();
             EndpointRecord old = db.record();
             var record = new EndpointRecord(
-                    old.vni(), old.mac(), old.addresses(), null, List.of(), "", Map.of(), true, false, old.rank(), since);
+                    old.vni(),
+                    old.mac(),
+                    old.addresses(),
+                    null,
+                    List.of(),
+                    "",
+                    Map.of(),
+                    true,
+                    false,
+                    old.rank(),
+                    since);
             synchronized (node.parts().lock) {
                 try (var _ = node.parts().lock.change()) {
                     db.setRecord(record);
@@ -104,7 +114,8 @@ class NameHolderTest {
                 var db = NameInNetwork.of(Objects.requireNonNull(NETWORK.vni()), "db");
                 return node.parts().services.names().claimsOf(db).stream()
                         .filter(claim -> !claim.isRetained())
-                        .collect(Collectors.toMap(Claim::owner, each -> each.endpoint().since()));
+                        .collect(Collectors.toMap(
+                                Claim::owner, each -> each.endpoint().since()));
             }
         }
 
@@ -149,7 +160,9 @@ class NameHolderTest {
                 new Case("a second endpoint on a newer node", "c", "a", test -> test.attach("c", "a")),
                 new Case("the holder's clock is ahead", "b", "a", test -> {
                     test.attach("b");
-                    test.host("b").announce(System.currentTimeMillis() + Duration.ofHours(1).toMillis());
+                    test.host("b")
+                            .announce(System.currentTimeMillis()
+                                    + Duration.ofHours(1).toMillis());
                     test.attach("a");
                 }),
                 new Case("the holder announces no age", "b", "a", test -> {
@@ -238,7 +251,9 @@ class NameHolderTest {
         awaitAgreement();
         Set<String> expected = addressesOf(tested.holders());
         for (Host host : hosts.values()) {
-            await(() -> host.name + " resolves " + host.resolve(), () -> host.resolve().equals(expected));
+            await(
+                    () -> host.name + " resolves " + host.resolve(),
+                    () -> host.resolve().equals(expected));
             try (Socket socket = host.client.socketFactory().createSocket("db", PORT)) {
                 assertThat(socket.getInetAddress().getHostAddress()).isIn(expected);
             }
@@ -259,14 +274,18 @@ class NameHolderTest {
         start("c", "b", "a");
         Endpoint server = host("c")
                 .network
-                .attach(EndpointSpec.named("api.1").address("10.7.0.50").service("api").sockets());
+                .attach(EndpointSpec.named("api.1")
+                        .address("10.7.0.50")
+                        .service("api")
+                        .sockets());
         listeners.add(server.serverSocketFactory().createServerSocket(PORT));
         host("c").network.policies().set("api", AccessPolicy.allowFrom("endpoint=db"));
         Endpoint first = host("a").attach(spec -> spec);
         awaitAgreement();
         Endpoint second = host("b").attach(spec -> spec);
         awaitAgreement();
-        await(() -> Stream.of("a", "b").allMatch(each -> host(each).network.peers().find("api.1").isPresent()));
+        await(() -> Stream.of("a", "b")
+                .allMatch(each -> host(each).network.peers().find("api.1").isPresent()));
 
         connect(first, server);
         assertThatIOException().isThrownBy(() -> connect(second, server));
@@ -278,7 +297,8 @@ class NameHolderTest {
 
     private static void connect(Endpoint from, Endpoint to) throws IOException {
         try (Socket socket = from.socketFactory().createSocket()) {
-            socket.connect(new InetSocketAddress(to.spec().addresses().getFirst().toInetAddress(), PORT), 10_000);
+            socket.connect(
+                    new InetSocketAddress(to.spec().addresses().getFirst().toInetAddress(), PORT), 10_000);
         }
     }
 
@@ -327,7 +347,8 @@ class NameHolderTest {
     private void cutOff(String name) {
         cluster.cutOff(name);
         await(() -> hosts.values().stream()
-                .allMatch(each -> each.name.equals(name) || each.seesFailed(name) && host(name).seesFailed(each.name)));
+                .allMatch(each -> each.name.equals(name)
+                        || each.seesFailed(name) && host(name).seesFailed(each.name)));
     }
 
     private void reconnectAfterSuccession(String failed, String successor) {

@@ -108,8 +108,10 @@ public final class NameSuccession {
     private boolean reachesHalfOfTheNodes() {
         ClusterMember member = membership.member().orElseThrow();
         int reached = member.livePeers().size() + 1;
-        long failed =
-                network.retainedEndpoints().stream().map(Claim::owner).distinct().count();
+        long failed = network.retainedEndpoints().stream()
+                .map(Claim::owner)
+                .distinct()
+                .count();
         return 2L * reached >= member.nodes().size() + failed;
     }
 

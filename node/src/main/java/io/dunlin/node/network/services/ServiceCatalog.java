@@ -71,7 +71,8 @@ public record ServiceCatalog(
                     .flatMap(contest -> contest.describe().stream()
                             .map(detail -> new Problem(
                                     Problem.ERROR,
-                                    "name " + network.name() + "/" + contest.name().lowerCase(),
+                                    "name " + network.name() + "/"
+                                            + contest.name().lowerCase(),
                                     detail)))
                     .toList();
         }

@@ -43,7 +43,8 @@ final class NetworkIdentities {
     private Set<IpAddress> changed = new HashSet<>();
     private Set<String> relabeled = new HashSet<>();
 
-    NetworkIdentities(NetworkSpec network, GossipedPeers.Addresses addresses, CallerFactory callers, Predicate<Claim> hasName) {
+    NetworkIdentities(
+            NetworkSpec network, GossipedPeers.Addresses addresses, CallerFactory callers, Predicate<Claim> hasName) {
         this.hasName = hasName;
         this.network = network;
         this.vni = Objects.requireNonNull(network.vni());

@@ -199,7 +199,17 @@ public record EndpointRecord(
             @Nullable Rank rank,
             long since) {
         return new EndpointRecord(
-                vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable, rank, since);
+                vni,
+                mac,
+                addresses,
+                role,
+                additionalServices,
+                reservation,
+                labels,
+                hasUserSpaceTcp,
+                isMovable,
+                rank,
+                since);
     }
 
     /** Returns the MAC address of one of the endpoint's addresses. */

@@ -10,9 +10,9 @@ import io.dunlin.vxlan.wire.Vni;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SequencedSet;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -34,7 +34,7 @@ public final class NameHolders {
     private final EndpointClaims endpoints;
     private final Predicate<Claim> isUsable;
     private final SequencedSet<NameInNetwork> changed = new LinkedHashSet<>();
-    private final SortedMap<NameInNetwork, Contest> contests = new TreeMap<>();
+    private final NavigableMap<NameInNetwork, Contest> contests = new TreeMap<>();
     private final LogOnce warned = new LogOnce();
     private Consumer<Claim> onChanged = _ -> {};
 
@@ -169,6 +169,7 @@ public final class NameHolders {
         String key = RowKey.of(vni, name);
         return contest == null
                 || contest.outranked().stream()
-                        .noneMatch(each -> each.owner().equals(node) && each.key().equals(key));
+                        .noneMatch(
+                                each -> each.owner().equals(node) && each.key().equals(key));
     }
 }

@@ -213,7 +213,8 @@ class GossipedRecordsTest {
     void readsTheKnownPrefixOfALaterVersion() {
         assertThat(NodeRecord.decode(bytes("05" + FREE_PORT_NODE.substring(2) + "cafe")))
                 .contains(FREE_PORT_NODE_RECORD);
-        assertThat(EndpointRecord.decode(bytes("ff" + CONTAINER.substring(2) + "0000" + "00" + UNKNOWN_RANK + NO_AGE + "cafe")))
+        assertThat(EndpointRecord.decode(
+                        bytes("ff" + CONTAINER.substring(2) + "0000" + "00" + UNKNOWN_RANK + NO_AGE + "cafe")))
                 .contains(CONTAINER_RECORD);
         assertThat(ServiceRecord.decode(bytes("03" + SERVICE.substring(2) + UNKNOWN_RANK + "cafe")))
                 .contains(SERVICE_RECORD);
@@ -236,8 +237,8 @@ class GossipedRecordsTest {
     void anEndpointOfALaterVersionMayHaveNoService() {
         assertThat(EndpointRecord.decode(bytes("02" + ENDPOINT.substring(2) + "00")))
                 .contains(ENDPOINT_RECORD);
-        assertThat(EndpointRecord.decode(bytes(
-                        "08" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000" + "00" + UNKNOWN_RANK + NO_AGE + "cafe")))
+        assertThat(EndpointRecord.decode(bytes("08" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000" + "00"
+                        + UNKNOWN_RANK + NO_AGE + "cafe")))
                 .contains(ENDPOINT_RECORD);
     }
 
@@ -332,7 +333,8 @@ class GossipedRecordsTest {
         var record = new SuccessionRecord(0x304, 0x102);
 
         assertThat(record.encode()).isEqualTo(bytes(hex));
-        assertThat(SuccessionRecord.decode(bytes("02" + hex.substring(2) + "cafe"))).contains(record);
+        assertThat(SuccessionRecord.decode(bytes("02" + hex.substring(2) + "cafe")))
+                .contains(record);
         assertThat(SuccessionRecord.decode(new SuccessionRecord(1, 2).encode())).isEmpty();
         for (int length = 0; length < hex.length(); length += 2) {
             assertThat(SuccessionRecord.decode(bytes(hex.substring(0, length)))).isEmpty();

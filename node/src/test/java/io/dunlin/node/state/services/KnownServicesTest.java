@@ -259,7 +259,8 @@ class KnownServicesTest {
         List.of(stranger, replica, first).forEach(services::entered);
         assertThat(addressesOf("agent")).containsExactly("10.0.0.12", "10.0.0.13");
         assertThat(services.names().contests(VNI).getFirst().describe().orElseThrow())
-                .startsWith("it stays with its oldest holder, 10.0.0.12 on node b, and does not lead to 10.0.0.14 on node a:");
+                .startsWith(
+                        "it stays with its oldest holder, 10.0.0.12 on node b, and does not lead to 10.0.0.14 on node a:");
 
         rebuildWith(record("web", "10.0.0.5", "a", 1), stranger, replica);
         assertThat(addressesOf("agent")).containsExactly("10.0.0.14");
