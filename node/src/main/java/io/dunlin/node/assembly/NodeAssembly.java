@@ -236,8 +236,9 @@ public final class NodeAssembly {
             this.services = new KnownServices(
                     name, nanoClock, rejections, errors, rebuild, this::sweepFlows, this::updateHealthChecks);
             services.watchOwnEndpoints(identityUpdates);
-            services.names().onChanged(identityUpdates::nameChanged);
-            identityUpdates.setNameHolders(services.names()::hasName);
+            var nameHolders = services.names();
+            nameHolders.onChanged(identityUpdates::nameChanged);
+            identityUpdates.setNameHolders(nameHolders::hasName);
             services.suspected()
                     .setGracePeriod(() ->
                             membership.managers().flatMap(Managers::gracePeriod).orElse(options.gracePeriod()));
