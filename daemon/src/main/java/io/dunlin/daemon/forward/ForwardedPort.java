@@ -5,15 +5,15 @@ import io.dunlin.common.threads.Loop;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.tcp.BufferBudget;
-import io.dunlin.tcp.KernelSendBuffer;
+import io.dunlin.tcp.sockets.internal.PendingStreams;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
 import java.net.StandardSocketOptions;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -24,26 +24,19 @@ import java.util.function.Consumer;
 public final class ForwardedPort implements Forwarding {
     private static final int MAX_CONNECTIONS = 1000;
 
-    /** The initial buffer size for each direction, in bytes. */
-    private static final int SMALL_BUFFER = 1 << 12;
-
-    /**
-     * The size of the large copy buffer, in bytes. A connection switches to it once a read fills the initial buffer,
-     * unless memory is low.
-     */
-    private static final int LARGE_BUFFER = 1 << 14;
-
     /** The heap usage of one connection, in bytes: two small buffers, plus the objects of two threads. */
-    private static final int CONNECTION_MEMORY = 2 * SMALL_BUFFER + 6144;
+    private static final int CONNECTION_MEMORY = 2 * ForwardedConnection.SMALL_BUFFER + 6144;
 
     private final Supervisor supervisor;
     private final ForwardListener forwardListener;
     private final ServerSocketChannel listener;
     private final Dialer dialer;
+    private final SocketStack stack;
     private final BufferBudget budget;
     private final Consumer<String> errors;
     private final Semaphore permits = new Semaphore(MAX_CONNECTIONS);
     private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
+    private final Set<ForwardedConnection> connections = ConcurrentHashMap.newKeySet();
 
     /** Whether the latest accept has failed. Confined to the accepting thread. */
     private boolean isFailing;
@@ -52,21 +45,23 @@ public final class ForwardedPort implements Forwarding {
      * Starts accepting connections.
      *
      * @param forwardListener the listening socket, which is closed with this object
-     * @param budget the memory budget that each connection is charged to
+     * @param stack the stack of the dialer's sockets, to whose memory budget each connection is charged
      * @param errors receives a message for each failed connection; may be called from any thread
      */
     public ForwardedPort(
             Supervisor supervisor,
             ForwardListener forwardListener,
             Dialer dialer,
-            BufferBudget budget,
+            SocketStack stack,
             Consumer<String> errors) {
         this.supervisor = supervisor;
         this.forwardListener = forwardListener;
         this.listener = forwardListener.listener();
         this.dialer = dialer;
-        this.budget = budget;
+        this.stack = stack;
+        this.budget = stack.budget();
         this.errors = errors;
+        stack.relayedBy(this::pendingStreams);
         supervisor
                 .loop(
                         "forward-accept",
@@ -97,7 +92,7 @@ public final class ForwardedPort implements Forwarding {
 
     private void admit(SocketChannel client) throws IOException {
         if (!permits.tryAcquire()) {
-            client.close();
+            reset(client);
             errors.accept("more than " + MAX_CONNECTIONS + " concurrent connections: rejected a new connection");
         } else if (!budget.tryReserve(CONNECTION_MEMORY)) {
             permits.release();
@@ -123,6 +118,7 @@ public final class ForwardedPort implements Forwarding {
     private void serve(SocketChannel client) {
         try (client) {
             clients.add(client);
+            client.setOption(StandardSocketOptions.SO_LINGER, 0); // A stream is cut until its end has been passed on.
             if (listener.isOpen()) {
                 proxy(client);
             }
@@ -139,91 +135,44 @@ public final class ForwardedPort implements Forwarding {
 
     private void proxy(SocketChannel client) throws IOException, InterruptedException {
         try (Socket workload = dialer.dial(client)) {
-            // disable Nagle's algorithm, because the original sender has already decided how to batch its writes
-            workload.setTcpNoDelay(true);
-            if (client.supportedOptions().contains(StandardSocketOptions.TCP_NODELAY)) {
-                client.setOption(StandardSocketOptions.TCP_NODELAY, true);
+            var connection = new ForwardedConnection(client, workload, stack);
+            try {
+                connections.add(connection);
+                connection.run(supervisor);
+            } finally {
+                connections.remove(connection);
             }
-            Thread responses = supervisor.spawn(
-                    "forward-responses",
-                    () -> relay(client, workload, () -> {
-                        copy(workload.getInputStream(), sinkOf(client));
-                        client.shutdownOutput();
-                    }));
-            relay(client, workload, () -> {
-                copy(Channels.newInputStream(client), workload.getOutputStream()::write);
-                workload.shutdownOutput();
-            });
-            responses.join();
         }
     }
 
-    private interface Sink {
-        void write(byte[] data, int offset, int bytes) throws IOException;
-    }
-
-    private Sink sinkOf(SocketChannel client) {
-        var sendBuffer = new KernelSendBuffer(budget);
-        return (data, offset, bytes) -> {
-            // On Java 17, a blocked read of a channel's input stream would also block its output stream.
-            for (var buffer = ByteBuffer.wrap(data, offset, bytes); buffer.hasRemaining(); ) {
-                client.write(buffer);
-            }
-            int size = sendBuffer.wrote(bytes);
-            if (size > 0) {
-                client.setOption(StandardSocketOptions.SO_SNDBUF, size);
-            }
+    private PendingStreams pendingStreams() {
+        var pending = new ArrayList<>(connections);
+        return () -> {
+            pending.removeIf(connection -> !connection.isDelivering());
+            return pending.size();
         };
-    }
-
-    private void copy(InputStream from, Sink to) throws IOException {
-        var buffer = new byte[SMALL_BUFFER];
-        try {
-            for (int bytes = from.read(buffer); bytes >= 0; bytes = from.read(buffer)) {
-                to.write(buffer, 0, bytes);
-                boolean isOutgrown = bytes == SMALL_BUFFER && buffer.length == SMALL_BUFFER;
-                if (isOutgrown && !budget.isUnderPressure() && budget.tryReserve(LARGE_BUFFER - SMALL_BUFFER)) {
-                    buffer = new byte[LARGE_BUFFER];
-                }
-            }
-        } finally {
-            budget.release(buffer.length - SMALL_BUFFER);
-        }
-    }
-
-    private interface CopyTask {
-        void run() throws IOException;
-    }
-
-    /** Relays data in one direction until end of stream. On an I/O error, both connections are reset. */
-    private static void relay(SocketChannel client, Socket workload, CopyTask copying) {
-        try {
-            copying.run();
-        } catch (IOException e) {
-            reset(client);
-            try (workload) {
-                // send a TCP RST, so that the peer does not mistake a truncated stream for a complete one
-                workload.setSoLinger(true, 0);
-            } catch (IOException closed) {
-                // the thread that copies the opposite direction has already closed the socket
-            }
-        }
     }
 
     private static void reset(SocketChannel client) {
         try (client) {
-            if (client.supportedOptions().contains(StandardSocketOptions.SO_LINGER)) {
-                client.setOption(StandardSocketOptions.SO_LINGER, 0);
-            }
+            client.setOption(StandardSocketOptions.SO_LINGER, 0);
         } catch (IOException e) {
             // the channel is already closed
         }
     }
 
-    /** Stops accepting connections and resets the open ones. */
+    /** Stops accepting connections, waits a while for complete streams to be delivered, and resets the other connections. */
     @Override
     public void close() throws IOException {
-        forwardListener.close();
-        clients.forEach(ForwardedPort::reset);
+        try {
+            forwardListener.close();
+            int lost = PendingStreams.await(List.of(pendingStreams()), PendingStreams.TIMEOUT.toNanos(), System::nanoTime);
+            if (lost > 0) {
+                errors.accept("gave up " + lost + " stream(s) that their readers had not taken in time");
+            }
+        } finally {
+            connections.forEach(ForwardedConnection::abort);
+            clients.forEach(ForwardedConnection::close);
+        }
     }
 }

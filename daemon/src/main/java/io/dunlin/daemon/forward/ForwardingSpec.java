@@ -74,7 +74,7 @@ public record ForwardingSpec(
                     supervisor,
                     listen == null ? ForwardListener.privateSocket() : ForwardListener.bind(listen),
                     dialer(endpoint),
-                    SocketStack.of(endpoint.socketHost()).budget(),
+                    SocketStack.of(endpoint.socketHost()),
                     errors);
         } catch (IOException e) {
             String hint = e instanceof BindException && SocketError.EADDRINUSE.isCauseOf(e)

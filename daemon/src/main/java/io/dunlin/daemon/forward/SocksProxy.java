@@ -9,6 +9,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.NoRouteToHostException;
 import java.net.Socket;
+import java.net.StandardSocketOptions;
 import java.net.UnknownHostException;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
@@ -45,6 +46,7 @@ public record SocksProxy(SocketFactory overlay) implements Dialer {
         var in = new DataInputStream(Channels.newInputStream(client));
         OutputStream out = Channels.newOutputStream(client);
         HostPort target;
+        client.setOption(StandardSocketOptions.SO_LINGER, -1); // A RST could overtake a reply that refuses the request.
         try {
             negotiate(in, out);
             target = target(in, out);
@@ -53,7 +55,13 @@ public record SocksProxy(SocketFactory overlay) implements Dialer {
         }
         try {
             Socket workload = Dialer.to(target, overlay).dial(client);
-            reply(out, SUCCEEDED);
+            try {
+                client.setOption(StandardSocketOptions.SO_LINGER, 0);
+                reply(out, SUCCEEDED);
+            } catch (IOException e) {
+                workload.close();
+                throw e;
+            }
             return workload;
         } catch (IOException e) {
             reply(out, reason(e.getCause()));

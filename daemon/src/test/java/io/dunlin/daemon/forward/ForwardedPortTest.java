@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.tcp.BufferBudget;
+import io.dunlin.tcp.sockets.internal.SocketStack;
+import io.dunlin.vxlan.io.MemoryDevice;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,9 +22,11 @@ import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,7 +35,14 @@ class ForwardedPortTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     private final BufferBudget budget = new BufferBudget(1 << 20);
+    private final SocketStack stack = new SocketStack(
+            "test", new MemoryDevice("test", 1450), List.of(), _ -> List.of(), () -> 0, new Random(1), budget);
     private final List<String> troubles = new CopyOnWriteArrayList<>();
+
+    @AfterEach
+    void closeStack() {
+        stack.close();
+    }
 
     @Test
     void backsOffAndReportsOnceWhenDescriptorsRunOut() throws IOException {
@@ -41,7 +52,7 @@ class ForwardedPortTest {
                 Supervisor.standalone(),
                 new ForwardListener(listener, null, null),
                 _ -> new Socket(),
-                budget,
+                stack,
                 troubles::add)) {
             await(() -> listener.attempts.get() >= 6);
         }
@@ -61,7 +72,7 @@ class ForwardedPortTest {
                         Supervisor.standalone(),
                         entrance,
                         _ -> new Socket(LOOPBACK, workload.getLocalPort()),
-                        budget,
+                        stack,
                         troubles::add)) {
             try (var client = new Socket(LOOPBACK, port);
                     Socket served = workload.accept()) {
@@ -90,7 +101,7 @@ class ForwardedPortTest {
                         Supervisor.standalone(),
                         listener,
                         _ -> new Socket(LOOPBACK, workload.getLocalPort()),
-                        budget,
+                        stack,
                         troubles::add);
                 var client = SocketChannel.open(listener.listener().getLocalAddress());
                 Socket served = workload.accept()) {

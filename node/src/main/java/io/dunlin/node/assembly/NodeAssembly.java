@@ -285,7 +285,7 @@ public final class NodeAssembly {
                     entropy,
                     limits);
             this.gateway = gateway;
-            this.hostLoops = new HostLoops(env, dataPaths);
+            this.hostLoops = new HostLoops(env, dataPaths, options.settings());
             shutdown.add(Component.HOST_SOCKETS, () -> closeHostSockets(gateway));
             this.encryption = new NodeEncryption(env, lock, shutdown, dataPaths, this::hasEncryptedNetwork);
             this.warmUp = new NodeWarmUp(env, shutdown, dataPaths, hostLoops, guards, encryption);
@@ -685,6 +685,9 @@ public final class NodeAssembly {
     /** Stops the node. The steps that wait for other threads come first, without the lock. Idempotent. */
     public void close() throws IOException {
         try (Closeable _ = this::stop) {
+            hostLoops.drain(networks.endpoints().stream()
+                    .flatMap(endpoint -> endpoint.startedSockets().stream())
+                    .toList());
             sockets.shutDown(networks.endpoints());
         }
     }

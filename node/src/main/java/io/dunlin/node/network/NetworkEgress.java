@@ -218,7 +218,8 @@ public final class NetworkEgress {
 
     @GuardedBy("lock")
     private NetworkGateway open() throws IOException {
-        NetworkGateway opened = gateways.open(shares, network.mtu(), hostLoops.hostSockets(), senders);
+        NetworkGateway opened = gateways.open(
+                shares, network.mtu(), hostLoops.hostSockets(), senders, routes.localDevices(network.vni()));
         try {
             devices.serve(opened.device(), opened.device().name(), network.vni().value());
         } catch (IOException | RuntimeException e) {

@@ -159,6 +159,7 @@ public final class PublishedPorts {
                         .conflictingWith(() -> otherPublisher(service, port)),
                 port,
                 () -> ingressError(from),
+                hostLoops.relays(),
                 this::releaseIngress);
     }
 

@@ -7,6 +7,8 @@ import io.dunlin.node.state.identity.Identities;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.services.KnownServices;
 import io.dunlin.vxlan.ForwardingTable;
+import io.dunlin.vxlan.Route;
+import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.ArrayList;
@@ -14,6 +16,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects changes of the forwarding table, and publishes them to the workers as one new table. Guarded by the node's
@@ -58,6 +62,13 @@ public final class NodeRoutes {
         this.standIns = standIns;
         this.services = services;
         this.workers = workers;
+    }
+
+    /** Returns a thread-safe lookup of the device that has a local address of a network. */
+    public Function<IpAddress, @Nullable PacketDevice> localDevices(Vni vni) {
+        return address -> table.getAcquire().route(vni.value(), address.high(), address.low()) instanceof Route.Local local
+                ? local.device()
+                : null;
     }
 
     /** Queues an edit for the next {@link #publish}, which follows at the latest when the enclosing change ends. */

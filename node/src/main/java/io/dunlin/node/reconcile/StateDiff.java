@@ -1,26 +1,29 @@
 package io.dunlin.node.reconcile;
 
+import io.dunlin.node.GatewayRules;
+import io.dunlin.node.NetworkOptions;
+import io.dunlin.node.NetworkSpec;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The diff between two desired states. Resources that appear in none of the lists are unchanged.
  *
  * @param removed the resources that exist only in the old state
  * @param added the resources that exist only in the new state
- * @param changed the resources that must be recreated, because they or their network have changed
+ * @param changed the resources that have changed, or whose network must be recreated
+ * @param newEgress the changed networks that differ only in their egress rules, and are therefore not recreated
  */
-public record StateDiff(List<ResourceId> removed, List<ResourceId> added, List<ResourceId> changed) {
+public record StateDiff(List<ResourceId> removed, List<ResourceId> added, List<ResourceId> changed, Set<ResourceId> newEgress) {
     public StateDiff {
         removed = List.copyOf(removed);
         added = List.copyOf(added);
         changed = List.copyOf(changed);
+        newEgress = Set.copyOf(newEgress);
     }
 
     public enum Kind {
@@ -57,11 +60,17 @@ public record StateDiff(List<ResourceId> removed, List<ResourceId> added, List<R
     public static StateDiff between(List<DesiredNetwork> before, List<DesiredNetwork> after) {
         Map<ResourceId, Object> old = items(before);
         Map<ResourceId, Object> current = items(after);
-        Set<String> changedNetworks = current.keySet().stream()
-                .filter(item -> item.kind() == Kind.NETWORK && old.containsKey(item))
-                .filter(item -> !Objects.equals(current.get(item), old.get(item)))
-                .map(ResourceId::name)
-                .collect(Collectors.toSet());
+        var recreated = new HashSet<String>();
+        var newEgress = new HashSet<ResourceId>();
+        current.forEach((item, settings) -> {
+            if (settings instanceof NetworkSettings next && old.get(item) instanceof NetworkSettings previous) {
+                if (!next.differsAtMostInEgress(previous)) {
+                    recreated.add(item.name());
+                } else if (!next.equals(previous)) {
+                    newEgress.add(item);
+                }
+            }
+        });
         var removed = new ArrayList<>(old.keySet());
         removed.removeIf(current::containsKey);
         var added = new ArrayList<ResourceId>();
@@ -70,17 +79,24 @@ public record StateDiff(List<ResourceId> removed, List<ResourceId> added, List<R
             Object previous = old.get(item);
             if (previous == null) {
                 added.add(item);
-            } else if (changedNetworks.contains(item.network()) || !previous.equals(spec)) {
+            } else if (recreated.contains(item.network()) || !previous.equals(spec)) {
                 changed.add(item);
             }
         });
-        return new StateDiff(removed, added, changed);
+        return new StateDiff(removed, added, changed, newEgress);
+    }
+
+    private record NetworkSettings(NetworkSpec spec, NetworkOptions options) {
+        boolean differsAtMostInEgress(NetworkSettings other) {
+            return spec.equals(other.spec)
+                    && options.egress(GatewayRules.DEFAULT).equals(other.options.egress(GatewayRules.DEFAULT));
+        }
     }
 
     private static Map<ResourceId, Object> items(List<DesiredNetwork> networks) {
         var items = new LinkedHashMap<ResourceId, Object>();
         for (DesiredNetwork network : networks) {
-            items.put(ResourceId.of(network), List.of(network.spec(), network.networkOptions()));
+            items.put(ResourceId.of(network), new NetworkSettings(network.spec(), network.networkOptions()));
             network.parts().forEach(part -> items.put(ResourceId.of(network.name(), part), network.settings(part)));
             network.services().stream()
                     .filter(service -> !service.policy().isOpen())
@@ -91,16 +107,17 @@ public record StateDiff(List<ResourceId> removed, List<ResourceId> added, List<R
     }
 
     Set<ResourceId> toRemove() {
-        return union(removed, changed);
+        return withRecreated(removed);
     }
 
     Set<ResourceId> toCreate() {
-        return union(added, changed);
+        return withRecreated(added);
     }
 
-    private static Set<ResourceId> union(List<ResourceId> some, List<ResourceId> others) {
+    private Set<ResourceId> withRecreated(List<ResourceId> some) {
         var all = new HashSet<>(some);
-        all.addAll(others);
+        all.addAll(changed);
+        all.removeAll(newEgress);
         return all;
     }
 

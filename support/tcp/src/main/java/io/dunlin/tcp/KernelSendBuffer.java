@@ -37,6 +37,15 @@ public final class KernelSendBuffer {
     }
 
     /**
+     * Returns the total of all recorded writes, in bytes.
+     *
+     * @since 0.9.0
+     */
+    public long written() {
+        return written;
+    }
+
+    /**
      * Records a write, and returns the new value for {@code SO_SNDBUF}, or 0 if the option should not be changed.
      * Always returns 0 until 32 KiB have been written.
      */

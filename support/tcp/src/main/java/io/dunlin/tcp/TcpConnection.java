@@ -32,6 +32,7 @@ public final class TcpConnection {
 
     private Runnable changed;
     private boolean isMuted;
+    private boolean keepsCompleteInput;
     private int probesReceived;
 
     /** The connection's index in the heap of {@link Timers}, or -1 if it has no timer. */
@@ -163,6 +164,16 @@ public final class TcpConnection {
      */
     public void allowEviction(Runnable onEvicted) {
         memory.allowEviction(onEvicted);
+    }
+
+    /**
+     * Sets whether unread data survives an {@linkplain #abort abort} if the peer's FIN has arrived, so that a relay can
+     * deliver it after the stack has closed. An eviction still discards it.
+     *
+     * @since 0.9.0
+     */
+    public void keepCompleteInput(boolean keeps) {
+        keepsCompleteInput = keeps;
     }
 
     /** Sets TCP_NODELAY, which disables Nagle's algorithm so that small segments are sent immediately. */
@@ -384,7 +395,7 @@ public final class TcpConnection {
             }
             output.sendReset(sender.sequenceWithoutData());
         }
-        if (receiver.available() > 0) {
+        if (receiver.available() > 0 && !(keepsCompleteInput && isEnded())) {
             lifecycle.discardFin();
             receiver.discard();
         }
@@ -541,6 +552,7 @@ public final class TcpConnection {
             boolean isWriterDue = now >= memory.due() && memory.takeStarvedWriter();
             if (now >= memory.due() && !memory.check(now)) {
                 lifecycle.setFailure(TcpFailure.RESET);
+                keepsCompleteInput = false;
                 abort();
                 memory.onEvicted();
             } else if (!lifecycle.is(TcpState.CLOSED) && (runTimers(now) || isWriterDue)) {

@@ -55,7 +55,7 @@ public interface PacketDevice extends Pollable, AutoCloseable {
 
     /**
      * Adds to this queue's counters of sent traffic. The caller of {@link #receive} does so for the packets that it has not
-     * dropped.
+     * dropped. May be called on any thread.
      *
      * @param outsideBytes the part of {@code bytes} that has left the network
      * @since 0.8.0

@@ -5,7 +5,7 @@ package io.dunlin.vxlan.io;
  * Packets that the workload's node has dropped are not counted.
  *
  * <p>Outside traffic is that of the egress gateway, and that with clients of published ports that keep their address. The
- * rest is inside the network.
+ * rest is inside the network. The gateway counts each datagram as one packet, when the host's socket takes it.
  *
  * @param sentPackets the number of the workload's packets that were forwarded or answered
  * @param sentBytes the number of bytes in them

@@ -82,6 +82,7 @@ public final class PacketBatch implements AutoCloseable {
     private static final byte DECRYPTED = 4;
     private static final byte OUTSIDE = 8;
     private static final byte REFUSED = 16;
+    private static final byte COUNTED_LATER = 32;
 
     /** An empty buffer that replaces the packet memory when the batch is closed. */
     private static final Memory NO_MEMORY = Memory.of(new byte[0]);
@@ -604,6 +605,24 @@ public final class PacketBatch implements AutoCloseable {
      */
     public void setRefused(int index) {
         arrival[index] = (byte) (arrival[index] & ~OUTSIDE | REFUSED);
+    }
+
+    /**
+     * Returns whether the device that has taken the packet may still refuse it, and charges its sender itself if it does not.
+     *
+     * @since 0.9.0
+     */
+    public boolean isCountedLater(int index) {
+        return (arrival[index] & COUNTED_LATER) != 0;
+    }
+
+    /**
+     * Marks the packet as {@linkplain #isCountedLater counted later}.
+     *
+     * @since 0.9.0
+     */
+    public void setCountedLater(int index) {
+        arrival[index] |= COUNTED_LATER;
     }
 
     /**

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketOption;
 import java.net.StandardProtocolFamily;
-import java.net.StandardSocketOptions;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.NetworkChannel;
 import java.nio.channels.SocketChannel;
@@ -43,10 +42,28 @@ final class Dialer {
 
     /** Returns how many retransmissions or probes in a row a socket's peer has left unanswered, or 0 if that is unknown. */
     int unanswered(Way way, SocketChannel channel) {
+        return ask(way, channel, ForeignSockets::unanswered);
+    }
+
+    /** Returns how many written bytes a socket's peer has not acknowledged, or 0 if that is unknown. */
+    int unacknowledged(Way way, SocketChannel channel) {
+        return ask(way, channel, ForeignSockets::unacknowledged);
+    }
+
+    /** See {@link ForeignSockets#hasPeerClosed}. */
+    boolean hasPeerClosed(Way way, SocketChannel channel) {
+        return ask(way, channel, (local, remote) -> ForeignSockets.hasPeerClosed(local, remote) ? 1 : 0) > 0;
+    }
+
+    private interface Query {
+        int ask(InetSocketAddress local, InetSocketAddress remote) throws IOException;
+    }
+
+    private int ask(Way way, SocketChannel channel, Query query) {
         try {
             var local = (InetSocketAddress) channel.getLocalAddress();
             var remote = (InetSocketAddress) channel.getRemoteAddress();
-            return Linux.isAvailable() ? host.call(way, () -> ForeignSockets.unanswered(local, remote)) : 0;
+            return Linux.isAvailable() ? host.call(way, () -> query.ask(local, remote)) : 0;
         } catch (IOException e) {
             LOG.debug("cannot read the state of {}", channel, e); // It has just ended, or the kernel is an imitation.
             return 0;
@@ -68,11 +85,10 @@ final class Dialer {
     }
 
     /**
-     * Makes a socket delay the last segment of its handshake, and send a reset when it is closed. If it is closed as soon as
-     * it has connected, the server never accepts it.
+     * Makes a socket delay the last segment of its handshake. If it is reset as soon as it has connected, the server never
+     * accepts it.
      */
     static void makeHalfOpen(SocketChannel channel) throws IOException {
-        channel.setOption(StandardSocketOptions.SO_LINGER, 0);
         disable(channel, "TCP_QUICKACK");
     }
 

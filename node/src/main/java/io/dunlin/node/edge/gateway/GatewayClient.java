@@ -161,7 +161,7 @@ final class GatewayClient {
         Stream.concat(attempts.stream(), connections.stream())
                 .filter(relay -> isDenied.test(IpProtocol.TCP, relay.flow()))
                 .toList()
-                .forEach(TcpRelay::end);
+                .forEach(TcpRelay::reset);
         flows.endIf(isDenied);
     }
 
@@ -185,12 +185,12 @@ final class GatewayClient {
         return isDetached;
     }
 
-    /** Marks the endpoint as detached, and lets the event loop close its connections and flows. Thread-safe. */
+    /** Marks the endpoint as detached, and lets the event loop end its flows and finish its connections. Thread-safe. */
     void detach(EventLoop loop) {
         isDetached = true;
         loop.execute(() -> {
             List.copyOf(attempts).forEach(TcpRelay::end);
-            List.copyOf(connections).forEach(TcpRelay::end);
+            List.copyOf(connections).forEach(TcpRelay::finish);
             flows.endAll();
         });
     }

@@ -87,6 +87,7 @@ final class GatewayDevice implements PacketDevice {
         int transport = batch.transport(i);
         boolean isIpv4 = IpHeader.version(memory, ip) == 4;
         if (isIpv4 ? Ipv4Header.isFragment(memory, ip) : Ipv6Header.nextHeader(memory, ip) == Ipv6Extension.FRAGMENT) {
+            batch.setCountedLater(i);
             return handleFragment(client, Memory.of(memory.toArray(ip, batch.length(i))));
         }
         int header = isIpv4 ? Ipv4Header.LENGTH : Ipv6Header.LENGTH;
@@ -102,6 +103,7 @@ final class GatewayDevice implements PacketDevice {
             tcp.send(batch, i, i + 1); // An ICMP error refers to a segment that the TCP stack has sent.
             return null;
         }
+        batch.setCountedLater(i);
         if (protocol == IpProtocol.UDP && batch.isCut(i) && allows(client, memory, ip, transport)) {
             return sendSegments(batch, i, client, transport);
         }

@@ -14,10 +14,13 @@ import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.wire.IpAddress;
+import io.dunlin.vxlan.wire.IpHeader;
 import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.internal.Fragmenter;
+import io.dunlin.vxlan.wire.internal.UdpHeader;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,7 @@ public final class NetworkGateway {
     private final GatewayLimits limits;
     private final Dialer dialer;
     private final PublishedSenders published;
+    private final Function<IpAddress, @Nullable PacketDevice> devices;
     private final WorkloadOutput toWorkload;
     private final SocketStack host;
     private final GatewayDevice device;
@@ -57,6 +61,7 @@ public final class NetworkGateway {
             GatewayLimits limits,
             Dialer dialer,
             PublishedSenders published,
+            Function<IpAddress, @Nullable PacketDevice> devices,
             Reassembly fragments,
             LongSupplier nanoClock,
             RandomGenerator random) {
@@ -68,6 +73,7 @@ public final class NetworkGateway {
         this.limits = limits;
         this.dialer = dialer;
         this.published = published;
+        this.devices = devices;
         var queue = new MemoryDevice("gateway of " + network, mtu);
         var fragmenter = new Fragmenter(mtu, random.nextInt());
         this.host = new SocketHosts(nanoClock, random, budget, sockets.errors().supervisor())
@@ -174,8 +180,9 @@ public final class NetworkGateway {
     /** Queues a workload's datagram. Returns false if the queue is full. */
     boolean send(GatewayClient gatewayClient, Flow flow, byte[] data) {
         return lane.execute(gatewayClient.queuedBytes(), data.length, () -> {
-            if (allows(gatewayClient, IpProtocol.UDP, flow)) { // The rules may have changed while the task waited.
-                UdpFlow.send(sockets, budget, dialer, published, gatewayClient, flow, data, toWorkload);
+            if (allows(gatewayClient, IpProtocol.UDP, flow) // The rules may have changed while the task waited.
+                    && UdpFlow.send(sockets, budget, dialer, published, gatewayClient, flow, data, toWorkload)) {
+                countSent(flow, UdpHeader.LENGTH + data.length);
             }
         });
     }
@@ -184,9 +191,19 @@ public final class NetworkGateway {
     boolean ping(GatewayClient gatewayClient, IpAddress workload, IpAddress host, byte[] request, boolean mayFragment) {
         Flow flow = PingFlow.flowOf(workload, host, request);
         return lane.execute(gatewayClient.queuedBytes(), request.length, () -> {
-            if (allows(gatewayClient, PingFlow.protocol(flow), flow)) {
-                PingFlow.send(sockets, budget, dialer, policy, gatewayClient, flow, request, mayFragment, toWorkload);
+            if (allows(gatewayClient, PingFlow.protocol(flow), flow)
+                    && PingFlow.send(sockets, budget, dialer, policy, gatewayClient, flow, request, mayFragment, toWorkload)) {
+                countSent(flow, request.length);
             }
         });
+    }
+
+    /** Charges a workload for a datagram. The worker cannot do that, because only the event loop knows whether it leaves. */
+    private void countSent(Flow flow, int payloadBytes) {
+        PacketDevice sender = devices.apply(flow.client());
+        if (sender != null) {
+            int bytes = IpHeader.length(flow.client()) + payloadBytes;
+            sender.queue(0).countSent(1, bytes, bytes);
+        }
     }
 }

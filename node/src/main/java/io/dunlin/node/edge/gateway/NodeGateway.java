@@ -7,14 +7,17 @@ import io.dunlin.node.edge.mesh.PublishedSenders;
 import io.dunlin.node.edge.shares.NetworkShares;
 import io.dunlin.node.platform.Platform;
 import io.dunlin.tcp.fragments.Reassembly;
+import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the state shared by all of a node's egress gateways: the egress rules and the fragments. Guarded by the
@@ -91,8 +94,9 @@ public final class NodeGateway {
      * @param mtu the network's MTU
      * @param sockets the event loop for host sockets, shared by all gateways
      * @param published the network's published UDP ports
+     * @param devices finds the device of a workload's address, or returns null
      */
-    public NetworkGateway open(NetworkShares shares, int mtu, HostSockets sockets, PublishedSenders published) {
+    public NetworkGateway open(NetworkShares shares, int mtu, HostSockets sockets, PublishedSenders published, Function<IpAddress, @Nullable PacketDevice> devices) {
         return new NetworkGateway(
                 mtu,
                 policy,
@@ -100,6 +104,7 @@ public final class NodeGateway {
                 new GatewayLimits(limits, shares),
                 dialer,
                 published,
+                devices,
                 fragments.forNetwork(),
                 nanoClock,
                 random);

@@ -73,8 +73,8 @@ final class PingFlow implements DatagramFlows.Entry {
         return new Flow(workload, IcmpHeader.identifier(Memory.of(request), 0), host, NO_PORT);
     }
 
-    /** Sends an echo request from the flow's host socket, which is opened on first use. */
-    static void send(
+    /** Sends an echo request from the flow's host socket, which is opened on first use. Returns false if it was refused. */
+    static boolean send(
             HostSockets sockets,
             BufferBudget budget,
             Dialer dialer,
@@ -85,12 +85,12 @@ final class PingFlow implements DatagramFlows.Entry {
             boolean mayFragment,
             Consumer<IpPacket> toWorkload) {
         if (client.isDetached()) {
-            return;
+            return false;
         }
         try {
             if (client.flows().use(flow) instanceof PingFlow known) {
                 known.send(request, mayFragment);
-                return;
+                return true;
             }
             Way way = dialer.wayFor(client, protocol(flow), flow, sockets.now());
             if (way == Way.REFUSED) {
@@ -101,11 +101,13 @@ final class PingFlow implements DatagramFlows.Entry {
                 var opened = new PingFlow(sockets, budget, policy, client, flow, toWorkload, socket);
                 opened.register();
                 opened.send(request, mayFragment);
+                return true;
             }
         } catch (IOException e) {
             boolean isForbidden = e instanceof LinuxException failure && failure.errno() == EACCES;
             toWorkload.accept(error(isForbidden ? Unreachable.PROHIBITED : Unreachable.HOST, flow, request));
         }
+        return false;
     }
 
     private void register() throws IOException {

@@ -4,6 +4,7 @@ import io.dunlin.node.edge.gateway.HostAccess.Way;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.Evictions;
 import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.node.edge.host.StallWatch;
 import io.dunlin.node.edge.host.TaskLane;
 import io.dunlin.node.edge.host.WatchedSocket;
 import io.dunlin.tcp.BufferBudget;
@@ -77,6 +78,7 @@ final class TcpRelay implements EventLoop.Handler {
 
     private volatile @Nullable SilenceMirror mirror;
     private long began;
+    private boolean isFinishing;
     private boolean isClosed;
 
     /**
@@ -150,6 +152,7 @@ final class TcpRelay implements EventLoop.Handler {
     private void dial(Way through) throws IOException {
         SocketChannel channel = sockets.openEgress(() -> dialer.openTcp(through));
         externalChannel = channel;
+        channel.setOption(StandardSocketOptions.SO_LINGER, 0); // See RelayedSocket.
         if (isProbing) {
             Dialer.makeHalfOpen(channel);
         }
@@ -260,6 +263,7 @@ final class TcpRelay implements EventLoop.Handler {
         TcpConnection accepted = pending.accept(this::onWorkloadChanged);
         if (accepted != null) {
             accepted.immediate(true);
+            accepted.keepCompleteInput(true);
             accepted.keepAlive(SocketRelay.SILENCE);
             accepted.allowEviction(() -> Evictions.report(sockets, "gateway"));
         }
@@ -304,8 +308,7 @@ final class TcpRelay implements EventLoop.Handler {
         try {
             boolean hasMore = currentRelay.carry(workload, sockets.buffer());
             if (currentRelay.isOver()) {
-                channel.close(); // both directions are finished; only the workload's final ACK is still outstanding
-                finishIfClosed(workload);
+                closeIfDelivered(workload, channel);
             } else if (watched != null) {
                 watched.watch(currentRelay.operations());
                 Objects.requireNonNull(mirror).onEvent(isFromOutside);
@@ -318,7 +321,13 @@ final class TcpRelay implements EventLoop.Handler {
         }
     }
 
-    private void finishIfClosed(TcpConnection workload) {
+    private void closeIfDelivered(TcpConnection workload, SocketChannel channel) throws IOException {
+        // The kernel sends a closed socket's data, but the link to the host exists only as long as the node.
+        if ((isFinishing && queuedOnLink(channel) > 0) || host.withTcp(_ -> workload.unacknowledgedBytes() > 0)) {
+            Objects.requireNonNull(watched).watch(0);
+            return;
+        }
+        channel.close(); // Only the workload's final ACK may still be outstanding.
         boolean isClosed = host.withTcp(_ -> {
             if (workload.state() == TcpState.TIME_WAIT) {
                 // Skip TIME_WAIT without sending anything. The workload is a single hop away, so no delayed segments
@@ -332,7 +341,60 @@ final class TcpRelay implements EventLoop.Handler {
         }
     }
 
-    /** Closes both connections immediately. A connection that is still open is reset. */
+    private int queuedOnLink(SocketChannel channel) {
+        return way == Way.HOST_LINK && channel.isOpen() ? dialer.unacknowledged(way, channel) : 0;
+    }
+
+    @Override
+    public boolean hasInboundStream() {
+        TcpConnection workload = workloadConnection;
+        SocketChannel channel = externalChannel;
+        SocketRelay currentRelay = relay;
+        if (isClosed || workload == null || channel == null || currentRelay == null) {
+            return false;
+        }
+        return currentRelay.isDeliveringToConnection(workload, () -> dialer.hasPeerClosed(way, channel));
+    }
+
+    @Override
+    public boolean isFinishing() {
+        return isFinishing && !isClosed;
+    }
+
+    @Override
+    public void finish() {
+        TcpConnection workload = workloadConnection;
+        SocketChannel channel = externalChannel;
+        SocketRelay currentRelay = relay;
+        if (isFinishing || isClosed) {
+            return;
+        }
+        if (workload == null || channel == null || currentRelay == null || !SocketRelay.abandon(host, workload)) {
+            end();
+        } else {
+            isFinishing = true;
+            StallWatch.start(
+                    sockets,
+                    this,
+                    () -> currentRelay.bytesToSocket() - queuedOnLink(channel),
+                    "port " + flow.targetPort() + " of " + flow.target());
+        }
+    }
+
+    /** Like {@link #end}, but also discards a complete stream that the kernel has yet to send. */
+    void reset() {
+        SocketChannel channel = externalChannel;
+        try {
+            if (channel != null && channel.isOpen()) {
+                channel.setOption(StandardSocketOptions.SO_LINGER, 0);
+            }
+        } catch (IOException e) {
+            // Ignored: the external host has already reset the socket.
+        }
+        end();
+    }
+
+    /** Resets both connections, except that the kernel still delivers a stream whose FIN it has got. */
     @Override
     public void end() {
         if (isClosed) {
@@ -348,13 +410,14 @@ final class TcpRelay implements EventLoop.Handler {
             }
             if (workloadConnection != null) {
                 workloadConnection.onChange(() -> {});
+                workloadConnection.keepCompleteInput(false);
                 workloadConnection.abort();
             }
             return true;
         });
-        try (SocketChannel channel = externalChannel) {
-            if (channel != null && channel.isOpen()) {
-                channel.setOption(StandardSocketOptions.SO_LINGER, 0);
+        try {
+            if (externalChannel != null) {
+                externalChannel.close();
             }
         } catch (IOException e) {
             // Ignored: the socket is closed even if this call fails.

@@ -76,8 +76,12 @@ final class UdpFlow implements DatagramFlows.Entry {
         this.opened = sockets.now();
     }
 
-    /** Sends a datagram from the workload's published port, or else from the flow's host socket, which is opened on first use. */
-    static void send(
+    /**
+     * Sends a datagram from the workload's published port, or else from the flow's host socket, which is opened on first use.
+     *
+     * @return false if the datagram was refused or dropped
+     */
+    static boolean send(
             HostSockets sockets,
             BufferBudget budget,
             Dialer dialer,
@@ -87,7 +91,7 @@ final class UdpFlow implements DatagramFlows.Entry {
             byte[] data,
             WorkloadOutput toWorkload) {
         if (client.isDetached()) {
-            return;
+            return false;
         }
         DatagramFlows.Entry known = client.flows().use(flow);
         try {
@@ -96,14 +100,18 @@ final class UdpFlow implements DatagramFlows.Entry {
                     : dialer.wayFor(client, IpProtocol.UDP, flow, sockets.now());
             if (way == Way.REFUSED) {
                 toWorkload.accept(Unreachable.PROHIBITED.error(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
-            } else if (way == Way.HOST_LINK // A published port's socket would reach the host through loopback.
-                    || !published.send(flow.client(), flow.clientPort(), flow.target(), flow.targetPort(), data)) {
-                (known instanceof UdpFlow open ? open : open(sockets, budget, dialer, way, client, flow, toWorkload))
-                        .send(data);
+                return false;
             }
+            if (way != Way.HOST_LINK // A published port's socket would reach the host through loopback.
+                    && published.send(flow.client(), flow.clientPort(), flow.target(), flow.targetPort(), data)) {
+                return true;
+            }
+            return (known instanceof UdpFlow open ? open : open(sockets, budget, dialer, way, client, flow, toWorkload))
+                    .send(data);
             // a RuntimeException means that the host does not support this IP version
         } catch (IOException | RuntimeException e) {
             toWorkload.accept(Unreachable.HOST.error(flow, IpProtocol.UDP, LENGTH_IN_QUOTE));
+            return false;
         }
     }
 
@@ -136,16 +144,17 @@ final class UdpFlow implements DatagramFlows.Entry {
         }
     }
 
-    private void send(byte[] data) throws IOException {
+    private boolean send(byte[] data) throws IOException {
         lastUsed = sockets.now();
         if (data.length == 0) {
             sendEmpty();
-            return;
+            return true;
         }
         try {
-            var _ = channel.write(sockets.buffer().put(data).flip()); // dropped if the socket buffer is full
+            return channel.write(sockets.buffer().put(data).flip()) > 0; // dropped if the socket buffer is full
         } catch (PortUnreachableException e) {
             sendPortUnreachable(); // The ICMP "port unreachable" error was caused by an earlier datagram.
+            return false;
         }
     }
 

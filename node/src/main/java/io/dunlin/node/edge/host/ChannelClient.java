@@ -42,6 +42,7 @@ final class ChannelClient implements ClientSocket, EventLoop.Handler {
     public void watch(int operations, EventLoop.Handler next) throws IOException {
         handler = next;
         if (watched == null) {
+            channel.setOption(StandardSocketOptions.SO_LINGER, 0); // The JDK's listeners lack this option.
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             watched = sockets.register(channel, operations, lane, this);
         } else {
@@ -65,6 +66,21 @@ final class ChannelClient implements ClientSocket, EventLoop.Handler {
                 // the socket is already closed
             }
         }
+    }
+
+    @Override
+    public boolean hasInboundStream() {
+        return Objects.requireNonNull(handler).hasInboundStream();
+    }
+
+    @Override
+    public boolean isFinishing() {
+        return Objects.requireNonNull(handler).isFinishing();
+    }
+
+    @Override
+    public void finish() {
+        Objects.requireNonNull(handler).finish();
     }
 
     @Override

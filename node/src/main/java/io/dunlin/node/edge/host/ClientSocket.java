@@ -14,7 +14,7 @@ public interface ClientSocket {
 
     InetSocketAddress localAddress() throws IOException;
 
-    /** Returns the connection's byte stream. Closing it closes the connection gracefully. */
+    /** Returns the connection's byte stream. Closing it resets the connection, unless its output is shut down. */
     RelayedSocket stream();
 
     /**

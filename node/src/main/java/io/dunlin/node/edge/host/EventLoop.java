@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
@@ -23,6 +24,24 @@ public interface EventLoop extends AutoCloseable {
 
         /** Called periodically by {@link HostSockets}, so that the handler can expire idle state. */
         default void sweep(long nowNanos) {}
+
+        /** Returns whether this is a relay with a complete stream that its reader in the overlay has yet to acknowledge. */
+        default boolean hasInboundStream() {
+            return false;
+        }
+
+        /** Returns whether this is a relay that is still delivering its stream after {@link #finish}. */
+        default boolean isFinishing() {
+            return false;
+        }
+
+        /**
+         * Like {@link #end}, but a relay first hands a complete stream from the overlay to its socket, in the background. It
+         * sends nothing more into the overlay. Idempotent.
+         */
+        default void finish() {
+            end();
+        }
 
         /** Closes the socket immediately. */
         void end();
@@ -64,6 +83,9 @@ public interface EventLoop extends AutoCloseable {
 
     /** Returns the shared direct scratch buffer, cleared. It is valid only until the current handler or task returns. */
     ByteBuffer buffer();
+
+    /** Returns a snapshot of the handlers of all open sockets. Must be called on the event loop's thread. */
+    List<Handler> handlers();
 
     /** Returns the log in which socket handlers record failures. */
     ErrorLog errors();

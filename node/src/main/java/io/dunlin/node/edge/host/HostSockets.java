@@ -376,7 +376,11 @@ public final class HostSockets implements EventLoop {
         handlers().forEach(handler -> runSafely(() -> handler.sweep(now)));
     }
 
-    private List<Handler> handlers() {
+    @Override
+    public List<Handler> handlers() {
+        if (!selector.isOpen()) {
+            return List.of();
+        }
         DescriptorWatch watch = descriptors;
         return Stream.concat(
                         selector.keys().stream()

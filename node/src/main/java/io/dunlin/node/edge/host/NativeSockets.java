@@ -46,6 +46,7 @@ public final class NativeSockets {
             throws IOException {
         var listener = new Listener(descriptors.listen(address, backlog), lane, handler);
         try {
+            descriptors.setResetOnClose(listener.descriptor(), true);
             listener.setAccepting(true);
             return listener;
         } catch (IOException | RuntimeException e) {
@@ -237,6 +238,7 @@ public final class NativeSockets {
 
         @Override
         public void shutdownOutput() throws IOException {
+            descriptors.setResetOnClose(descriptor(), false);
             descriptors.shutdownOutput(descriptor());
         }
 

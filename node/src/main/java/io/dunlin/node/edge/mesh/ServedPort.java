@@ -9,6 +9,7 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.edge.host.EventLoop;
+import io.dunlin.node.edge.host.RelayDrain;
 import io.dunlin.node.runtime.Drainable;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,7 @@ public final class ServedPort implements OpenPort, Drainable {
     private final Supplier<HostPort> newHostPort;
     private final PublishedPort port;
     private final Supplier<Optional<String>> ingressError;
+    private final RelayDrain relays;
     private final CloseAction onClose;
 
     /** The listening host ports, keyed by backend name. */
@@ -68,6 +71,7 @@ public final class ServedPort implements OpenPort, Drainable {
             Supplier<HostPort> newHostPort,
             PublishedPort port,
             Supplier<Optional<String>> ingressError,
+            RelayDrain relays,
             CloseAction onClose) {
         this.service = service;
         this.node = node;
@@ -75,6 +79,7 @@ public final class ServedPort implements OpenPort, Drainable {
         this.newHostPort = newHostPort;
         this.port = port;
         this.ingressError = ingressError;
+        this.relays = relays;
         this.onClose = onClose;
     }
 
@@ -235,6 +240,12 @@ public final class ServedPort implements OpenPort, Drainable {
         });
     }
 
+    private static List<EventLoop.Handler> clientsOf(List<HostPort> all) {
+        return all.stream()
+                .flatMap(each -> each instanceof TcpPort tcp ? tcp.clients().stream() : Stream.empty())
+                .toList();
+    }
+
     @Override
     public void close() throws IOException {
         List<HostPort> all;
@@ -250,6 +261,9 @@ public final class ServedPort implements OpenPort, Drainable {
         try {
             if (watched != null) {
                 watched.close();
+            }
+            if (drain()) {
+                relays.awaitInbound(List.of(loop), _ -> clientsOf(all), List.of());
             }
             loop.call(() -> {
                 for (HostPort each : all) {

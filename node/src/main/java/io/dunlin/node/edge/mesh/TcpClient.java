@@ -3,10 +3,12 @@ package io.dunlin.node.edge.mesh;
 import io.dunlin.common.pacing.Backoff;
 import io.dunlin.node.edge.host.ClientSocket;
 import io.dunlin.node.edge.host.EventLoop;
+import io.dunlin.node.edge.host.StallWatch;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.TcpState;
 import io.dunlin.tcp.sockets.internal.SocketRelay;
+import io.dunlin.vxlan.io.linux.internal.ForeignSockets;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,6 +42,7 @@ final class TcpClient implements EventLoop.Handler {
 
     private volatile TcpConnection backend;
     private @Nullable Handshake handshake;
+    private boolean isFinishing;
     private boolean isClosed;
 
     /**
@@ -68,6 +71,7 @@ final class TcpClient implements EventLoop.Handler {
     private void watchBackend() {
         context.overlay().withTcp(_ -> {
             backend.immediate(true);
+            backend.keepCompleteInput(true);
             backend.keepAlive(SocketRelay.SILENCE);
             backend.allowEviction(context.onEvicted());
             backend.onChange(this::onBackendChanged);
@@ -187,11 +191,10 @@ final class TcpClient implements EventLoop.Handler {
         }
         try {
             boolean hasMore = transfer();
-            if (relay.isOver()) {
-                close();
+            if (relay.isOver() && closeIfDelivered()) {
                 return;
             }
-            client.watch(relay.operations(), this);
+            client.watch(relay.isOver() ? 0 : relay.operations(), this);
             if (hasMore) {
                 schedule();
             }
@@ -222,23 +225,73 @@ final class TcpClient implements EventLoop.Handler {
         }
     }
 
-    private void close() throws IOException {
-        unregister();
-        context.overlay().withTcp(_ -> {
+    /** Closes both connections once the backend has acknowledged all data, and returns whether it has. */
+    private boolean closeIfDelivered() throws IOException {
+        boolean isDelivered = context.overlay().withTcp(_ -> {
+            if (backend.unacknowledgedBytes() > 0) {
+                return false;
+            }
             backend.onChange(() -> {});
             backend.close();
             return true;
         });
-        client.stream().close();
+        if (isDelivered) {
+            unregister();
+            client.stream().close();
+        }
+        return isDelivered;
     }
 
-    /** Resets both connections, so that neither peer mistakes a truncated stream for a complete one. */
+    @Override
+    public boolean hasInboundStream() {
+        return !isClosed && relay.isDeliveringToConnection(backend, this::hasClientClosed);
+    }
+
+    private boolean hasClientClosed() {
+        try {
+            return ForeignSockets.hasPeerClosed(client.localAddress(), client.remoteAddress());
+        } catch (IOException _) {
+            return false; // The socket has failed.
+        }
+    }
+
+    @Override
+    public boolean isFinishing() {
+        return isFinishing && !isClosed;
+    }
+
+    @Override
+    public void finish() {
+        if (isFinishing || isClosed) {
+            return;
+        }
+        if (SocketRelay.abandon(context.overlay(), backend)) {
+            isFinishing = true;
+            StallWatch.start(context.loop(), this, relay::bytesToSocket, "a client of a published port");
+        } else {
+            end();
+        }
+    }
+
+    /**
+     * Resets both connections, so that neither peer mistakes a truncated stream for a complete one. The kernel still delivers
+     * a stream whose FIN it has got.
+     */
     @Override
     public void end() {
-        if (!isClosed) {
-            unregister();
-            abort(context, backend);
+        if (isClosed) {
+            return;
+        }
+        unregister();
+        abort(context, backend);
+        if (!relay.hasPassedFin()) {
             client.reset();
+            return;
+        }
+        try {
+            client.stream().close();
+        } catch (IOException e) {
+            context.loop().errors().record("published ports", e);
         }
     }
 
@@ -246,6 +299,7 @@ final class TcpClient implements EventLoop.Handler {
     static void abort(RelayContext context, TcpConnection backend) {
         context.overlay().withTcp(_ -> {
             backend.onChange(() -> {});
+            backend.keepCompleteInput(false);
             backend.abort();
             return true;
         });

@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,10 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
     private static final Duration LAST_REUSE_PAUSE = Duration.ofMillis(256);
 
     private final Set<EventLoop.Handler> clients = new LinkedHashSet<>();
+
+    /** The clients that still get the rest of a response after the port has closed. */
+    private final Set<EventLoop.Handler> finishing = new HashSet<>();
+
     private final RelayContext context;
     private @Nullable ListeningSocket listener;
 
@@ -134,7 +140,7 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
     }
 
     private boolean remove(EventLoop.Handler client) {
-        boolean wasKnown = clients.remove(client);
+        boolean wasKnown = clients.remove(client) || finishing.remove(client);
         if (wasKnown) {
             ingress.limits().shares.descriptors().release(1);
         }
@@ -283,9 +289,18 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
         return !clients.isEmpty();
     }
 
+    List<EventLoop.Handler> clients() {
+        return List.copyOf(clients);
+    }
+
     @Override
     void closeClients() {
-        clients.stream().limit(CONNECTIONS_PER_TURN).toList().forEach(EventLoop.Handler::end);
+        for (EventLoop.Handler client :
+                clients.stream().limit(CONNECTIONS_PER_TURN).toList()) {
+            finishing.add(client);
+            clients.remove(client);
+            client.finish();
+        }
         if (!clients.isEmpty()) {
             loop.execute(this::closeClients);
         }

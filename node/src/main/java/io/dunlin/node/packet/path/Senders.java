@@ -82,7 +82,7 @@ final class Senders {
         long bytes = 0;
         long outsideBytes = 0;
         for (int i = range.from; i < range.to; i++) {
-            if (!batch.isDropped(i) && !batch.isRefused(i)) {
+            if (!batch.isDropped(i) && !batch.isRefused(i) && !batch.isCountedLater(i)) {
                 packets++;
                 bytes += lengths[i];
                 outsideBytes += batch.isOutside(i) ? lengths[i] : 0;

@@ -3,10 +3,17 @@ package io.dunlin.node.packet.workers;
 import io.dunlin.node.edge.firewall.FilteredSockets;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
+import io.dunlin.node.edge.host.RelayDrain;
 import io.dunlin.node.runtime.NodeEnvironment;
+import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.settings.Settings;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.io.linux.internal.Linux;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -15,12 +22,18 @@ public final class HostLoops implements AutoCloseable {
     private final NodeEnvironment env;
     private final DataPaths dataPaths;
     private final FilteredSockets filtered = new FilteredSockets();
+    private final RelayDrain relays;
 
     // Guarded by this.
     private final Map<DataPath, WorkerLoop> workerLoops = new HashMap<>();
     private @Nullable HostSockets hostSockets;
 
-    public HostLoops(NodeEnvironment env, DataPaths dataPaths) {
+    /** When the node began to close, or null if it has not. */
+    private volatile @Nullable Long closingSince;
+
+    public HostLoops(NodeEnvironment env, DataPaths dataPaths, Settings settings) {
+        Duration timeout = settings.has(NodeSettings.DRAIN_TIMEOUT) ? settings.get(NodeSettings.DRAIN_TIMEOUT) : null;
+        this.relays = new RelayDrain(env.name(), timeout, env.nanoClock(), env.errors());
         this.env = env;
         this.dataPaths = dataPaths;
     }
@@ -32,6 +45,10 @@ public final class HostLoops implements AutoCloseable {
             hostSockets.filterWith(filtered);
         }
         return hostSockets;
+    }
+
+    public RelayDrain relays() {
+        return relays;
     }
 
     public FilteredSockets filtered() {
@@ -68,12 +85,33 @@ public final class HostLoops implements AutoCloseable {
         return path.isNative() && Linux.isAvailable();
     }
 
+    /**
+     * Takes the first step of closing the node: waits for the relayed streams that need its networks.
+     *
+     * @param stacks the socket stacks of the node's endpoints
+     */
+    public void drain(List<SocketStack> stacks) {
+        closingSince = env.nanoClock().getAsLong();
+        relays.awaitInbound(
+                started(),
+                EventLoop::handlers,
+                stacks.stream().map(SocketStack::relayedStreams).toList());
+    }
+
+    private synchronized List<EventLoop> started() {
+        var all = new ArrayList<EventLoop>(workerLoops.values());
+        if (hostSockets != null) {
+            all.add(hostSockets);
+        }
+        return all;
+    }
+
+    /** Waits for the relays that are delivering a stream to the outside, and then closes all sockets. */
     @Override
     public synchronized void close() {
-        workerLoops.values().forEach(WorkerLoop::close);
-        if (hostSockets != null) {
-            hostSockets.close();
-        }
+        Long since = closingSince;
+        relays.awaitOutbound(started(), since == null ? 0 : env.nanoClock().getAsLong() - since);
+        started().forEach(EventLoop::close);
         filtered.close();
     }
 }

@@ -184,6 +184,11 @@ public final class WorkerLoop implements EventLoop {
     }
 
     @Override
+    public List<Handler> handlers() {
+        return sockets.handlers();
+    }
+
+    @Override
     public ErrorLog errors() {
         return errors;
     }

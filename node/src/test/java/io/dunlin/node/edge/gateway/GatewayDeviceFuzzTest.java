@@ -85,6 +85,7 @@ class GatewayDeviceFuzzTest {
                 limits(BufferBudget.ofHeap()),
                 DIALER,
                 new PublishedSenders(),
+                _ -> null,
                 new Reassembly(),
                 () -> 0,
                 new Random(1));
@@ -124,6 +125,7 @@ class GatewayDeviceFuzzTest {
                     limits(budget),
                     DIALER,
                     new PublishedSenders(),
+                    _ -> null,
                     new Reassembly(),
                     () -> 0,
                     new Random(1));

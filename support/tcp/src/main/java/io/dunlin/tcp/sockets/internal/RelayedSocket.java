@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import jdk.net.ExtendedSocketOptions;
 
-/** The non-blocking kernel socket of a {@link SocketRelay}. Closing it is idempotent, and delivers its buffered data. */
+/**
+ * The non-blocking kernel socket of a {@link SocketRelay}. Closing it is idempotent. Its owner opens it with an SO_LINGER of
+ * zero, so that the peer gets a RST, and not a FIN, if the process is killed in the middle of the stream.
+ */
 public interface RelayedSocket extends Closeable {
     /** Reads into a buffer, and advances its position. Returns the number of bytes, or -1 at the end of the stream. */
     int read(ByteBuffer into) throws IOException;
@@ -15,7 +18,7 @@ public interface RelayedSocket extends Closeable {
     /** Writes from a buffer, and advances its position. Returns how many bytes the socket has accepted. */
     int write(ByteBuffer from) throws IOException;
 
-    /** Sends a FIN after the buffered data. */
+    /** Sends a FIN after the buffered data. From now on, the kernel delivers that data even if the socket is closed. */
     void shutdownOutput() throws IOException;
 
     /** Sets SO_SNDBUF, in bytes. */
@@ -39,6 +42,7 @@ public interface RelayedSocket extends Closeable {
 
             @Override
             public void shutdownOutput() throws IOException {
+                channel.setOption(StandardSocketOptions.SO_LINGER, -1);
                 channel.shutdownOutput();
             }
 

@@ -9,6 +9,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Once the connection is established, the relay buffers no data itself. Data that the kernel socket does not accept
  * stays in the connection's receive buffer, where it counts toward the node's memory budget and can be reclaimed.
+ *
+ * <p>A stream is complete once its FIN has arrived. The relay delivers a complete stream to the kernel socket even if the
+ * overlay connection is reset afterwards.
  */
 public final class SocketRelay {
     /** The maximum number of buffers that a relay transfers in each direction before yielding to other relays. */
@@ -103,6 +107,13 @@ public final class SocketRelay {
 
     private boolean isSocketEof;
     private boolean isConnectionEof;
+
+    /** Whether the overlay connection has closed after its FIN, so that it accepts no data, but may still have some. */
+    private boolean isConnectionGone;
+
+    /** Whether the kernel is known to have the FIN of the socket's peer, which may follow unread data. */
+    private boolean hasSocketPeerClosed;
+
     private boolean hasClosedFirst;
     private int operations;
 
@@ -136,6 +147,17 @@ public final class SocketRelay {
         this.socket = socket;
         this.sendBuffer = new KernelSendBuffer(host.tcp().budget());
         this.earlyData = first;
+    }
+
+    /**
+     * Resets an overlay connection that {@linkplain TcpConnection#keepCompleteInput keeps complete input}, and returns whether
+     * it has such input, which {@link #carry} can still deliver.
+     */
+    public static boolean abandon(SocketStack host, TcpConnection connection) {
+        return host.withTcp(_ -> {
+            connection.abort();
+            return connection.isEnded();
+        });
     }
 
     /** Prepares the relay for a retry, after the previous attempt to establish the overlay connection has failed. */
@@ -213,7 +235,40 @@ public final class SocketRelay {
 
     /** Returns whether both sides have reached end of stream and all data has been relayed. */
     public boolean isOver() {
-        return isSocketEof && isConnectionEof;
+        return isConnectionEof && (isSocketEof || isConnectionGone);
+    }
+
+    /** Returns whether the kernel socket has got all data of the overlay connection, and its FIN. */
+    public boolean hasPassedFin() {
+        return isConnectionEof;
+    }
+
+    /** Returns how many bytes the kernel socket has accepted. */
+    public long bytesToSocket() {
+        return sendBuffer.written();
+    }
+
+    /**
+     * Returns whether the socket's peer has sent a complete stream, of which the overlay peer has yet to acknowledge a part.
+     *
+     * @param hasPeerClosed asks the kernel whether it has the FIN of the socket's peer
+     */
+    public boolean isDeliveringToConnection(TcpConnection connection, BooleanSupplier hasPeerClosed) {
+        boolean isBehind;
+        host.lock();
+        try {
+            if (!connection.isConnected()) {
+                return false;
+            }
+            isBehind = connection.unacknowledgedBytes() > 0 || (isConnectionFull && !isSocketEof);
+        } finally {
+            host.unlock();
+        }
+        if (isSocketEof) {
+            return isBehind;
+        }
+        hasSocketPeerClosed = hasSocketPeerClosed || (isBehind && hasPeerClosed.getAsBoolean());
+        return hasSocketPeerClosed;
     }
 
     /** Returns whether the relay is over, and the kernel keeps its socket's port in TIME-WAIT because it has closed first. */
@@ -322,6 +377,9 @@ public final class SocketRelay {
      */
     private int toConnection(TcpConnection connection, ByteBuffer buffer) throws IOException {
         int space = isSocketEof && earlyData == null && delivered == NOT_PEEKED ? 0 : space(connection);
+        if (isConnectionGone) {
+            return discardInput(buffer);
+        }
         for (int round = 0; round < MAX_ROUNDS && !isSocketEof && !isSocketDrained; round++) {
             if (space == 0) {
                 return 0; // Stop reading until the peer acknowledges some data.
@@ -338,16 +396,24 @@ public final class SocketRelay {
         return isSocketEof ? 0 : SelectionKey.OP_READ;
     }
 
+    /**
+     * Discards input that has no reader anymore. Closing the socket with unread input would discard its buffered output, and
+     * its peer might not read while it cannot write. Input that arrives after the close is answered with a RST.
+     */
+    private int discardInput(ByteBuffer buffer) throws IOException {
+        int bytes = isSocketEof ? -1 : 1;
+        for (int round = 0; round < MAX_ROUNDS && bytes > 0; round++) {
+            bytes = socket.read(buffer.clear());
+        }
+        isSocketEof = bytes < 0;
+        return isSocketEof ? 0 : SelectionKey.OP_READ;
+    }
+
     private int space(TcpConnection connection) throws IOException {
         host.lock();
         try {
             skipDelivered(connection);
-            if (isConnectionEof && connection.state() == TcpState.CLOSED) {
-                // The FIN was received before the connection closed, so close the kernel socket gracefully and let it
-                // send its buffered data.
-                socket.close();
-                throw abortedException();
-            }
+            isConnectionGone = connection.isEnded() && connection.state() == TcpState.CLOSED;
             followKeepAlive(connection);
             if (earlyData != null) {
                 begin(connection, earlyData);

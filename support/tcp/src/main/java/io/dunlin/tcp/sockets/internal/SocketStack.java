@@ -23,6 +23,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import javax.net.ServerSocketFactory;
 import javax.net.SocketFactory;
@@ -69,6 +70,7 @@ public final class SocketStack extends SocketHost {
     private volatile boolean isClosed;
 
     private volatile boolean isDetached;
+    private volatile Supplier<PendingStreams> relayed = () -> () -> 0;
 
     /** Whether {@link #closeConnections} has taken over the connections from their sockets. */
     private volatile boolean isExiting;
@@ -279,6 +281,16 @@ public final class SocketStack extends SocketHost {
     /** Runs an action on the SCTP relay while holding this object's internal lock. */
     public <T extends @Nullable Object> T withSctp(Function<SctpRelay, T> action) {
         return lock.apply(action, sctp);
+    }
+
+    /** Registers a relay that uses this stack's sockets, so that a closing node waits for its streams. */
+    public void relayedBy(Supplier<PendingStreams> relay) {
+        relayed = relay;
+    }
+
+    /** Returns the streams that the {@linkplain #relayedBy registered relay} is delivering. */
+    public PendingStreams relayedStreams() {
+        return relayed.get();
     }
 
     /** Returns the means by which a thread that waits for this stack's sockets can receive their packets itself. */

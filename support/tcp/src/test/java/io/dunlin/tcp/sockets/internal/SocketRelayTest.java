@@ -190,12 +190,13 @@ class SocketRelayTest {
     }
 
     @Test
-    void reportsThatTheServiceAbortedAfterItsFin() throws IOException {
+    void isOverIfTheServiceAbortsAfterItsFin() throws IOException {
         service.shutdownOutput();
         await(() -> host.withTcp(_ -> connection.isEnded()));
         assertThat(relay.carry(connection, buffer)).isFalse();
         abortService();
-        assertThatThrownBy(() -> relay.carry(connection, buffer)).isInstanceOf(IOException.class);
+        assertThat(relay.carry(connection, buffer)).isFalse();
+        assertThat(relay.isOver()).isTrue();
     }
 
     private void abortService() throws IOException {

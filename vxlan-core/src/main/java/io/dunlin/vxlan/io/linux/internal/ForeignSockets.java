@@ -9,7 +9,9 @@ import io.dunlin.vxlan.wire.IpProtocol;
 import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.Arena;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToIntFunction;
 
 /**
  * Reaches the state of sockets that the JDK has opened, and whose descriptors it hides. The sockets are named by their
@@ -21,7 +23,15 @@ public final class ForeignSockets {
     // linux/sock_diag.h, linux/inet_diag.h
     private static final int NETLINK_SOCK_DIAG = 4;
     private static final short SOCK_DIAG_BY_FAMILY = 20;
+    private static final int IDIAG_STATE = 1;
     private static final int IDIAG_RETRANS = 3;
+    private static final int IDIAG_WQUEUE = 60;
+
+    // net/tcp_states.h
+    private static final int TCP_ESTABLISHED = 1;
+    private static final int TCP_FIN_WAIT1 = 4;
+    private static final int TCP_FIN_WAIT2 = 5;
+    private static final int TCP_LISTEN = 10;
 
     /** How far from the lowest free descriptor a socket is looked for. This is the default of fs.nr_open. */
     private static final int MAX_DISTANCE = 1 << 20;
@@ -34,11 +44,39 @@ public final class ForeignSockets {
      * @throws LinuxException if there is no such connection, or the kernel has no sock_diag(7) for TCP
      */
     public static int unanswered(InetSocketAddress local, InetSocketAddress remote) throws LinuxException {
+        return query(local, remote, body -> Byte.toUnsignedInt(body.get(IDIAG_RETRANS)));
+    }
+
+    /**
+     * Returns whether the FIN of a TCP connection's peer has arrived, possibly behind unread data. The result is false if the
+     * kernel cannot be asked.
+     */
+    public static boolean hasPeerClosed(InetSocketAddress local, InetSocketAddress remote) {
+        try {
+            int state = Linux.isAvailable() ? query(local, remote, body -> body.get(IDIAG_STATE)) : TCP_ESTABLISHED;
+            return state != TCP_ESTABLISHED && state != TCP_FIN_WAIT1 && state != TCP_FIN_WAIT2;
+        } catch (LinuxException _) {
+            return false; // The connection has just ended, or the kernel has no sock_diag(7).
+        }
+    }
+
+    /**
+     * Returns how many written bytes the peer of a TCP connection has not acknowledged. A FIN counts as one.
+     *
+     * @throws LinuxException as {@link #unanswered} does
+     */
+    public static int unacknowledged(InetSocketAddress local, InetSocketAddress remote) throws LinuxException {
+        // The kernel answers with a port's listener if the connection has ended.
+        return query(local, remote, body -> body.get(IDIAG_STATE) == TCP_LISTEN ? 0 : body.getInt(IDIAG_WQUEUE));
+    }
+
+    private static int query(InetSocketAddress local, InetSocketAddress remote, ToIntFunction<ByteBuffer> field)
+            throws LinuxException {
         try (var netlink = NetlinkSocket.open(NETLINK_SOCK_DIAG)) {
-            var count = new int[1];
+            var value = new int[1];
             var _ = netlink.request().begin(SOCK_DIAG_BY_FAMILY, 0).socket(IpProtocol.TCP, local, remote);
-            netlink.query("sock_diag", "TCP", (_, body) -> count[0] = Byte.toUnsignedInt(body.get(IDIAG_RETRANS)));
-            return count[0];
+            netlink.query("sock_diag", "TCP", (_, body) -> value[0] = field.applyAsInt(body));
+            return value[0];
         }
     }
 

@@ -303,11 +303,19 @@ public final class TcpDescriptors implements StreamSockets {
 
     /** Closes a socket with a RST, and discards its buffered data. The socket is closed even if this method throws. */
     public void reset(int socket) throws IOException {
-        change.hostI32(0, 1); // struct linger: enabled, for zero seconds
+        try {
+            setResetOnClose(socket, true);
+        } finally {
+            close(socket);
+        }
+    }
+
+    /** Sets whether closing a socket sends a RST, also if the process is killed. Connections inherit this from their listener. */
+    public void setResetOnClose(int socket, boolean resets) throws IOException {
+        change.hostI32(0, resets ? 1 : 0); // struct linger: whether it is enabled, and for how many seconds
         change.hostI32(Integer.BYTES, 0);
         int result =
                 setsockopt(state, unlessClosed(socket), SOL_SOCKET, SO_LINGER, change.address(), 2 * Integer.BYTES);
-        close(socket);
         check(result, "setsockopt", SOCKET);
     }
 
