@@ -103,6 +103,7 @@ class GatewayRulesNamespaceTest {
 
     private Path configure(String egress) throws IOException {
         return Files.writeString(directory.resolve("node.yaml"), """
+                node: h1
                 dataPath: {address: %s}
                 gateway: {hostPorts: [7]}
                 networks: [{name: back, gateway: true, %s endpoints: [{name: app, namespace: %s}]}]

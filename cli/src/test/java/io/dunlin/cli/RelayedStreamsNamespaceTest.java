@@ -110,6 +110,7 @@ class RelayedStreamsNamespaceTest {
                 .mapToObj(i -> "\"" + (FIRST_PORT + i) + ":" + (FIRST_PORT + i) + "\"")
                 .collect(Collectors.joining(", "));
         Path file = Files.writeString(directory.resolve("node.yaml"), """
+                node: h1
                 dataPath: {address: %s}
                 gossip: {keyFile: cluster.key}
                 networks: [{name: back, services: [{name: web, publish: [%s]}]}]

@@ -21,8 +21,10 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -34,6 +36,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class ClosedPortDeliveryTest {
     private static final IpAddress BACKEND = IpAddress.parse("192.0.2.2");
+
+    /** More bytes than a stalled kernel socket still accepts when its delayed ACKs arrive. */
+    private static final int HELD = 1 << 18;
 
     private final MemoryDevice ingressDevice = new MemoryDevice("ingress", 1450);
     private final MemoryDevice backendDevice = new MemoryDevice("backend", 1450);
@@ -63,8 +68,13 @@ class ClosedPortDeliveryTest {
         });
         client.setReceiveBufferSize(1 << 14);
         client.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port.number()));
-        await(() -> exchangePackets() && backend.withTcp(_ -> listener.hasUnaccepted()));
-        served = backend.withTcp(_ -> Objects.requireNonNull(listener.accept()));
+        var accepted = new ArrayList<TcpConnection>();
+        await(() -> {
+            var _ = exchangePackets();
+            backend.withTcp(_ -> Optional.ofNullable(listener.accept())).ifPresent(accepted::add);
+            return !accepted.isEmpty();
+        });
+        served = accepted.getFirst();
     }
 
     @AfterEach
@@ -95,13 +105,14 @@ class ClosedPortDeliveryTest {
         do {
             sent += backend.withTcp(_ -> served.write(part, 0, part.length));
             while (backend.withTcp(_ -> served.unacknowledgedBytes() > 0)) {
+                assertThat(Thread.interrupted()).as("timed out").isFalse();
                 var _ = exchangePackets();
             }
             var _ = sockets.call(() -> {
                 sockets.handlers().forEach(EventLoop.Handler::ready);
                 return true;
             });
-        } while (ingress.withTcp(_ -> relayed.available() < 2 * part.length));
+        } while (ingress.withTcp(_ -> relayed.available() < HELD));
     }
 
     private void endResponse() {
@@ -142,7 +153,7 @@ class ClosedPortDeliveryTest {
         closePort();
         client.getOutputStream().write(1);
 
-        var _ = survives(Duration.ofMinutes(2));
+        assertThat(survives(Duration.ofMinutes(2))).isTrue();
 
         assertThat(client.getInputStream().readAllBytes()).hasSize(sent);
         await(() -> ingress.budget().used() == 0);
