@@ -107,7 +107,8 @@ class GatewayRulesNamespaceTest {
                 dataPath: {address: %s}
                 gateway: {hostPorts: [7]}
                 networks: [{name: back, gateway: true, %s endpoints: [{name: app, namespace: %s}]}]
-                """.formatted(HOST, egress.isEmpty() ? "" : "egress: {" + egress + "},", lab.path(host.workload())));
+                """.formatted(
+                        HOST, egress.isEmpty() ? "" : "egress: {" + egress + "},", lab.path(host.workload())));
     }
 
     @Test

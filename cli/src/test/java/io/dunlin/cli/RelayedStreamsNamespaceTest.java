@@ -115,7 +115,9 @@ class RelayedStreamsNamespaceTest {
                 gossip: {keyFile: cluster.key}
                 networks: [{name: back, services: [{name: web, publish: [%s]}]}]
                 """.formatted(HOST, ports));
-        assertThat(Machine.succeeds("keys", "create", directory.resolve("cluster.key").toString())).isTrue();
+        assertThat(Machine.succeeds(
+                        "keys", "create", directory.resolve("cluster.key").toString()))
+                .isTrue();
         host.start("--config", file.toString());
         await(host::logTail, () -> host.logText().contains("is ready"));
         String namespace = lab.path(host.workload()).toString();
@@ -148,11 +150,13 @@ class RelayedStreamsNamespaceTest {
         CompletableFuture<?> stopped = CompletableFuture.completedFuture(null);
         switch (ending) {
             case WRITER_CLOSES, WRITER_EXITS -> {}
-            case WRITER_IS_KILLED -> streams.forEach(each -> each.writer().destroyForcibly().onExit().join());
+            case WRITER_IS_KILLED ->
+                streams.forEach(each -> each.writer().destroyForcibly().onExit().join());
             case WORKLOAD_IS_DETACHED -> host.command("endpoint", "detach", "app");
             case NODE_STOPS -> {
                 stopped = CompletableFuture.runAsync(host::stop, task -> new Thread(task).start());
-                await(() -> !Machine.succeeds("endpoint", "ls", "--control", host.socket().toString()));
+                await(() -> !Machine.succeeds(
+                        "endpoint", "ls", "--control", host.socket().toString()));
             }
             case NODE_IS_KILLED -> host.kill();
         }
@@ -172,7 +176,8 @@ class RelayedStreamsNamespaceTest {
         long began = System.nanoTime();
         host.stop();
 
-        assertThat(Duration.ofNanos(System.nanoTime() - began)).isBetween(Duration.ofSeconds(19), Duration.ofSeconds(28));
+        assertThat(Duration.ofNanos(System.nanoTime() - began))
+                .isBetween(Duration.ofSeconds(19), Duration.ofSeconds(28));
         assertResults(_ -> ALL_OR_ERROR);
     }
 
@@ -183,7 +188,8 @@ class RelayedStreamsNamespaceTest {
             String control = host.socket().toString();
             Thread.ofPlatform()
                     .daemon()
-                    .start(() -> Machine.succeeds("forward", "--control", control, HOST + ":" + outside, "app:" + inside));
+                    .start(() ->
+                            Machine.succeeds("forward", "--control", control, HOST + ":" + outside, "app:" + inside));
         }
         Path prefix = directory.resolve("stream" + streams.size());
         boolean dialsOut = kind == Kind.GATEWAY;
@@ -210,7 +216,9 @@ class RelayedStreamsNamespaceTest {
         awaitFiles("result");
         var softly = new SoftAssertions();
         for (Stream each : streams) {
-            softly.assertThat(Files.readString(each.file("result"))).as("%s", each).isIn(expected.apply(each));
+            softly.assertThat(Files.readString(each.file("result")))
+                    .as("%s", each)
+                    .isIn(expected.apply(each));
         }
         softly.assertAll();
     }

@@ -166,7 +166,8 @@ public final class ForwardedPort implements Forwarding {
     public void close() throws IOException {
         try {
             forwardListener.close();
-            int lost = PendingStreams.await(List.of(pendingStreams()), PendingStreams.TIMEOUT.toNanos(), System::nanoTime);
+            int lost =
+                    PendingStreams.await(List.of(pendingStreams()), PendingStreams.TIMEOUT.toNanos(), System::nanoTime);
             if (lost > 0) {
                 errors.accept("gave up " + lost + " stream(s) that their readers had not taken in time");
             }

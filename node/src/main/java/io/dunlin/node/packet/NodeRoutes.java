@@ -66,9 +66,10 @@ public final class NodeRoutes {
 
     /** Returns a thread-safe lookup of the device that has a local address of a network. */
     public Function<IpAddress, @Nullable PacketDevice> localDevices(Vni vni) {
-        return address -> table.getAcquire().route(vni.value(), address.high(), address.low()) instanceof Route.Local local
-                ? local.device()
-                : null;
+        return address ->
+                table.getAcquire().route(vni.value(), address.high(), address.low()) instanceof Route.Local local
+                        ? local.device()
+                        : null;
     }
 
     /** Queues an edit for the next {@link #publish}, which follows at the latest when the enclosing change ends. */

@@ -18,7 +18,8 @@ import java.util.Set;
  * @param changed the resources that have changed, or whose network must be recreated
  * @param newEgress the changed networks that differ only in their egress rules, and are therefore not recreated
  */
-public record StateDiff(List<ResourceId> removed, List<ResourceId> added, List<ResourceId> changed, Set<ResourceId> newEgress) {
+public record StateDiff(
+        List<ResourceId> removed, List<ResourceId> added, List<ResourceId> changed, Set<ResourceId> newEgress) {
     public StateDiff {
         removed = List.copyOf(removed);
         added = List.copyOf(added);

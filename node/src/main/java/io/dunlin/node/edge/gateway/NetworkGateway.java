@@ -192,7 +192,8 @@ public final class NetworkGateway {
         Flow flow = PingFlow.flowOf(workload, host, request);
         return lane.execute(gatewayClient.queuedBytes(), request.length, () -> {
             if (allows(gatewayClient, PingFlow.protocol(flow), flow)
-                    && PingFlow.send(sockets, budget, dialer, policy, gatewayClient, flow, request, mayFragment, toWorkload)) {
+                    && PingFlow.send(
+                            sockets, budget, dialer, policy, gatewayClient, flow, request, mayFragment, toWorkload)) {
                 countSent(flow, request.length);
             }
         });

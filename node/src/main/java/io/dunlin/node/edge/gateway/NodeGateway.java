@@ -96,7 +96,12 @@ public final class NodeGateway {
      * @param published the network's published UDP ports
      * @param devices finds the device of a workload's address, or returns null
      */
-    public NetworkGateway open(NetworkShares shares, int mtu, HostSockets sockets, PublishedSenders published, Function<IpAddress, @Nullable PacketDevice> devices) {
+    public NetworkGateway open(
+            NetworkShares shares,
+            int mtu,
+            HostSockets sockets,
+            PublishedSenders published,
+            Function<IpAddress, @Nullable PacketDevice> devices) {
         return new NetworkGateway(
                 mtu,
                 policy,

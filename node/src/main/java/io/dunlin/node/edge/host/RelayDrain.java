@@ -35,7 +35,8 @@ public final class RelayDrain {
     private final ErrorLog errors;
 
     /** The relays of one loop that are still delivering. */
-    private record Pending(EventLoop loop, List<EventLoop.Handler> relays, Predicate<EventLoop.Handler> isDelivering) implements PendingStreams {
+    private record Pending(EventLoop loop, List<EventLoop.Handler> relays, Predicate<EventLoop.Handler> isDelivering)
+            implements PendingStreams {
         @Override
         public int remaining() throws IOException {
             return relays.isEmpty()
@@ -67,7 +68,12 @@ public final class RelayDrain {
      */
     public void awaitInbound(
             List<EventLoop> loops, Function<EventLoop, List<EventLoop.Handler>> select, List<PendingStreams> others) {
-        await(loops, select, EventLoop.Handler::hasInboundStream, others, nanos(timeout == null ? PendingStreams.TIMEOUT : timeout));
+        await(
+                loops,
+                select,
+                EventLoop.Handler::hasInboundStream,
+                others,
+                nanos(timeout == null ? PendingStreams.TIMEOUT : timeout));
     }
 
     /**
@@ -76,7 +82,12 @@ public final class RelayDrain {
      * @param spentNanos the part of the drain timeout that has been used up
      */
     public void awaitOutbound(List<EventLoop> loops, long spentNanos) {
-        await(loops, RelayDrain::finishAll, EventLoop.Handler::isFinishing, List.of(), timeout == null ? Long.MAX_VALUE : nanos(timeout) - spentNanos);
+        await(
+                loops,
+                RelayDrain::finishAll,
+                EventLoop.Handler::isFinishing,
+                List.of(),
+                timeout == null ? Long.MAX_VALUE : nanos(timeout) - spentNanos);
     }
 
     private static long nanos(Duration time) {
@@ -105,7 +116,10 @@ public final class RelayDrain {
             all.addAll(relays);
             int remaining = PendingStreams.await(all, timeoutNanos, nanoClock);
             if (remaining > 0) {
-                LOG.warn("node {}: gave up {} relayed stream(s) that their readers had not taken in time", node, remaining);
+                LOG.warn(
+                        "node {}: gave up {} relayed stream(s) that their readers had not taken in time",
+                        node,
+                        remaining);
                 wasInterrupted |= Thread.interrupted();
                 for (Pending each : relays) {
                     var _ = each.loop().call(() -> {

@@ -49,7 +49,10 @@ public final class StallWatch {
         idleChecks = current == lastProgress ? idleChecks + 1 : 0;
         lastProgress = current;
         if (idleChecks > MAX_STALL.dividedBy(INTERVAL)) {
-            LOG.warn("gave up the rest of a stream to {}, which has read nothing for {} s", reader, MAX_STALL.toSeconds());
+            LOG.warn(
+                    "gave up the rest of a stream to {}, which has read nothing for {} s",
+                    reader,
+                    MAX_STALL.toSeconds());
             relay.end();
         } else {
             loop.schedule(INTERVAL, this::check);

@@ -59,8 +59,11 @@ class ClosedPortDeliveryTest {
     @BeforeEach
     void connect() throws IOException {
         sockets = HostSockets.start("test", HostSockets.NamespaceRunner.CURRENT, now::get, new ErrorLog("test"));
-        TcpListener listener = backend.withTcp(tcp -> Objects.requireNonNull(tcp.listen(null, 80, 1, () -> {})));
-        port = HostPort.tcp(sockets, new IngressEndpoint(ingress, List.of()), PublishedPort.parse("127.0.0.1::80").getFirst());
+        TcpListener listener = Objects.requireNonNull(backend.withTcp(tcp -> tcp.listen(null, 80, 1, () -> {})));
+        port = HostPort.tcp(
+                sockets,
+                new IngressEndpoint(ingress, List.of()),
+                PublishedPort.parse("127.0.0.1::80").getFirst());
         port.setTargets(List.of(new Target(BACKEND, 80)));
         var _ = sockets.call(() -> {
             port.open();
