@@ -214,6 +214,7 @@ public final class NetworkReconciler {
         try {
             remove(diff);
             open(after.networks());
+            after.networks().forEach(network -> updateEgress(network, diff));
             var progress = new LinkedHashMap<StateDiff.ResourceId, ReconcileLoop.Progress>();
             Set<StateDiff.ResourceId> toCreate = diff.toCreate();
             for (DesiredNetwork network : after.networks()) {
@@ -407,6 +408,18 @@ public final class NetworkReconciler {
         }
     }
 
+    /** Replaces a network's egress rules in place, if nothing else of the network has changed. */
+    private void updateEgress(DesiredNetwork network, StateDiff diff) {
+        if (diff.newEgress().contains(StateDiff.ResourceId.of(network))) {
+            OverlayNetwork open = joined(network).network();
+            try {
+                open.setEgress(network.networkOptions().egress().orElse(null));
+            } catch (IllegalArgumentException | IllegalStateException e) {
+                throw new RejectedStateException(network.errorPrefix() + e.getMessage(), e);
+            }
+        }
+    }
+
     private void commitPolicies(DesiredState state) {
         state.networks().forEach(network -> joined(network).policies().commit(network));
     }
@@ -427,6 +440,7 @@ public final class NetworkReconciler {
         for (DesiredNetwork network : before.networks()) {
             try {
                 open(List.of(network));
+                updateEgress(network, undo);
                 var _ = joined(network).create(network, toCreate::contains);
                 restored.add(network);
             } catch (RejectedStateException e) {
