@@ -83,7 +83,7 @@ final class BalancerConnection implements EventLoop.Handler {
             } else if (decoder.consume(data.flip())) {
                 var earlyData = new byte[data.remaining()];
                 data.get(earlyData);
-                finish();
+                stopWaiting();
                 forwarder.forward(socket, decoder.caller().orElse(balancer), earlyData);
             }
         } catch (IOException e) {
@@ -94,12 +94,12 @@ final class BalancerConnection implements EventLoop.Handler {
     @Override
     public void end() {
         if (header != null) {
-            finish();
+            stopWaiting();
             socket.reset();
         }
     }
 
-    private void finish() {
+    private void stopWaiting() {
         header = null;
         onDone.accept(this);
     }
