@@ -137,7 +137,7 @@ class NameHolderTest {
         }
     }
 
-    private interface History {
+    interface History {
         void run(NameHolderTest test) throws IOException;
     }
 
@@ -147,7 +147,7 @@ class NameHolderTest {
      * @param holders the hosts to which the name must lead afterwards
      * @param outranked the hosts whose "db" must be a problem
      */
-    private record Case(String name, String holders, String outranked, History history) {
+    record Case(String name, String holders, String outranked, History history) {
         @Override
         public String toString() {
             return name;
