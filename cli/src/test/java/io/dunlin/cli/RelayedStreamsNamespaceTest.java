@@ -140,7 +140,9 @@ class RelayedStreamsNamespaceTest {
         for (Kind kind : Kind.values()) {
             for (boolean isOutward : List.of(true, false)) {
                 open(kind, isOutward, ending.writer);
-                if (ending.cuts()) {
+                // Only keep-alive, which takes minutes, tells a forwarded port that an idle writer has been detached.
+                boolean isSlow = kind == Kind.FORWARD && isOutward && ending == Ending.WORKLOAD_IS_DETACHED;
+                if (ending.cuts() && !isSlow) {
                     open(kind, isOutward, "stay");
                 }
             }

@@ -4,6 +4,7 @@ import io.dunlin.common.threads.Supervisor;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.KernelSendBuffer;
 import io.dunlin.tcp.TcpConnection;
+import io.dunlin.tcp.sockets.internal.SocketRelay;
 import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.io.linux.internal.ForeignSockets;
 import java.io.IOException;
@@ -79,6 +80,11 @@ final class ForwardedConnection {
         if (client.supportedOptions().contains(StandardSocketOptions.TCP_NODELAY)) {
             client.setOption(StandardSocketOptions.TCP_NODELAY, true);
         }
+        // Nothing else reveals a kernel workload that has lost its link while the connection was idle.
+        var _ = stack.withTcp(_ -> {
+            connection.ifPresent(overlay -> overlay.keepAlive(SocketRelay.SILENCE));
+            return true;
+        });
         Thread responses = supervisor.spawn("forward-responses", this::copyResponse);
         copyRequest();
         responses.join();
