@@ -348,9 +348,11 @@ final class AddressProtocol implements AddressCluster.Watcher {
         networks.removeLeftovers();
     }
 
-    /** Returns whether another host is listed, has retired, or has left addresses behind. */
+    /** Returns whether another host is listed, has retired, or has left addresses or egress rules behind. */
     boolean knows(String node) {
-        return context.roster().peer(node) != null || sightings.remembers(node);
+        return context.roster().peer(node) != null
+                || sightings.remembers(node)
+                || networks.egress().remembers(node);
     }
 
     /** Retires another host, and returns how many of its endpoints' addresses this one has forgotten. */
@@ -368,6 +370,7 @@ final class AddressProtocol implements AddressCluster.Watcher {
         if (context.roster().peer(node) != null) {
             context.messenger().announceRetirement(node);
         }
+        networks.egress().reclaim(node);
         int endpoints = sightings.reclaim(node);
         networks.expire();
         context.store().trySync();

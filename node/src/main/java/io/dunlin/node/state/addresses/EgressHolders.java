@@ -263,6 +263,10 @@ final class EgressHolders {
         }
     }
 
+    boolean remembers(String node) {
+        return entries.values().stream().anyMatch(entry -> entry.holders.containsKey(node));
+    }
+
     /** Stops counting a node that is gone for good. */
     void reclaim(String node) {
         for (String network : List.copyOf(entries.keySet())) {

@@ -439,10 +439,7 @@ public final class GossipedAddresses implements AddressAuthority {
             throw new IllegalStateException(
                     "node \"" + node + "\" is still alive: only the addresses of a departed node can be reclaimed");
         }
-        return call("node \"" + node + "\"", () -> {
-            protocol.networks().egress().reclaim(node);
-            return protocol.reclaim(node);
-        });
+        return call("node \"" + node + "\"", () -> protocol.reclaim(node));
     }
 
     @Override

@@ -83,7 +83,7 @@ class EgressHoldersTest {
         }
 
         Steps reclaim(String on, String host) {
-            world.host(on).protocol.networks().egress().reclaim(host);
+            world.host(on).protocol.reclaim(host);
             return run(SETTLE);
         }
 

@@ -43,10 +43,12 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A node with a control socket, against which the lines of {@code typed.txt} are run. It is named host1 and has the
  * encrypted network "backend". Its endpoint web.1 (10.0.0.2) is a backend of the service "web", which one of the lines
- * creates.
+ * creates. A second host, named gone, has left the cluster.
  */
 final class ExampleNode implements AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final NetworkSpec BACKEND =
+            NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").encrypted();
 
     private final OverlayNode node;
     private final ControlServer server;
@@ -61,21 +63,15 @@ final class ExampleNode implements AutoCloseable {
     }
 
     static ExampleNode start(Path directory) throws IOException {
-        String address = Loopback.address(1);
-        var gossip = GossipConfig.named("host1")
-                .listen(address)
-                .profile(Profile.local())
-                .encrypted(KeyRing.of("k".repeat(32).getBytes(StandardCharsets.US_ASCII)));
-        OverlayNode node = OverlayNode.start(NodeConfig.named("host1")
-                .dataPath(address)
-                .underlayMtu(1500)
-                .socket(NodeConfig.SocketKind.PORTABLE)
-                .gossip(gossip));
+        OverlayNode node = OverlayNode.start(config("host1", 1));
         try {
             // A constant problem makes the fields of a problem appear in every status, whatever the timing.
             node.health().include(() -> List.of(new Problem(Problem.QUORUM, "swarm", "an example")));
-            var network = node.network(
-                    NetworkSpec.named("backend").vni(4096).subnet("10.0.0.0/24").encrypted());
+            var network = node.network(BACKEND);
+            try (OverlayNode gone = OverlayNode.start(config("gone", 2).join(Loopback.address(1)))) {
+                gone.network(BACKEND).attach(EndpointSpec.named("job").inMemory());
+            }
+            await(() -> node.cluster().orElseThrow().members() == 1);
             Endpoint web = network.attach(EndpointSpec.named("web.1")
                     .address("10.0.0.2")
                     .service("web")
@@ -93,6 +89,19 @@ final class ExampleNode implements AutoCloseable {
             node.close();
             throw e;
         }
+    }
+
+    private static NodeConfig config(String name, int host) {
+        String address = Loopback.address(host);
+        var gossip = GossipConfig.named(name)
+                .listen(address)
+                .profile(Profile.local())
+                .encrypted(KeyRing.of("k".repeat(32).getBytes(StandardCharsets.US_ASCII)));
+        return NodeConfig.named(name)
+                .dataPath(address)
+                .underlayMtu(1500)
+                .socket(NodeConfig.SocketKind.PORTABLE)
+                .gossip(gossip);
     }
 
     private static RouteTable requests(OverlayNode node) {
