@@ -55,7 +55,7 @@ class RelayedStreamsNamespaceTest {
     }
 
     /** What goes away, and what the readers of complete streams must get in each direction. */
-    private enum Ending {
+    enum Ending {
         WRITER_CLOSES("close", ALL, ALL),
         WRITER_EXITS("exit", ALL, ALL),
         WRITER_IS_KILLED("shutdown", ALL, ALL),
