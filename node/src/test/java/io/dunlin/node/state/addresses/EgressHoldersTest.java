@@ -25,7 +25,7 @@ class EgressHoldersTest {
     private static final double SETTLE = 20;
 
     /** The steps of a history, each of which lets the cluster settle. */
-    private record Steps(World world) {
+    record Steps(World world) {
         Steps open(String host, NetworkOptions options) {
             world.host(host).options = options;
             world.host(host).open(JOB);
@@ -113,7 +113,7 @@ class EgressHoldersTest {
         }
     }
 
-    private record History(String name, boolean isClosed, Consumer<Steps> steps) {
+    record History(String name, boolean isClosed, Consumer<Steps> steps) {
         @Override
         public String toString() {
             return (isClosed ? "closed after: " : "open after: ") + name;
