@@ -1,6 +1,7 @@
 package io.dunlin.node.edge.host;
 
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.tcp.sockets.internal.DrainLimit;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -11,8 +12,8 @@ import java.util.function.LongSupplier;
 public final class StallWatch {
     private static final PrintableLog LOG = PrintableLog.of(StallWatch.class);
 
-    /** The longest time without progress. A reader may pause for two minutes, and TCP needs a while to resume. */
-    static final Duration MAX_STALL = Duration.ofSeconds(150);
+    /** The longest time without progress, which is the same as for the node's own sockets. */
+    static final Duration MAX_STALL = DrainLimit.DEFAULT.stall();
 
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
