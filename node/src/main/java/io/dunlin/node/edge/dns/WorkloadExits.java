@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Knows which workloads have a way out of the overlay. Only their DNS queries are forwarded, because a query carries text to
- * whoever serves the name. A way out is a gateway whose rules allow something, in any of the workload's networks, or {@linkplain
+ * the name's server. A way out is a gateway whose rules allow something, in any of the workload's networks, or {@linkplain
  * OtherInterfaces an interface that is not an endpoint}. Modified under the node's lock, and read by the worker threads.
  */
 final class WorkloadExits implements ForwardingGate {

@@ -104,7 +104,7 @@ public final class NameSuccession {
         return known.stream().mapToLong(each -> each.since() + 1).reduce(now, Math::max);
     }
 
-    /** Of the failed nodes, only those with endpoints in this network count. */
+    /** A failed node counts only if it has endpoints in this network. */
     private boolean reachesHalfOfTheNodes() {
         ClusterMember member = membership.member().orElseThrow();
         int reached = member.livePeers().size() + 1;

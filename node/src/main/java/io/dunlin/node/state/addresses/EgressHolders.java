@@ -112,7 +112,7 @@ final class EgressHolders {
         return Optional.ofNullable(firstHolders.get(network));
     }
 
-    /** Sets who is told of each open network that gets its first holder, or loses its last. Thread-safe. */
+    /** Sets the listener for each open network that gets its first holder, or loses its last. Thread-safe. */
     void watch(Consumer<String> watcher) {
         listener = watcher;
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The chains that apply {@code DOCKER-USER} to the node's sockets. {@link #INPUT} and {@link #OUTPUT} select the overlay's packets,
  * and pass each kind of {@link Traffic} to its own copy of that chain and of those that it calls.
  *
- * <p>Ports listen, and workloads connect, in both IP versions. So where the IPv4 rules restrict an {@link Ipv6Stranger}, an IPv6
+ * <p>Ports listen, and workloads connect, in both IP versions. So where the IPv4 rules restrict an {@link UnlistedHost}, an IPv6
  * packet that its own rules leave undecided passes a copy of those too, unless its own rules are an allow-list.
  *
  * <p>A rule that cannot apply is copied so that it drops nothing that Docker might pass, and is reported as the {@link #obstacle}.
@@ -121,17 +121,17 @@ final class ChainCopy {
         String prefix = PREFIX + (isPublished ? "PORT-" : "EGRESS-") + (isInbound ? "IN-" : "OUT-");
         var traffic = new Traffic(isPublished, isInbound, own.subnet(), ports);
         String first = new Copier(own.chains(), traffic, prefix).copy(SOURCE);
-        if (ipv4 == null || new Ipv6Stranger(own.chains(), traffic).isAllowList()) {
+        if (ipv4 == null || new UnlistedHost(own.chains(), traffic).isAllowList()) {
             return first;
         }
         var ipv4Traffic = new Traffic(isPublished, isInbound, ipv4.subnet(), ports);
-        var stranger = new Ipv6Stranger(ipv4.chains(), ipv4Traffic);
-        if (!stranger.isRestricted()) {
+        var unlisted = new UnlistedHost(ipv4.chains(), ipv4Traffic);
+        if (!unlisted.isRestricted()) {
             return first;
         }
         hasIpv4Rules = true;
         String known = obstacle; // The IPv4 copy reports its own.
-        String second = new Copier(stranger.chains(), ipv4Traffic, prefix + "V4-").copy(SOURCE);
+        String second = new Copier(unlisted.chains(), ipv4Traffic, prefix + "V4-").copy(SOURCE);
         obstacle = known;
         chains.put(prefix + "BOTH", List.of("-j " + first, "-j " + second));
         return prefix + "BOTH";

@@ -156,7 +156,7 @@ class DockerFirewallNamespaceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"nft", "legacy"})
-    void whatIpv4RulesCloseToStrangersIsClosedOverIpv6(String backend) throws IOException {
+    void whatIpv4RulesCloseToUnlistedHostsIsClosedOverIpv6(String backend) throws IOException {
         publish("db", 5432);
         for (String line : IPV6_CASES.lines().toList()) {
             String[] columns = line.split("\\|", 3);

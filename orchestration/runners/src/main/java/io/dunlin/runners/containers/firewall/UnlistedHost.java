@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Rewrites rules for a <em>stranger</em>: a remote IPv6 host whose address no rule names. For it, {@code -s X} never holds, and
- * {@code ! -s X} always does. A list of bans thus drops no stranger, and an allow-list drops all.
+ * Rewrites rules for an <em>unlisted host</em>: a remote IPv6 host whose address no rule names. For it, {@code -s X} never holds, and
+ * {@code ! -s X} always does. A list of bans thus drops no such host, and an allow-list drops all.
  */
-final class Ipv6Stranger {
+final class UnlistedHost {
     private static final Set<String> PERMITS = Set.of("ACCEPT", "RETURN");
     private static final Set<String> DROPS = Set.of("DROP", "REJECT");
 
@@ -30,13 +30,13 @@ final class Ipv6Stranger {
     private boolean hasExemption;
 
     /** @param traffic has the subnet of the rules' own IP version, by which it decides conditions on the container's address */
-    Ipv6Stranger(Map<String, List<Rule>> filter, Traffic traffic) {
+    UnlistedHost(Map<String, List<Rule>> filter, Traffic traffic) {
         this.traffic = traffic;
         filter.keySet().forEach(chain -> chains.put(chain, List.of()));
         add(filter, ChainCopy.SOURCE, new HashSet<>());
     }
 
-    /** Rewrites a chain and those that a stranger's packet can reach from it. */
+    /** Rewrites a chain and those that an unlisted host's packet can reach from it. */
     private void add(Map<String, List<Rule>> filter, String chain, Set<String> seen) {
         if (filter.containsKey(chain) && seen.add(chain)) {
             hasExemption |= filter.get(chain).stream().anyMatch(this::exemptsByAddress);
@@ -49,12 +49,12 @@ final class Ipv6Stranger {
         }
     }
 
-    /** Returns the rules that can match a stranger, by chain, in the terms of ip6tables. */
+    /** Returns the rules that can match an unlisted host, by chain, in the terms of ip6tables. */
     Map<String, List<Rule>> chains() {
         return chains;
     }
 
-    /** Returns whether any rule drops a stranger's packets. */
+    /** Returns whether any rule drops an unlisted host's packets. */
     boolean isRestricted() {
         return chains.values().stream()
                 .flatMap(List::stream)
@@ -62,7 +62,7 @@ final class Ipv6Stranger {
                         && traffic.conditionsOf(rule).unknown() == null);
     }
 
-    /** Returns whether the rules drop a stranger's packets, and let those of some named hosts leave the chain undecided. */
+    /** Returns whether the rules drop an unlisted host's packets, and let those of some named hosts leave the chain undecided. */
     boolean isAllowList() {
         return hasExemption && isRestricted();
     }
@@ -107,7 +107,7 @@ final class Ipv6Stranger {
         };
     }
 
-    /** Returns whether a condition holds for a stranger, or empty if that depends on the packet or the container. */
+    /** Returns whether a condition holds for an unlisted host, or empty if that depends on the packet or the container. */
     private Optional<Boolean> decide(Rule.Option option, Rule rule) {
         if (namesPeer(option)) {
             return Optional.of(option.value().endsWith("/0") != option.isNegated());
