@@ -105,9 +105,13 @@ class ForwardTest extends NodeUnderControl {
         try (var client = ControlClient.connect(path);
                 var other = ControlClient.connect(path)) {
             assertThat(forward(other, "web:80")).as("one beside it").isPositive();
-            try (Socket socket = dial(forward(client, "nowhere:80"))) {
-                assertThat(socket.getInputStream().read()).isEqualTo(-1);
-            }
+            int port = forward(client, "nowhere:80");
+            assertThatThrownBy(() -> {
+                        try (Socket socket = dial(port)) { // The reset can arrive before the connect returns.
+                            var _ = socket.getInputStream().read();
+                        }
+                    })
+                    .hasMessageContaining("Connection reset");
             assertThat(lines.take()).startsWith("nowhere:80: nowhere: name not found in any network of this endpoint");
         }
     }

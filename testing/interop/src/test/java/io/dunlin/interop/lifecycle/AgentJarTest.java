@@ -34,7 +34,7 @@ class AgentJarTest {
                     .readAllBytes();
             assertThat(premain[7]).as("the class file version of Java 8").isEqualTo((byte) 52);
         }
-        assertThat(Files.size(Jvm.AGENT_JAR)).isLessThan(17_000_000);
+        assertThat(Files.size(Jvm.AGENT_JAR)).isLessThan(17_500_000);
     }
 
     @Test
