@@ -118,8 +118,9 @@ class PersistentEndpointsNamespaceTest {
         Endpoint a = next.attach(spec("a").service("web"), PERSISTENT.gateway());
         assertThat(configuration("a")).isEqualTo(configured);
         assertReaches("a", b);
+        assertThat(nodes.getLast().removeLeftovers())
+                .isZero(); // This opens the backend, whose service is not declared.
         assertReaches("b", a);
-        assertThat(nodes.getLast().removeLeftovers()).isZero();
         assertThat(resolvConf("a")).exists();
 
         a.close();

@@ -14,6 +14,7 @@ import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.engine.assembly.EngineSocket;
 import io.dunlin.engine.host.EmbeddedHost;
 import io.dunlin.node.NodeConfig;
+import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.swarm.Availability;
@@ -269,7 +270,7 @@ class ConcurrentUpdatesTest {
 
     @TestFactory
     Stream<DynamicTest> withoutManagers() throws IOException {
-        OverlayNode node = OverlayNode.start(node(3));
+        OverlayNode node = OverlayNode.start(node(3), NodeOptions.DEFAULT.policyFile(directory.resolve("policies")));
         resources.push(node);
         var host = new Host(null, control(node, Optional.empty()), directory);
         hosts.add(host);
