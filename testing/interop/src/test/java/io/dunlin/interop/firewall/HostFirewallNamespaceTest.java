@@ -107,7 +107,7 @@ class HostFirewallNamespaceTest {
     void rulesFromGossipApplyToClientsOnTheHostsNetwork() {
         Child neighbor = first.java(EchoPeer.class).start();
         Child server = member(first, "name=server,service=db,private=false");
-        member(second, "name=client,private=false");
+        member(second, "name=client,private=false,state=" + second.directory().resolve("state"));
         each("listen", server, ANY, WILDCARD_PORTS);
         each("listen", server, first.address(), BOUND_PORTS);
         each("listen", server, ANY, OPEN_PORTS);
