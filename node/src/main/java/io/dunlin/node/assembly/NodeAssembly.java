@@ -238,7 +238,7 @@ public final class NodeAssembly {
             services.watchOwnEndpoints(identityUpdates);
             var nameHolders = services.names();
             nameHolders.onChanged(identityUpdates::nameChanged);
-            identityUpdates.setNameHolders(nameHolders::hasName);
+            identityUpdates.setNameHolders(nameHolders::rivalOf);
             services.suspected()
                     .setGracePeriod(() ->
                             membership.managers().flatMap(Managers::gracePeriod).orElse(options.gracePeriod()));

@@ -216,6 +216,10 @@ class ForgedIdentityTest {
         assertThat(awaitCaller(address).labels()).isEmpty();
         assertHasOnly(ingress);
         assertThat(isAdmitted(guest)).as("its name is its own choice").isFalse();
+
+        Endpoint real = honest.attach(EndpointSpec.named("backup").sockets());
+        assertThat(nodes.getLast().health().problems().toString()).contains("stays with its oldest holder, " + address);
+        assertThat(isAdmitted(real)).as("a token takes no rule away").isTrue();
     }
 
     private void assertHasOnly(IpAddress address, String... services) {

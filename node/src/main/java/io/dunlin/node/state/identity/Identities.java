@@ -11,8 +11,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -38,7 +39,7 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
     private volatile IdentityTable table = IdentityTable.EMPTY;
 
     private Admissions admissions = Admissions.UNCHECKED;
-    private Predicate<Claim> hasName = _ -> true;
+    private Function<Claim, Optional<Claim>> rivals = _ -> Optional.empty();
 
     /** Returns the current snapshot. Thread-safe and lock-free. */
     public IdentityTable snapshot() {
@@ -47,13 +48,13 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
 
     /** Registers a network that this node has attached to. The next {@link #publish} adds its known endpoints. */
     public void opened(NetworkSpec network, GossipedPeers.Addresses addresses, CallerFactory callers) {
-        var identities = new NetworkIdentities(network, addresses, callers, claim -> hasName.test(claim));
+        var identities = new NetworkIdentities(network, addresses, callers, claim -> rivals.apply(claim));
         networks.put(Objects.requireNonNull(network.vni()), identities);
     }
 
-    /** Sets the test for the endpoints that hold their names, which are the only ones that rules match by name. */
-    public void setNameHolders(Predicate<Claim> test) {
-        hasName = test;
+    /** Sets the lookup of the endpoint to which another has lost its name. */
+    public void setNameHolders(Function<Claim, Optional<Claim>> lookup) {
+        rivals = lookup;
     }
 
     /** Notes that an endpoint may have gained or lost its name. */

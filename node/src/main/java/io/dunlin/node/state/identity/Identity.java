@@ -116,7 +116,7 @@ public final class Identity {
         return isTrusted;
     }
 
-    /** Returns false if the name leads to an older endpoint instead. */
+    /** Returns false if the rules for the name match an older endpoint instead. */
     public boolean hasName() {
         return hasName;
     }

@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the identities of one network from its endpoints and the labels of its services. Guarded by the node's lock. */
@@ -28,7 +29,7 @@ final class NetworkIdentities {
     private final Vni vni;
     private final GossipedPeers.Addresses addresses;
     private final CallerFactory callers;
-    private final Predicate<Claim> hasName;
+    private final Function<Claim, Optional<Claim>> rivals;
     private NetworkSpec network;
 
     /** The local and static endpoints, which take precedence over gossiped ones. */
@@ -44,8 +45,11 @@ final class NetworkIdentities {
     private Set<String> relabeled = new HashSet<>();
 
     NetworkIdentities(
-            NetworkSpec network, GossipedPeers.Addresses addresses, CallerFactory callers, Predicate<Claim> hasName) {
-        this.hasName = hasName;
+            NetworkSpec network,
+            GossipedPeers.Addresses addresses,
+            CallerFactory callers,
+            Function<Claim, Optional<Claim>> rivals) {
+        this.rivals = rivals;
         this.network = network;
         this.vni = Objects.requireNonNull(network.vni());
         this.addresses = addresses;
@@ -188,7 +192,15 @@ final class NetworkIdentities {
         Caller caller =
                 callers.create(admitted.name(), claim.owner(), network, services, labels.map(), assignable, isGranted);
         boolean isTrusted = caller.isVerified() || !admissions.filtering().requiresVerified();
-        boolean isNameTrusted = isTrusted && admitted.authority() != Authority.TOKEN && hasName.test(claim);
-        return Identity.of(caller, labels, isTrusted, isNameTrusted, hasName.test(claim));
+        // A holder that no rule could name must not take the rules of that name away from another endpoint.
+        boolean hasName = rivals.apply(claim)
+                .filter(rival -> workload(rival, isOwn(rival), admissions).isNameTrusted())
+                .isEmpty();
+        return Identity.of(
+                caller, labels, isTrusted, isTrusted && admitted.authority() != Authority.TOKEN && hasName, hasName);
+    }
+
+    private boolean isOwn(Claim claim) {
+        return claim.equals(own.get(claim.endpoint().addresses().getFirst()));
     }
 }

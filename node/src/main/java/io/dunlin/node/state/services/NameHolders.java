@@ -159,8 +159,15 @@ public final class NameHolders {
 
     /** Returns whether an endpoint has its name, as of the last {@link #settle}. */
     public boolean hasName(Claim claim) {
+        return rivalOf(claim).isEmpty();
+    }
+
+    /** Returns the endpoint to which another has lost its name, as of the last {@link #settle}. */
+    public Optional<Claim> rivalOf(Claim claim) {
         Contest contest = contests.isEmpty() ? null : contests.get(EndpointClaims.nameOf(claim));
-        return contest == null || !contest.outranked().contains(claim);
+        return contest != null && contest.outranked().contains(claim)
+                ? Optional.of(contest.holder())
+                : Optional.empty();
     }
 
     /** Returns whether the endpoint with exactly this name on a node has it, as of the last {@link #settle}. */
