@@ -232,8 +232,8 @@ class ReachDifferentialNamespaceTest {
         shell(host, """
                 $1 swarm init --advertise-addr 192.168.39.1
                 $1 network create -d overlay --attachable --subnet 10.66.0.0/24 $2 back
-                $1 network create -d overlay --attachable --subnet 10.67.0.0/24 aside
-                """, swarm, hasNode ? "--ipv6 --subnet fd66::/64" : "");
+                $1 network create -d overlay --attachable --subnet 10.67.0.0/24 $3 aside
+                """, swarm, hasNode ? "--ipv6 --subnet fd66::/64" : "", hasNode ? "--ipv6 --subnet fd67::/64" : "");
         return swarm;
     }
 

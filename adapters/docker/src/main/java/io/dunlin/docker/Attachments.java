@@ -112,7 +112,7 @@ final class Attachments {
                 each -> each.network().equals(network) && each.addresses().contains(address));
     }
 
-    private Attachment require(String endpoint) {
+    Attachment require(String endpoint) {
         return find(endpoint)
                 .orElseThrow(() -> new IllegalStateException("endpoint " + endpoint
                         + " is unknown because this node has restarted: start the container again"));

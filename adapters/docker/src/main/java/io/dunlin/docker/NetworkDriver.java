@@ -8,6 +8,7 @@ import io.dunlin.node.OverlayNetwork;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /** Handles the {@code NetworkDriver.*} requests of libnetwork's remote driver. Unknown fields are ignored. */
@@ -116,8 +117,12 @@ final class NetworkDriver {
         String device = attachments.join(endpoint, sandbox);
         ObjectNode response = object();
         response.putObject("InterfaceName").put("SrcName", device).put("DstPrefix", "eth");
+        List<IpAddress> addresses = attachments.require(endpoint).addresses();
         for (IpAddress gateway : networks.overlay(network).gateways()) {
-            response.put(gateway.isIpv4() ? "Gateway" : "GatewayIPv6", gateway.toString());
+            // A container with --ip has no IPv6 address, and Docker fails if it cannot route to a gateway.
+            if (addresses.stream().anyMatch(each -> each.isIpv4() == gateway.isIpv4())) {
+                response.put(gateway.isIpv4() ? "Gateway" : "GatewayIPv6", gateway.toString());
+            }
         }
         return response;
     }
