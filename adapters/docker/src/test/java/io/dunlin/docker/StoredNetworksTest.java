@@ -15,30 +15,36 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PoolsConfig;
+import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens the state of a 0.7.0 node, whose three Docker networks sent clear text. */
+/** Opens the state of nodes with three Docker networks. Those of 0.7.0 sent clear text. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "uses several loopback addresses")
 class StoredNetworksTest {
-    private static final Path ARCHIVE = Path.of("../../testing/compatibility/stored/docker-0.7.0/state/docker");
     private static final String ADDRESS = "127.0.79.3";
+
+    /** An address from {@code --ip}. The pools need not store it, because the driver reserves it again. */
+    private static final IpAddress STATIC = IpAddress.parse("10.5.0.7");
 
     @TempDir
     private Path directory;
 
-    @Test
-    void theNetworksBecomeEncryptedAndKeepTheirSubnetsAndAddresses() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.7.0", "0.8.0"})
+    void theNetworksAreEncryptedAndKeepTheirSubnetsAndAddresses(String release) throws IOException {
+        Path archive = Path.of("../../testing/compatibility/stored/docker-" + release + "/state/docker");
         for (String name : List.of("docker.json", "host1.pools")) {
-            Path copy = Files.copy(ARCHIVE.resolve(name), directory.resolve(name));
+            Path copy = Files.copy(archive.resolve(name), directory.resolve(name));
             Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rw-------"));
         }
         List<String> expected = List.of(
@@ -70,6 +76,9 @@ class StoredNetworksTest {
             for (Attachment container : state.attachments()) {
                 OverlayNetwork overlay = networks.overlay(container.network());
                 assertThat(overlay.spec().isEncrypted()).isTrue();
+                if (container.addresses().contains(STATIC)) {
+                    var _ = overlay.reserveAddresses(container.reservation(), container.addresses());
+                }
                 Endpoint endpoint = overlay.attach(
                         EndpointSpec.named(container.name()).inMemory(),
                         EndpointOptions.DEFAULT.reservation(container.reservation()));
