@@ -426,11 +426,18 @@ class DockerNamespaceTest {
                 two().docker("inspect", "--format", "{{.Id}}", "inmate").substring(0, 12);
         await(() -> dig(two(), "inmate", "+notcp", shortId).startsWith("10."));
 
-        for (String transport : List.of("+notcp", "+tcp")) {
-            assertThat(dig(two(), "inmate", transport, "secret." + EXTERNAL_NAME))
-                    .isEmpty();
+        two().serve("sealed", "cellmate", "--hostname", "cell7");
+        two().docker("rename", "cellmate", "renamed");
+        for (String name : List.of("cell7", "renamed")) {
+            await(() -> dig(two(), "inmate", "+notcp", name).startsWith("10."));
         }
-        assertThat(two().stubResolverLog()).doesNotContain("secret.");
+
+        for (String transport : List.of("+notcp", "+tcp")) {
+            for (String name : List.of("confidential." + EXTERNAL_NAME, "confidential")) {
+                assertThat(dig(two(), "inmate", transport, name)).isEmpty();
+            }
+        }
+        assertThat(two().stubResolverLog()).doesNotContain("confidential");
 
         two().docker("network", "create", "local");
         two().docker("network", "connect", "local", "inmate");

@@ -7,6 +7,7 @@ import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.docker.dns.ContainerDns;
 import io.dunlin.docker.dns.DockerForwarding;
+import io.dunlin.docker.engine.ContainerNames;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineClient;
 import io.dunlin.node.OverlayNetwork;
@@ -68,7 +69,8 @@ public final class DockerPlugin implements AutoCloseable {
         var engine = new Engine(new EngineClient(run.resolve("docker.sock")));
         this.networks = new DockerNetworks(supervisor, state, engine, participation, lines);
         var forwarding = new DockerForwarding(engine, Path.of("/etc/resolv.conf"));
-        this.dns = new ContainerDns(supervisor, System::nanoTime, forwarding::bypassesNode, lines);
+        this.dns = new ContainerDns(
+                supervisor, System::nanoTime, new ContainerNames(engine), forwarding::bypassesNode, lines);
         this.containers = new Containers(supervisor, state, networks, engine, dns, lines);
         this.restorer = new ContainerRestorer(supervisor, state, networks, containers, engine, lines);
         this.attachments = new Attachments(state, networks, containers, random);

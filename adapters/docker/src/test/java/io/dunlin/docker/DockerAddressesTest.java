@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.docker.dns.ContainerDns;
+import io.dunlin.docker.engine.ContainerNames;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineClient;
 import io.dunlin.node.GatewayRules;
@@ -102,7 +103,7 @@ class DockerAddressesTest {
                 state,
                 networks,
                 engine,
-                new ContainerDns(node.supervisor(), () -> 0, _ -> true, lines::add),
+                new ContainerDns(node.supervisor(), () -> 0, new ContainerNames(engine), _ -> true, lines::add),
                 lines::add);
         attachments = new Attachments(state, networks, containers, new Random(1));
         var returning = new ContainerRestorer(node.supervisor(), state, networks, containers, engine, lines::add);

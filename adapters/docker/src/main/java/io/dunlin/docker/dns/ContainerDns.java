@@ -4,6 +4,7 @@ import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.pacing.FairPermits;
 import io.dunlin.common.threads.BlockingThreads;
 import io.dunlin.common.threads.Supervisor;
+import io.dunlin.docker.engine.ContainerNames;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.vxlan.io.linux.internal.NetworkNamespace;
@@ -51,6 +52,7 @@ public final class ContainerDns {
             String container, String sandbox, String dockerNetwork, OverlayNetwork overlay, List<String> aliases) {}
 
     private final DnsProxy.Shared shared;
+    private final ContainerNames names;
     private final Predicate<String> needsProxy;
     private final Consumer<String> log;
 
@@ -73,8 +75,13 @@ public final class ContainerDns {
      * @param needsProxy tests whether the named container needs a proxy to resolve the overlay's names; may block
      */
     public ContainerDns(
-            Supervisor supervisor, LongSupplier nanoClock, Predicate<String> needsProxy, Consumer<String> log) {
+            Supervisor supervisor,
+            LongSupplier nanoClock,
+            ContainerNames names,
+            Predicate<String> needsProxy,
+            Consumer<String> log) {
         this.shared = new DnsProxy.Shared(supervisor, new FairPermits<>(PERMITS), nanoClock);
+        this.names = names;
         this.needsProxy = needsProxy;
         this.log = log;
     }
@@ -205,7 +212,23 @@ public final class ContainerDns {
                 isStream,
                 all,
                 name -> isLocal(name, own),
-                () -> hasOtherNetworks(client, namespace, own.size()));
+                name -> isLocal(name, own)
+                        || hasOtherNetworks(client, namespace, own.size())
+                        || isContainer(name, own));
+    }
+
+    /** Docker also knows containers by their IDs, host names and new names, which the node does not. */
+    private boolean isContainer(String name, List<Member> clientMemberships) {
+        for (Member member : name.contains(".") ? List.<Member>of() : clientMemberships) {
+            try {
+                if (names.contains(member.dockerNetwork(), name)) {
+                    return true;
+                }
+            } catch (IOException e) {
+                logOnce(member.container(), "cannot ask Docker for the names of its containers: " + e);
+            }
+        }
+        return false;
     }
 
     private boolean hasOtherNetworks(Member client, NetworkNamespace namespace, int overlayNetworks) {

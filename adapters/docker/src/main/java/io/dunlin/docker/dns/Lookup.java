@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -47,14 +46,14 @@ final class Lookup {
      *
      * @param zone the DNS zone of the container's overlay networks, or empty if none of them is open
      * @param isLocal tests whether Docker knows a name as belonging to a container on this host
-     * @param hasOtherNetworks tests whether the container is also in a network of another driver
+     * @param mayAskDocker tests whether a container without a way out through the overlay may ask Docker for a name
      */
     static Optional<Lookup> of(
             byte[] query,
             boolean isStream,
             Optional<Zone> zone,
             Predicate<String> isLocal,
-            BooleanSupplier hasOtherNetworks) {
+            Predicate<String> mayAskDocker) {
         int capacity = Math.max(query.length, isStream ? DnsResponder.MAX_MESSAGE : MAX_DATAGRAM);
         Memory message = Memory.of(Arrays.copyOf(query, capacity));
         var responder = new DnsResponder();
@@ -69,28 +68,22 @@ final class Lookup {
         if (length == DnsResponder.NO_ANSWER) {
             return Optional.empty();
         }
-        Source source = isExternal ? Source.DOCKER : source(message, isLocal, hasOtherNetworks);
+        Source source = isExternal ? Source.DOCKER : source(message, isLocal, mayAskDocker);
         return Optional.of(new Lookup(source, message.toArray(0, length)));
     }
 
-    private static Source source(Memory response, Predicate<String> isLocal, BooleanSupplier hasOtherNetworks) {
+    private static Source source(Memory response, Predicate<String> isLocal, Predicate<String> mayAskDocker) {
         return switch (DnsHeader.rcode(response, 0)) {
             case Rcode.NOERROR -> isLocal.test(name(response)) ? Source.DOCKER_FIRST : Source.OVERLAY;
             // An internal network does not support recursion. It returns NXDOMAIN for every name outside the overlay's
             // records, even if Docker could resolve the name. But Docker would forward an external name from the host's
             // namespace, and give the container a way to send data out.
             case Rcode.NXDOMAIN ->
-                (DnsHeader.flags(response, 0) & DnsHeader.RECURSION_AVAILABLE) == 0
-                                && (mayBeContainer(name(response), isLocal) || hasOtherNetworks.getAsBoolean())
+                (DnsHeader.flags(response, 0) & DnsHeader.RECURSION_AVAILABLE) == 0 && mayAskDocker.test(name(response))
                         ? Source.DOCKER_FIRST
                         : Source.OVERLAY;
             default -> Source.DOCKER_FIRST;
         };
-    }
-
-    /** Docker also knows containers by their IDs, host names and new names, which the node does not. */
-    private static boolean mayBeContainer(String name, Predicate<String> isLocal) {
-        return !name.contains(".") || isLocal.test(name);
     }
 
     /** Returns the queried domain name from a DNS message whose question section has already been validated. */

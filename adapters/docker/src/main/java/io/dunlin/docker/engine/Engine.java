@@ -60,6 +60,18 @@ public record Engine(EngineClient client) {
                 .isEmpty();
     }
 
+    /** Returns a container's host name, or empty if the container does not exist. */
+    Optional<String> hostName(String container) throws IOException {
+        return EngineException.ifKnown(() -> client.get("/containers/" + container + "/json", QUERY_TIMEOUT)
+                .path("Config")
+                .path("Hostname")
+                .asText());
+    }
+
+    static String shortId(String id) {
+        return id.substring(0, Math.min(SHORT_ID, id.length()));
+    }
+
     /** Returns whether the daemon serves its API, which it does not until it has finished starting. */
     public boolean isServing() throws IOException {
         try {
@@ -98,7 +110,7 @@ public record Engine(EngineClient client) {
     public Container container(String name, Duration limit) throws IOException {
         JsonNode container = client.get("/containers/" + name + "/json", limit);
         String id = container.path("Id").asText();
-        String shortId = id.substring(0, Math.min(SHORT_ID, id.length()));
+        String shortId = shortId(id);
         long pid = container.path("State").path("Pid").asLong();
         var aliases = new HashMap<String, List<String>>();
         // Docker turns a container's host name into an alias. A task's services are assigned by the swarm, and an alias
