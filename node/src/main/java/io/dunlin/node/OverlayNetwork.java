@@ -55,12 +55,9 @@ public final class OverlayNetwork implements AutoCloseable {
         return Endpoint.of(node.explainer, network, endpoint);
     }
 
-    /**
-     * Returns the specification, including the allocated VNI and subnets. A network that a swarm of version 0.7.0 created
-     * without encryption becomes encrypted while it is open, once all nodes have been upgraded.
-     */
+    /** Returns the specification, including the allocated VNI and subnets. */
     public NetworkSpec spec() {
-        return state.effectiveSpec();
+        return state.spec();
     }
 
     /** Returns the options, including those inherited from the existing network. */

@@ -4,7 +4,6 @@ import io.dunlin.vxlan.internal.AddressMap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,40 +36,18 @@ public final class ForwardingTable {
      *
      * @param vni the VXLAN network identifier
      * @param mtu the maximum size of an inner IP packet, in bytes
-     * @param isEncrypted whether all packets sent and accepted must be encrypted, except during a migration
+     * @param isEncrypted whether all packets sent and accepted must be encrypted
      * @param gatewayIpv4 the IPv4 gateway address, or null if the network has no IPv4 subnet
      * @param gatewayIpv6 the IPv6 gateway address, or null if the network has no IPv6 subnet
-     * @param upgraded empty unless the network is being migrated to encryption. Until that is complete, it encrypts only
-     *     for these VTEPs, and accepts both forms from all
      */
     public record Network(
             Vni vni,
             int mtu,
             boolean isEncrypted,
             @Nullable IpAddress gatewayIpv4,
-            @Nullable IpAddress gatewayIpv6,
-            Optional<VxlanDecap.EncryptingVteps> upgraded) {
+            @Nullable IpAddress gatewayIpv6) {
         public Network {
             Objects.requireNonNull(vni, "vni");
-        }
-
-        /** Creates a network that is not being migrated. */
-        public Network(
-                Vni vni,
-                int mtu,
-                boolean isEncrypted,
-                @Nullable IpAddress gatewayIpv4,
-                @Nullable IpAddress gatewayIpv6) {
-            this(vni, mtu, isEncrypted, gatewayIpv4, gatewayIpv6, Optional.empty());
-        }
-
-        /**
-         * Returns whether the network encrypts packets for the VTEP with these high and low 64 address bits.
-         *
-         * @since 0.8.0
-         */
-        public boolean encryptsTo(long high, long low) {
-            return isEncrypted && (upgraded.isEmpty() || upgraded.get().contains(high, low));
         }
     }
 

@@ -83,8 +83,7 @@ public final class VxlanDecap {
         if (network[i] == null) {
             return DropReason.UNKNOWN_VNI;
         }
-        if (network[i].isEncrypted() != batch.isOpened(i)
-                && network[i].upgraded().isEmpty()) {
+        if (network[i].isEncrypted() != batch.isOpened(i)) {
             if (!batch.isOpened(i)) {
                 return DropReason.NOT_ENCRYPTED;
             }

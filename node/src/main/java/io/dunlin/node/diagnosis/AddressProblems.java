@@ -4,7 +4,6 @@ import io.dunlin.node.Problem;
 import io.dunlin.node.network.AttachedNetwork;
 import io.dunlin.node.network.NodeNetworks;
 import io.dunlin.node.network.endpoints.Attachment;
-import io.dunlin.node.network.endpoints.NetworkMigration;
 import io.dunlin.node.network.endpoints.SelfAssignment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
@@ -28,9 +27,6 @@ public record AddressProblems(NodeLock lock, NodeMembership membership, NodeNetw
 
     private void collect(AttachedNetwork network, List<Problem> problems) {
         String name = network.state().name();
-        if (network.state().migration().isPending()) {
-            membership.member().ifPresent(member -> problems.add(NetworkMigration.problem(name, member.nodes())));
-        }
         SelfAssignment assignment = network.reservations().assignment();
         for (Attachment endpoint : network.state().endpoints()) {
             endpoint.loss()

@@ -14,7 +14,6 @@ import io.dunlin.node.state.identity.Identities;
 import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.services.KnownServices;
 import io.dunlin.vxlan.wire.Vni;
-import java.util.Optional;
 
 /** Tells the node-wide components that a network has been opened or closed. Guarded by the node's lock. */
 public record NetworkRegistry(
@@ -35,25 +34,13 @@ public record NetworkRegistry(
         Vni vni = network.vni();
         limits.opened(vni.value(), network.name());
         peers.opened(vni, network.addresses());
-        identities.opened(network.effectiveSpec(), network.addresses(), callers);
+        identities.opened(network.spec(), network.addresses(), callers);
         names.opened(vni, network.plan().gateways());
         gateway.opened(vni, network.spec().subnets());
         clients.opened(vni, network.spec().subnets());
         multicast.opened(network);
-        writeRoutes(network);
+        routes.edit(network.plan()::writeRoutes);
         services.opened(vni, network.zone(), network.addresses());
-        network.migration().completeWith(() -> {
-            if (!network.isClosed()) {
-                writeRoutes(network);
-                identities.redefined(network.effectiveSpec());
-            }
-        });
-    }
-
-    private void writeRoutes(NetworkState network) {
-        var upgraded = Optional.of(peers.vteps().upgraded())
-                .filter(_ -> network.migration().isPending());
-        routes.edit(table -> network.plan().writeRoutes(table, upgraded));
     }
 
     void closed(NetworkState network) {

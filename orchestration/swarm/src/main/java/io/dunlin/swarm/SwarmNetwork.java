@@ -35,8 +35,7 @@ public interface SwarmNetwork {
     boolean isEncryptedByDefault();
 
     /**
-     * Returns whether the network has {@linkplain SwarmNetworkSpec#plaintext opted out} of encryption. A network that is
-     * neither this nor encrypted was created by version 0.7.0 or earlier, and is encrypted once all nodes are upgraded.
+     * Returns whether the network has {@linkplain SwarmNetworkSpec#plaintext opted out} of encryption.
      *
      * @since 0.8.0
      */

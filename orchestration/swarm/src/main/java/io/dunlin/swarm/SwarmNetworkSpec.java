@@ -70,7 +70,7 @@ public final class SwarmNetworkSpec {
 
     /**
      * Sends and accepts plain VXLAN, as a kernel VXLAN peer requires. Anyone on the underlay can then read and forge the
-     * network's traffic. Requires that no node of the swarm runs version 0.7.0.
+     * network's traffic.
      *
      * @since 0.8.0
      */

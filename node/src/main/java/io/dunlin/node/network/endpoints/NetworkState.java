@@ -45,7 +45,6 @@ public final class NetworkState {
     private final int mtu;
     private final SubnetPlan plan;
     private final ZoneSpec zone;
-    private final NetworkMigration migration;
 
     @GuardedBy("lock")
     private final NodeRoutes routes;
@@ -98,7 +97,6 @@ public final class NetworkState {
         this.options = addresses.options(spec.name());
         this.vni = Objects.requireNonNull(spec.vni());
         this.plan = new SubnetPlan(spec, vni, addresses.gateways(spec.name()), mtu);
-        this.migration = new NetworkMigration(lock, env.errors(), addresses.pendingEncryption(spec.name()));
         this.zone = new ZoneSpec(
                 spec.name(),
                 spec.subnets(),
@@ -108,15 +106,6 @@ public final class NetworkState {
 
     public NetworkSpec spec() {
         return spec;
-    }
-
-    /** Returns the specification that users see, in which the network is encrypted only once it accepts nothing else. */
-    public NetworkSpec effectiveSpec() {
-        return migration.isPending() ? spec.plaintext() : spec;
-    }
-
-    public NetworkMigration migration() {
-        return migration;
     }
 
     public String name() {

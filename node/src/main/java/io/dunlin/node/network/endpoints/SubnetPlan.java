@@ -4,13 +4,11 @@ import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
-import io.dunlin.vxlan.VxlanDecap;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,14 +69,9 @@ public record SubnetPlan(NetworkSpec network, Vni vni, List<IpAddress> customGat
                         : address.isIpv4() && address.equals(subnet.last()) ? "the subnet's broadcast address" : null;
     }
 
-    /**
-     * Adds the network and its gateway and broadcast routes to the forwarding table, or replaces them.
-     *
-     * @param upgraded see {@link ForwardingTable.Network}
-     */
-    public void writeRoutes(ForwardingTable.Edit table, Optional<VxlanDecap.EncryptingVteps> upgraded) {
-        table.putNetwork(
-                new ForwardingTable.Network(vni, mtu, network.isEncrypted(), gateway(true), gateway(false), upgraded));
+    /** Adds the network and its gateway and broadcast routes to the forwarding table. */
+    public void writeRoutes(ForwardingTable.Edit table) {
+        table.putNetwork(new ForwardingTable.Network(vni, mtu, network.isEncrypted(), gateway(true), gateway(false)));
         for (Cidr subnet : network.subnets()) {
             table.putRoute(vni, gatewayOf(subnet), new Route.Gateway());
             if (subnet.base().isIpv4()) {

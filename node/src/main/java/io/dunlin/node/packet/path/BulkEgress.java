@@ -52,7 +52,7 @@ final class BulkEgress {
     boolean add(PacketBatch batch, int index, long fromMac, Route.Remote to, ForwardingTable.Network network) {
         IpAddress vtep = to.vtep();
         int vni = network.vni().value();
-        SendingLink link = network.encryptsTo(vtep.high(), vtep.low()) && batch.protocol(index) == IpProtocol.TCP
+        SendingLink link = network.isEncrypted() && batch.protocol(index) == IpProtocol.TCP
                 ? links.select(vtep, vni, batch.flow(index), batch.length(index))
                 : null;
         if (link == null || !esp.hasKey(vtep) || transit.paths().indirectTo(vtep.high(), vtep.low()) != null) {

@@ -139,7 +139,7 @@ final class Egress {
      * encrypted or the path is not direct, the packet is encrypted, queued until a security association exists, or dropped.
      */
     void toUnderlay(PacketBatch batch, int index, ForwardingTable.Network network, long nowNanos) {
-        if (network.encryptsTo(batch.peerHigh(index), batch.peerLow(index)) || paths.pathOf(batch, index) != null) {
+        if (network.isEncrypted() || paths.pathOf(batch, index) != null) {
             encryptToUnderlay(batch, index, nowNanos);
         } else {
             toUnderlayUnencrypted(index);

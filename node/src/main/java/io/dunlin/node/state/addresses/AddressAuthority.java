@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 
 /**
  * The IP address management (IPAM) interface, which allocates VNIs and subnets to networks, and addresses to endpoints.
@@ -47,14 +46,6 @@ public interface AddressAuthority {
     /** Returns the gateway addresses of an open network, except those that are the first address of their subnet. */
     default List<IpAddress> gateways(String network) {
         return List.of();
-    }
-
-    /**
-     * Returns empty unless an open network awaits a swarm's migration to encryption. The stage completes when the managers
-     * have stored that migration. Does not block.
-     */
-    default Optional<CompletionStage<Void>> pendingEncryption(String network) {
-        return Optional.empty();
     }
 
     /** Detaches the node from a network. */

@@ -66,11 +66,6 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
         }
     }
 
-    /** Replaces the specification of an open network, which has become encrypted. */
-    public void redefined(NetworkSpec network) {
-        edit(Objects.requireNonNull(network.vni())).redefine(network);
-    }
-
     /** Unregisters a network that this node is leaving, and removes its identities immediately. */
     public void closed(Vni vni) {
         NetworkIdentities network = networks.remove(vni);

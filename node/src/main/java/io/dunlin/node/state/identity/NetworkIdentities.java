@@ -30,7 +30,7 @@ final class NetworkIdentities {
     private final GossipedPeers.Addresses addresses;
     private final CallerFactory callers;
     private final Function<Claim, Optional<Claim>> rivals;
-    private NetworkSpec network;
+    private final NetworkSpec network;
 
     /** The local and static endpoints, which take precedence over gossiped ones. */
     private Map<IpAddress, Claim> own = new HashMap<>();
@@ -54,11 +54,6 @@ final class NetworkIdentities {
         this.vni = Objects.requireNonNull(network.vni());
         this.addresses = addresses;
         this.callers = callers;
-    }
-
-    void redefine(NetworkSpec spec) {
-        network = spec;
-        allChanged();
     }
 
     void rebuild(Collection<Claim> ownOfAllNetworks, Map<IpAddress, Identity> inTable) {

@@ -5,7 +5,6 @@ import io.dunlin.node.ClusterStats;
 import io.dunlin.node.background.RejectionLog;
 import io.dunlin.node.platform.PortSearch;
 import io.dunlin.node.state.records.NodeRecord;
-import io.dunlin.vxlan.VxlanDecap;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.internal.StandInAddress;
 import java.net.InetAddress;
@@ -58,8 +57,6 @@ public final class PeerVteps {
     /** The peers that support paths, by name. */
     private Map<String, AnnouncedPeer> withPaths = new HashMap<>();
 
-    private final UpgradedVteps upgraded = new UpgradedVteps();
-
     private boolean havePathsChanged;
     private boolean supportsPaths;
     private boolean identifiesByName;
@@ -96,7 +93,6 @@ public final class PeerVteps {
     void adopt(PeerVteps copy) {
         listeners = copy.listeners;
         withPaths = copy.withPaths;
-        upgraded.adopt(copy.upgraded);
         hasChanged = true;
         havePathsChanged = true;
     }
@@ -120,8 +116,7 @@ public final class PeerVteps {
     @Nullable
     IpAddress announced(Row row) {
         String owner = row.owner();
-        forgetAddresses(owner);
-        upgraded.set(owner, NodeRecord.supportsMigration(row.value()));
+        forget(owner);
         NodeRecord node = rejections.decode(row, "node", NodeRecord::decode);
         if (node == null || !isCompatible(owner, node)) {
             return null;
@@ -257,17 +252,7 @@ public final class PeerVteps {
         }
     }
 
-    /** Returns the peers that accept ESP in a network that awaits encryption. Any thread may read the result. */
-    public VxlanDecap.EncryptingVteps upgraded() {
-        return upgraded;
-    }
-
     void forget(String owner) {
-        upgraded.set(owner, false);
-        forgetAddresses(owner);
-    }
-
-    private void forgetAddresses(String owner) {
         hasChanged |= listeners.remove(owner) != null;
         havePathsChanged |= withPaths.remove(owner) != null;
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * since version 3: flags (1) │ if the node is on a free port: that port (2), addresses in the format of the VTEPs
  * since version 4: if the node supports paths: X25519 public key (32), underlay MTU (2), 0 to 4 further addresses
  * since version 5: a signature, which always comes last ({@link NodeRecordSigner})
- * since version 6: no further field; the node {@linkplain #supportsMigration supports the migration to encryption}
+ * since version 6: no further field
  * </pre>
  *
  * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest. A node
@@ -38,7 +38,9 @@ public record NodeRecord(
     private static final int WITH_PROBES = 2;
     private static final int WITH_FLAGS = 3;
     private static final int WITH_PATHS = 4;
-    private static final int WITH_MIGRATION = 6;
+
+    /** In a network that awaits encryption, nodes of 0.8.0 send ESP only to peers whose signed record has this version. */
+    private static final int SIGNED = 6;
 
     // Flags. Unknown flags are ignored.
     private static final int ON_FREE_PORT = 2;
@@ -142,15 +144,7 @@ public record NodeRecord(
 
     /** Encodes the record in a version whose readers expect further bytes. */
     Bytes encodeForSigning() {
-        return encode(WITH_MIGRATION);
-    }
-
-    /**
-     * Returns whether an encoded record is that of a swarm's node which accepts ESP in the networks that await encryption.
-     * A node of version 0.7.0 drops it there.
-     */
-    public static boolean supportsMigration(Bytes bytes) {
-        return new RecordReader(bytes).number(1) >= WITH_MIGRATION;
+        return encode(SIGNED);
     }
 
     private Bytes encode(int version) {

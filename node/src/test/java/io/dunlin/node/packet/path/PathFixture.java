@@ -26,7 +26,6 @@ import io.dunlin.testkit.Frames;
 import io.dunlin.testkit.SimulatedUnderlay;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
-import io.dunlin.vxlan.VxlanDecap;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.UdpBatchSocket;
 import io.dunlin.vxlan.packet.Counter;
@@ -43,7 +42,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -146,15 +144,11 @@ final class PathFixture implements AutoCloseable {
     }
 
     PathFixture network(int vni, int mtu, boolean isEncrypted) {
-        return network(vni, mtu, isEncrypted, Optional.empty());
-    }
-
-    PathFixture network(int vni, int mtu, boolean isEncrypted, Optional<VxlanDecap.EncryptingVteps> upgraded) {
         var gateway4 = IpAddress.parse("10.0.0.1");
         var gateway6 = IpAddress.parse("fd00::1");
         table = table.with(edit -> {
             var id = new Vni(vni);
-            edit.putNetwork(new ForwardingTable.Network(id, mtu, isEncrypted, gateway4, gateway6, upgraded));
+            edit.putNetwork(new ForwardingTable.Network(id, mtu, isEncrypted, gateway4, gateway6));
             edit.putRoute(id, gateway4, new Route.Gateway());
             edit.putRoute(id, gateway6, new Route.Gateway());
             edit.putRoute(id, IpAddress.parse("10.0.0.255"), new Route.Drop(DropReason.MULTICAST));

@@ -20,6 +20,12 @@ import java.util.stream.Stream;
  */
 public final class WorkerRequests {
     /**
+     * The oldest format that a running node may support. It is above {@link ClusterState#MIN_LEVEL}, at which a stored swarm still
+     * works while one of its nodes has never been upgraded.
+     */
+    public static final int MIN_NODE_LEVEL = ClusterState.ENCRYPTED_LEVEL;
+
+    /**
      * The maximum length of a name in a request. It is well above the length of an endpoint name (63 characters) or an
      * ID (25 characters).
      */
@@ -64,11 +70,10 @@ public final class WorkerRequests {
 
     /** Returns why a node may not report this level, at its join or later, or empty if it may. */
     public static Optional<String> refusalOfLevel(int level) {
-        return level >= ClusterState.MIN_LEVEL
+        return level >= MIN_NODE_LEVEL
                 ? Optional.empty()
                 : Optional.of("this node supports swarm format " + level + ", but the managers require at least "
-                        + ClusterState.MIN_LEVEL
-                        + ": run version 0.7.0 or later on it (upgrade step \"Upgrade to 0.7.0 first\")");
+                        + MIN_NODE_LEVEL + ": run version 0.8.0 or later on it");
     }
 
     private static Optional<Outcome> checkCount(String what, List<?> items, int max) {

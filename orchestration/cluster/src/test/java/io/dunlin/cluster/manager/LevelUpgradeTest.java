@@ -94,7 +94,7 @@ class LevelUpgradeTest {
 
     @Test
     void theLeaderRaisesTheLevelOfARestoredSwarmOnceTheLastWorkerHasReportedItsUpgrade() throws Exception {
-        commit(worker, new Command.SetLevel(worker.node(), ClusterState.HEARTBEAT_LEVEL));
+        commit(first, new Command.SetLevel(worker.node(), ClusterState.HEARTBEAT_LEVEL));
         Backup current = first.requireManager().backup();
         byte[] state = current.state().toBytes();
         ByteBuffer.wrap(state).putInt(ClusterState.HEARTBEAT_LEVEL); // Formats 9 and 10 have the same fields.

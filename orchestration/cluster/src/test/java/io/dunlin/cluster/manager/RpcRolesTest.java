@@ -321,19 +321,19 @@ class RpcRolesTest {
 
     @Test
     void aNodeBelowTheFormatOfTheLastReleaseIsRefusedBeforeTheLog() throws Exception {
-        String step = "(upgrade step \"Upgrade to 0.7.0 first\")";
+        String remedy = "run version 0.8.0 or later on it";
         Worker worker = swarm.worker(join(Role.WORKER, "worker"), "worker");
         long before = manager.backup().index();
 
-        assertThat(worker.change(new Command.SetLevel(worker.node(), 8)))
+        assertThat(worker.change(new Command.SetLevel(worker.node(), 9)))
                 .asString()
-                .contains("swarm format 8", step);
+                .contains("swarm format 9", remedy);
         for (RpcMethod call : List.of(RpcMethod.JOIN, RpcMethod.JOIN_TEMPORARY)) {
-            byte[] request = joinRequest(call, manager.token(Role.WORKER), Keys.generate(random), 8);
+            byte[] request = joinRequest(call, manager.token(Role.WORKER), Keys.generate(random), 9);
             try (Link link = connect(Optional.empty())) {
                 assertThatThrownBy(() -> link.call(request, TIMEOUT))
                         .isInstanceOf(RejectedException.class)
-                        .hasMessageEndingWith(step);
+                        .hasMessageEndingWith(remedy);
             }
         }
 

@@ -4,10 +4,10 @@ import io.dunlin.cluster.manager.ClusterMember;
 import io.dunlin.cluster.manager.ClusterStore;
 import io.dunlin.cluster.manager.Host;
 import io.dunlin.cluster.state.ClusterState;
-import io.dunlin.cluster.state.NetworkEntry;
 import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.NodeView;
 import io.dunlin.cluster.state.Role;
+import io.dunlin.cluster.state.WorkerRequests;
 import io.dunlin.node.Problem;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -77,7 +77,7 @@ public record SwarmProblems(ClusterMember member, Host host, Supplier<NodeLivene
                 long now = host.clock().millis();
                 problems.addAll(nodeProblems(state, peers, now));
                 problems.addAll(outdatedManagers(state));
-                problems.addAll(migrationProblems(state));
+                problems.addAll(outdatedNodes(state));
                 Set<String> down =
                         peers.down(state, now).stream().map(NodeEntry::id).collect(Collectors.toSet());
                 problems.addAll(ServiceProblems.of(state, down, now));
@@ -164,19 +164,16 @@ public record SwarmProblems(ClusterMember member, Host host, Supplier<NodeLivene
                 .toList();
     }
 
-    /** Names the nodes that keep networks unencrypted, including those that are down. */
-    private static List<Problem> migrationProblems(ClusterState state) {
-        if (state.networks().stream().noneMatch(NetworkEntry::awaitsEncryption)) {
-            return List.of();
-        }
+    /** Names the nodes that were last seen with a version that the managers no longer admit. */
+    private static List<Problem> outdatedNodes(ClusterState state) {
         return state.nodes().stream()
-                .filter(each -> each.level() < ClusterState.ENCRYPTED_LEVEL)
+                .filter(each -> each.level() < WorkerRequests.MIN_NODE_LEVEL)
                 .map(state.nodeNames()::displayName)
                 .map(name -> new Problem(
-                        Problem.SECURITY,
+                        Problem.NODE,
                         "node " + name,
-                        "its version keeps the swarm's networks from being encrypted: upgrade it, or remove it with"
-                                + " \"overlay-node node rm " + name + "\""))
+                        "it last ran a version that is too old for this swarm, which also prevents plaintext networks:"
+                                + " upgrade it, or remove it with \"overlay-node node rm " + name + "\""))
                 .toList();
     }
 }

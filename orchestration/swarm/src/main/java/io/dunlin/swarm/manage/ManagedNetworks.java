@@ -141,8 +141,8 @@ record ManagedNetworks(ClusterMember member, Host host, OverlayNode node) {
                         .flatMap(plan -> plan.gatewayAddress().stream())
                         .map(IpamAddresses::ip)
                         .toList(),
-                network.isEncrypted(),
-                network.isEncryptedByDefault(),
+                !network.isPlaintext(), // Nodes also encrypt a stored network that awaits encryption.
+                network.isEncryptedByDefault() || network.awaitsEncryption(),
                 network.isPlaintext(),
                 network.isInternal(),
                 network.isAttachable(),

@@ -34,8 +34,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -62,9 +60,6 @@ final class ManagedAddresses implements AddressAuthority {
 
     /** The networks that the node has joined, keyed by the network name that the caller requested. */
     private final Map<String, NetworkEntry> open = new ConcurrentHashMap<>();
-
-    /** For each open network that awaited encryption when it was opened, by ID: completes when it is encrypted. */
-    private final Map<String, CompletableFuture<Void>> migrations = new ConcurrentHashMap<>();
 
     /**
      * @param knowsCluster returns whether peer discovery is considered complete on this node
@@ -96,16 +91,6 @@ final class ManagedAddresses implements AddressAuthority {
     private void onAssignments(Assignments assignments) {
         collector.inherit(assignments.view());
         held.reconcile(assignments.view());
-        completeMigrations(assignments.view());
-    }
-
-    private void completeMigrations(NodeView view) {
-        for (NetworkEntry network : view.networks()) {
-            CompletableFuture<Void> migration = migrations.get(network.id());
-            if (migration != null && network.isEncrypted()) {
-                migration.complete(null);
-            }
-        }
     }
 
     /** Sets the listener that runs after an endpoint has got a {@link #refusal}. It must not block. */
@@ -144,11 +129,7 @@ final class ManagedAddresses implements AddressAuthority {
         }
         for (int i = 0; i < requested.size(); i++) {
             open.put(requested.get(i).name(), found.get(i));
-            if (found.get(i).awaitsEncryption()) {
-                migrations.putIfAbsent(found.get(i).id(), new CompletableFuture<>());
-            }
         }
-        view().ifPresent(this::completeMigrations); // The view may have changed since the lookup.
         return completed;
     }
 
@@ -189,7 +170,7 @@ final class ManagedAddresses implements AddressAuthority {
                     ? new RefusedException(Reason.MISMATCH, message, new PlaintextNetworkException(message))
                     : new RefusedException(Reason.MISMATCH, message);
         }
-        // A network that awaits encryption is opened as an encrypted one, so that its MTU never changes.
+        // A network that awaits encryption is already opened as an encrypted one.
         boolean isEncrypted = !entry.isPlaintext();
         int mtu = entry.mtu() == 0 ? requested.mtu() : InnerMtu.of(entry.mtu(), isUnderlayIpv4, isEncrypted);
         return new NetworkSpec(
@@ -199,14 +180,6 @@ final class ManagedAddresses implements AddressAuthority {
                 isEncrypted ? NetworkSpec.Encryption.DEFAULT : NetworkSpec.Encryption.PLAINTEXT,
                 requested.isInternal() || entry.isInternal(),
                 mtu);
-    }
-
-    @Override
-    public Optional<CompletionStage<Void>> pendingEncryption(String network) {
-        return Optional.ofNullable(open.get(network))
-                .map(entry -> migrations.get(entry.id()))
-                .filter(migration -> !migration.isDone())
-                .map(migration -> migration);
     }
 
     @Override
@@ -229,7 +202,6 @@ final class ManagedAddresses implements AddressAuthority {
         NetworkEntry closed = open.remove(network);
         // The swarm ignores the case of names, so the same network may still be open under another spelling.
         if (closed != null && open.values().stream().noneMatch(each -> each.id().equals(closed.id()))) {
-            migrations.remove(closed.id());
             held.removeAll(closed.id());
             collector.onClosed(closed.id());
         }
@@ -426,7 +398,7 @@ final class ManagedAddresses implements AddressAuthority {
                 network.name(),
                 network.vni(),
                 network.subnets().stream().map(plan -> plan.subnet().toString()).toList(),
-                network.isEncrypted(),
+                !network.isPlaintext(),
                 network.isInternal(),
                 "managers",
                 usage,

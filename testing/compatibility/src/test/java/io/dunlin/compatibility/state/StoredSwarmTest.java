@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Checks that current nodes resume a stored swarm: as its manager, as a worker, and as a new host that restores the
  * backup. The archive's {@code swarm.txt} lists the expected contents, which must survive the migration to the
- * newest format. That only encrypts the networks.
+ * newest format. A network that was stored before plaintext became a choice is encrypted.
  */
 @Tag("slow")
 class StoredSwarmTest {
@@ -53,12 +53,12 @@ class StoredSwarmTest {
     @MethodSource("io.dunlin.compatibility.StoredSwarm#all")
     void resumesAStoredSwarm(StoredSwarm stored) throws IOException, InterruptedException {
         copy(stored);
+        boolean knowsPlaintext = Backup.read(directory.resolve(BACKUP)).state().level() >= ClusterState.ENCRYPTED_LEVEL;
         var found = new ArrayList<String>();
         try (var manager = start(MANAGER)) {
             manager.await("node host1 is ready");
             // The worker is down, and is recorded with its old version.
             await(() -> state().level() >= ClusterState.MIN_LEVEL);
-            boolean isMigrated = state().level() == ClusterState.NEWEST_LEVEL;
             found.addAll(swarm());
             try (var worker = start(WORKER)) {
                 worker.await("node host2 is ready");
@@ -67,9 +67,7 @@ class StoredSwarmTest {
                 migrate();
                 assertThat(swarm())
                         .as("swarm of %s after its migration", stored)
-                        .isEqualTo(before.stream()
-                                .map(line -> isMigrated ? line : line.replace(" encrypted false ", " encrypted true "))
-                                .toList());
+                        .isEqualTo(before);
             }
         }
         found.addAll(restored());
@@ -79,7 +77,11 @@ class StoredSwarmTest {
         if (!Files.exists(expected)) {
             Files.write(expected, found);
         }
-        assertThat(found).as("swarm of %s", stored).isEqualTo(Files.readAllLines(expected));
+        assertThat(found)
+                .as("swarm of %s", stored)
+                .isEqualTo(Files.readAllLines(expected).stream()
+                        .map(line -> knowsPlaintext ? line : line.replace(" encrypted false ", " encrypted true "))
+                        .toList());
     }
 
     @Test

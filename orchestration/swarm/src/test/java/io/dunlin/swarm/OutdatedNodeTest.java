@@ -13,13 +13,11 @@ import io.dunlin.cluster.state.NodeEntry;
 import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.ipam.IpamConfig;
-import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.Problem;
 import io.dunlin.node.platform.MemoryPlatform;
 import io.dunlin.swarm.assembly.SystemHost;
 import io.dunlin.swarm.health.NodeLiveness;
@@ -28,23 +26,20 @@ import io.dunlin.swarm.manage.ManagedSwarm;
 import io.dunlin.swarm.overlay.SwarmGossip;
 import io.dunlin.swarm.overlay.SwarmManagers;
 import io.dunlin.swarm.overlay.SwarmSettings;
-import io.dunlin.testkit.Await;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A running manager in a swarm whose other node is down, and was last seen with version 0.7.0. */
-class NetworkMigrationTest {
+class OutdatedNodeTest {
     private static final String ADDRESS = "198.18.0.1";
 
     private final Host host = SystemHost.get();
     private MemoryClusterMember manager;
-    private MemoryClusterMember released;
     private SwarmGossip gossip;
     private OverlayNode node;
 
@@ -53,8 +48,7 @@ class NetworkMigrationTest {
         var managers = new MemoryManagers(host, IpamConfig.defaults(), 4789);
         var address = new InetSocketAddress(IpAddress.parse(ADDRESS).toInetAddress(), 2377);
         manager = managers.join("m", address, Role.MANAGER);
-        released = managers.join("released", address, Role.WORKER);
-        commit(new Command.SetLevel(released.node(), ClusterState.HEARTBEAT_LEVEL));
+        commit(new Command.AddNode(NodeEntry.of("o", "outdated", Role.WORKER, ClusterState.HEARTBEAT_LEVEL, 0), ""));
         commit(new Command.CreateNetwork(NetworkEntry.of("n", "old")));
         gossip = SwarmGossip.of(manager, host);
         node = new SwarmManagers(manager, host)
@@ -76,13 +70,6 @@ class NetworkMigrationTest {
         assertThat(manager.change(command)).isEqualTo(Outcome.DONE);
     }
 
-    private List<String> insecure() {
-        return node.health().problems().stream()
-                .filter(problem -> problem.kind().equals(Problem.SECURITY))
-                .map(Problem::subject)
-                .toList();
-    }
-
     @Test
     void healthAndRefusedChangesNameAManagerThatBlocksTheRaise() throws IOException {
         commit(new Command.AddNode(NodeEntry.of("x", "lost", Role.MANAGER, ClusterState.MIN_LEVEL - 1, 0), ""));
@@ -100,24 +87,22 @@ class NetworkMigrationTest {
     }
 
     @Test
-    void anOpenNetworkIsEncryptedOnceTheLastReleasedNodeIsRemoved() throws IOException {
+    void aStoredNetworkIsEncryptedAlthoughTheNodeKeepsTheSwarmInItsFormat() throws IOException {
+        Swarm swarm = new ManagedSwarm(manager, host, node, NodeLiveness.of(manager, host, node), Map::of);
         OverlayNetwork network = node.network(NetworkSpec.named("old").encrypted());
-        IpAddress db = network.attach(EndpointSpec.named("db").inMemory())
-                .spec()
-                .addresses()
-                .getFirst();
-        assertThat(network.spec().isEncrypted()).isFalse();
-        assertThat(network.caller(db.toInetAddress()).orElseThrow().isEncrypted())
-                .isFalse();
-        assertThat(network.mtu()).isEqualTo(1408);
-        assertThat(insecure()).containsOnly("network old", "node released");
 
-        commit(new Command.RemoveNode(released.node(), true));
-        assertThat(manager.requireManager().raiseLevel()).isEqualTo(Outcome.DONE);
-
-        Await.await(() -> network.caller(db.toInetAddress()).orElseThrow().isEncrypted());
+        assertThat(manager.requireManager()
+                        .<Boolean>read(state -> state.network("n").orElseThrow().awaitsEncryption()))
+                .isTrue();
         assertThat(network.spec().isEncrypted()).isTrue();
         assertThat(network.mtu()).isEqualTo(1408);
-        assertThat(insecure()).isEmpty();
+        assertThat(swarm.networks())
+                .filteredOn(each -> each.name().equals("old"))
+                .singleElement()
+                .matches(SwarmNetwork::isEncrypted);
+        assertThat(node.health().problems()).anyMatch(each -> each.detail().contains("too old for this swarm"));
+
+        commit(new Command.RemoveNode("o", true));
+        assertThat(node.health().problems()).noneMatch(each -> each.subject().equals("node outdated"));
     }
 }
