@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * The host names that the user has assigned to the overlay, beyond the network's own (docs/adr/0077). All names are in lower
+ * The host names that the user has assigned to the overlay, beyond the network's own (docs/adr/0094). All names are in lower
  * case, without a trailing dot.
  *
  * @param domain the DNS domain of a Kubernetes namespace, such as {@code shop.svc.cluster.local}

@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
 
 /**
- * Runs the mode {@code kubernetes} (docs/adr/0105).
+ * Runs the mode {@code kubernetes} (docs/adr/0094).
  *
  * <ol>
  *   <li>A permissive JVM that is known not to become the member steps aside before anything is patched.

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Filters out endpoint and service announcements (gossip table rows) that contradict the managers' allocations
- * (docs/adr/0039), and reduces each endpoint to the identity that it has been granted (docs/adr/0064). It also filters out
- * the node records that lack their node's signature (docs/adr/0065).
+ * (docs/adr/0039), and reduces each endpoint to the identity that it has been granted. It also filters out
+ * the node records that lack their node's signature.
  * <ol>
  *   <li>{@link #filter} checks each row when it arrives, and stores it regardless of the result.
  *   <li>{@link #update} rechecks the rows whose allocations have changed, and adds or removes those whose result differs.

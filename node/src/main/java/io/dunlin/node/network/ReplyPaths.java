@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 /**
  * Tells a backend that cannot answer a client's address from one that is only slow, by asking the backend's node
- * (docs/adr/0087). Each published port has one instance, which is confined to its event loop and never blocks.
+ * (docs/adr/0030). Each published port has one instance, which is confined to its event loop and never blocks.
  */
 final class ReplyPaths {
     /** How long a report is awaited and used, from the time of the query. */

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates the key messages between the nodes of a swarm (docs/adr/0062):
+ * Authenticates the key messages between the nodes of a swarm (docs/adr/0018):
  * <ol>
  *   <li>A node signs its statuses, and adds its X25519 share, until the peer shows that it has that share.
  *   <li>Both nodes derive a message key from the two shares, and tag all further messages with it.

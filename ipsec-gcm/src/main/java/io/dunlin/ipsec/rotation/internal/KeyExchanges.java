@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Runs the key exchanges with all peers (docs/adr/0051). There is one for each cluster key and pair of incarnations:
+ * Runs the key exchanges with all peers (docs/adr/0018). There is one for each cluster key and pair of incarnations:
  * <ol>
  *   <li>The node with the smaller name is the initiator. When it holds the key that the peer reports as its newest, it
  *       sends a request with a fresh share, and retransmits it until it gets a reply.

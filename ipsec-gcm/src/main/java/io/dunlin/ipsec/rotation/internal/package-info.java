@@ -1,7 +1,7 @@
 /**
  * Key rotation. All nodes share a key ring, from which each pair of nodes derives its security associations. A new key
  * replaces the old one without packet loss. Start with {@link io.dunlin.ipsec.rotation.internal.Rotation}; docs/adr/0018 gives
- * the rationale. Each pair also mixes in the secret of its own key exchange: see {@code KeyExchanges} and docs/adr/0051.
+ * the rationale. Each pair also mixes in the secret of its own key exchange: see {@code KeyExchanges} and docs/adr/0018.
  *
  * <p>The protocol core is pure: time, randomness and network I/O are supplied by the caller.
  *

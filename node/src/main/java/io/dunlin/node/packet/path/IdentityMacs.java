@@ -5,7 +5,7 @@ import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.MacAddress;
 
 /**
- * Binds frames to the endpoints that their two nodes mean, rather than to addresses that can be reused (docs/adr/0064).
+ * Binds frames to the endpoints that their two nodes mean, rather than to addresses that can be reused (docs/adr/0039).
  * <ol>
  *   <li>An endpoint is announced with the MAC address {@linkplain MacAddress#ofIdentity of its identity}.
  *   <li>A frame between two such endpoints has both of these MAC addresses.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Assigns the security associations of each peer, which key rotation knows by name, to the peer's VTEP address.
  *
- * <p>In a swarm, every peer has its own VTEP (docs/adr/0065). Elsewhere, several peers have the same one if a node has
+ * <p>In a swarm, every peer has its own VTEP (docs/adr/0039). Elsewhere, several peers have the same one if a node has
  * taken over the address of a crashed node, and the live peer that started last is preferred.
  *
  * <p>Not thread-safe: confined to the key rotation thread.

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Decides which of the shared policies this node announces (docs/adr/0086). Guarded by the node's lock.
+ * Decides which of the shared policies this node announces (docs/adr/0052). Guarded by the node's lock.
  * <ol>
  *   <li>A node announces the policies of its own backends.
  *   <li>The longest-running node of the network announces all policies.

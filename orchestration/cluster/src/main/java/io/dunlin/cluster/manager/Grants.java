@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The identities that the managers have granted to one node in one network (docs/adr/0064).
+ * The identities that the managers have granted to one node in one network (docs/adr/0039).
  *
  * @param ingress the addresses of the node's ingress endpoint
  * @param scope the scope of the node's token, if it has joined with a scoped one

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * The names and IDs of a swarm's nodes. A certificate contains only a node's ID, and gossip only its name, so nodes
- * need the roster to authenticate each other's key exchanges (docs/adr/0051). Immutable.
+ * need the roster to authenticate each other's key exchanges (docs/adr/0018). Immutable.
  * <pre>
  * roster: false, if the node has it │ or: true, list of shards
  * shard:  false, digest (16)        │ or: true, list of entries

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which identity an endpoint of one node has in one network (docs/adr/0064). Immutable. The first case applies:
+ * Decides which identity an endpoint of one node has in one network (docs/adr/0039). Immutable. The first case applies:
  * <ol>
  *   <li>An endpoint with an address that is not allocated to the node is rejected.
  *   <li>The ingress addresses belong to the ingress endpoint, which has neither services nor labels.

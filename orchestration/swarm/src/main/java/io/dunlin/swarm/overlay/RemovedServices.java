@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The removed services that a node still forwards, so that their tasks can finish their requests (docs/adr/0087). The
+ * The removed services that a node still forwards, so that their tasks can finish their requests (docs/adr/0034). The
  * managers forget a service at once. A node keeps it in a network while all of these hold:
  * <ul>
  *   <li>The managers still list one of its tasks.
