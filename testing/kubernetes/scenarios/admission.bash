@@ -66,7 +66,7 @@ for decline in '.spec.automountServiceAccountToken = false' '.spec.serviceAccoun
     require_unchanged
     require_pod '(.metadata.annotations["dunlin/skipped"] | contains("automountServiceAccountToken")), .spec.volumes' 'true null'
     label_namespace strict
-    require_refusal 'cannot make this pod strict.*upgrade step "Consent to the token"\)$' admit '' "$decline"
+    require_refusal 'cannot make this pod strict.*dunlin/mount-token=true$' admit '' "$decline"
     admit '' "$decline"' | .metadata.annotations["dunlin/mount-token"] = "true"'
     require_pod peer strict
     admit permissive "$decline"

@@ -63,7 +63,7 @@ spec:
         ? "Java does not start with an agent and -XX:+AutoCreateSharedArchive, -XX:AOTMode=on or -XX:ArchiveClassesAtExit"
         : variables.declinesToken
         ? "the agent needs a service account token, and the pod or its service account has automountServiceAccountToken: false. Give"
-          + " the pod its own label dunlin/encryption, or the annotation dunlin/mount-token=true (upgrade step \"Consent to the token\")"
+          + " the pod its own label dunlin/encryption, or the annotation dunlin/mount-token=true"
         : ""
 
     # The kubelet's HTTP requests, as PORT/PATH. "$$" keeps the kubelet from expanding a variable in a path.

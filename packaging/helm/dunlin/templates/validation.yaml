@@ -49,7 +49,7 @@ spec:
     - expression: variables.mode != "strict" || variables.isProtected
       messageExpression: >-
         "Dunlin cannot make this pod strict, because " + variables.obstacle
-        + (variables.obstacle.contains("(upgrade step") ? "" : ": change that, or label the pod with dunlin/encryption=off")
+        + (variables.obstacle.contains("dunlin/mount-token") ? "" : ": change that, or label the pod with dunlin/encryption=off")
     - expression: variables.mode != "strict" || size(variables.unreachable) == 0
       messageExpression: >-
         "the container " + variables.unreachable[0] + " has an HTTPS or gRPC probe or hook, which a strict pod cannot answer: use httpGet"

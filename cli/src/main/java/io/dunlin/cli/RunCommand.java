@@ -206,7 +206,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
         Runnable reportReady = notifier.readyWithin(READY_TIMEOUT);
         Optional<NodePlan> plan = file(progress).map(Supplier::get);
         plan.ifPresent(each -> each.warnings().forEach(this::printNotice));
-        plan.ifPresent(each -> UnsatisfiableSettings.ofFile(each).forEach(line -> printNotice("warning: " + line)));
+        plan.ifPresent(UnsatisfiableSettings::check);
         checkOptions(plan);
         awaitListeners(plan, progress);
         if (plan.isEmpty()) {
@@ -283,9 +283,7 @@ final class RunCommand extends ConsoleCommand implements Callable<Integer> {
         Path control = control(plan);
         plan.ifPresent(each -> {
             StatePaths.check(each, control);
-            UnsatisfiableSettings.ofFile(each).stream().findFirst().ifPresent(line -> {
-                throw new BadInput(line);
-            });
+            UnsatisfiableSettings.check(each);
             PlanCheck.checkKeys(each);
             each.warnings().forEach(this::printNotice);
         });

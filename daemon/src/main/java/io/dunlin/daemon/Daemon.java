@@ -102,7 +102,7 @@ public final class Daemon implements AutoCloseable {
         try {
             NodePlan plan = file.get();
             plan.warnings().forEach(line -> LOG.warn(log, line));
-            UnsatisfiableSettings.ofFile(plan).forEach(line -> LOG.warn(log, "warning: " + line));
+            UnsatisfiableSettings.check(plan);
             ListenerCheck.check(
                     plan.metrics(), plan.ui(), plan.options().links().tlsListen(), Optional.of(plan));
             String name = plan.node().name();

@@ -54,8 +54,7 @@ record GossipAssembly(
         if (config.keyRing() == null && !config.isPlaintext() && network == null && !config.isOnLoopback()) {
             throw new IllegalArgumentException("member \"" + config.name()
                     + "\" has no key, so anyone who reaches it could join: run \"overlay-node keys create cluster.key\","
-                    + " and give every member that key (--key-file, or GossipConfig.encrypted), or set plaintext"
-                    + " (upgrade step \"Add a key\")");
+                    + " and give every member that key (--key-file, or GossipConfig.encrypted), or set plaintext");
         }
         Clock clock = thread.clock();
         var counters = new TransportCounters();

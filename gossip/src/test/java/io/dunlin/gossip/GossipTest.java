@@ -323,7 +323,7 @@ class GossipTest {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Gossip.start(exposed))
                     .withMessageContaining("overlay-node keys create cluster.key")
-                    .withMessageEndingWith("plaintext (upgrade step \"Add a key\")");
+                    .withMessageEndingWith("or set plaintext");
         }
     }
 

@@ -191,7 +191,7 @@ class OverlayTest {
         // The refusal precedes any attempt to reach the seed.
         assertThatIllegalArgumentException()
                 .isThrownBy(Overlay.named("web").join("192.0.2.1")::start)
-                .withMessageContainingAll("keyFile(FILE)", "allowPlaintext()", "(upgrade step \"Add a key\")");
+                .withMessageContainingAll("keyFile(FILE)", "allowPlaintext()");
         try (Overlay web = keyless("web", 1).start();
                 Overlay app = keyless("app", 2).join(web.joinAddress()).start();
                 ServerSocket _ = web.serverSocketFactory().createServerSocket(80)) {
@@ -209,7 +209,7 @@ class OverlayTest {
                             .join(plain.joinAddress())
                             .timeout(FOREVER)
                             .start())
-                    .withMessageContainingAll("not encrypted", "allowPlaintext()", "Mark plaintext networks");
+                    .withMessageContainingAll("not encrypted", "allowPlaintext()");
 
             assertNothingRunsOn(2);
             await(() -> plain.node().peers().all().isEmpty());

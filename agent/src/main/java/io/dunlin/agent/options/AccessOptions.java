@@ -33,9 +33,8 @@ public record AccessOptions(AccessPolicy policy, RuleMode ruleMode, Map<String, 
         RuleMode mode = values.one(Option.RULES, AccessOptions::parseMode)
                 .orElse(values.has(Option.ALLOW_FROM) ? RuleMode.OWN : RuleMode.SHARED);
         if (mode == RuleMode.SHARED && values.has(Option.ALLOW_FROM)) {
-            throw new BadInput(
-                    values.source(Option.RULES) + " is \"shared\", but allow-from guards only this JVM:"
-                            + " remove it, and give allow-from to every replica (upgrade step \"Give each replica its rules\")");
+            throw new BadInput(values.source(Option.RULES) + " is \"shared\", but allow-from guards only this JVM:"
+                    + " remove it, and give allow-from to every replica");
         }
         if (mode == RuleMode.CLEAR && (values.has(Option.ALLOW_FROM) || !values.has(Option.SERVICE))) {
             throw new BadInput(values.source(Option.RULES)

@@ -139,7 +139,7 @@ public record AgentOptions(
     private static NetworkSpec.Encryption encryption(OptionValues values) {
         if (values.isFalse(Option.ENCRYPTED)) {
             throw new BadInput(values.source(Option.ENCRYPTED) + " is false, but members encrypt by default: remove it,"
-                    + " or replace it with plaintext to send clear text (upgrade step \"Mark plaintext networks\")");
+                    + " or replace it with plaintext to send clear text");
         }
         boolean isPlaintext = values.isTrue(Option.PLAINTEXT);
         if (!values.has(Option.ENCRYPTED)) {

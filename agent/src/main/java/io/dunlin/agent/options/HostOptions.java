@@ -28,7 +28,7 @@ final class HostOptions {
         if (isPrivate && wildcard == Exposure.ALL) {
             throw new BadInput(
                     values.source(Option.LISTEN) + " is \"both\", but this JVM is private: remove it, and open"
-                            + " single ports with host-port=PORT, or add private=false (upgrade step \"Open host ports\")");
+                            + " single ports with host-port=PORT, or add private=false");
         }
         if (!ports.isEmpty() && wildcard == Exposure.ALL) {
             throw new BadInput(values.source(Option.HOST_PORT)

@@ -259,10 +259,10 @@ class AgentOptionsTest {
             encrypted=yes                  | expected true or false
             wait=-1s                       | invalid duration
             log=loud                       | expected error, warn, info or debug
-            encrypted=false                | with plaintext to send clear text (upgrade step "Mark plaintext networks")
+            encrypted=false                | with plaintext to send clear text
             encrypted,plaintext            | contradicts option encrypted
-            listen=both                    | add private=false (upgrade step "Open host ports")
-            service=db,allow-from=api,rules=shared | (upgrade step "Give each replica its rules")
+            listen=both                    | add private=false
+            service=db,allow-from=api,rules=shared | give allow-from to every replica
             private,key-file=k,host-port=0 | expected 1 to 65535
             private,key-file=k,host-port=80,81 | host-port=A,host-port=B
             private=false,host-port=80     | has no effect

@@ -42,8 +42,7 @@ class EnvFileTest {
     @Test
     void anotherEncodingIsRejected() {
         assertThatThrownBy(() -> parse(TEXT.getBytes(ISO_8859_1)))
-                .hasMessage(
-                        "app.env:4: invalid UTF-8 text: save the file as UTF-8 (upgrade step \"Save files as UTF-8\")");
+                .hasMessage("app.env:4: invalid UTF-8 text: save the file as UTF-8");
     }
 
     @Test

@@ -339,7 +339,7 @@ public final class NodeFile {
         if (!from.flag("encrypted", true)) {
             throw new BadInput(
                     from.location() + "\"encrypted: false\" is not accepted: remove it, or write \"plaintext: true\""
-                            + " if the network must send clear text (upgrade step \"Mark plaintext networks\")");
+                            + " if the network must send clear text");
         }
         if (!from.flag("plaintext", false)) {
             boolean isExplicit = from.has("encrypted") || from.has("plaintext");

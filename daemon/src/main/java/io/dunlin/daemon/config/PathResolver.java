@@ -47,10 +47,6 @@ final class PathResolver {
     /** Resolves the path of a key file, and records a warning if an unexpected user owns it. */
     Path secret(String path) {
         Path file = configDirectory.resolve(path);
-        if (!Files.exists(file) && Files.exists(workingDirectory.resolve(path))) {
-            throw new BadInput("key file " + file + " does not exist: move it there from the working directory"
-                    + " (upgrade step \"Move key files\")");
-        }
         SecretFileReader.warning(file).ifPresent(warnings::add);
         return file;
     }

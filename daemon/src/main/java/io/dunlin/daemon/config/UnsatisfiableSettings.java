@@ -7,6 +7,7 @@ import io.dunlin.ipam.Subnet;
 import io.dunlin.lb.Service;
 import io.dunlin.node.PublishedPort;
 import io.dunlin.node.reconcile.DesiredNetwork;
+import io.dunlin.overlay.input.BadInput;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.net.InetAddress;
@@ -15,9 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Finds settings that can never take effect. A node with such settings still starts, but the affected resources stay
- * pending forever. {@code run --check} and the other commands reject these settings. {@code run} only logs a warning,
- * because earlier releases accepted them and an upgrade must not prevent the node from starting.
+ * Finds settings that can never take effect. They are refused, because the affected resources would stay pending forever.
  */
 public final class UnsatisfiableSettings {
     /**
@@ -32,13 +31,19 @@ public final class UnsatisfiableSettings {
         this.plan = plan;
     }
 
-    /** Returns one message for each unsatisfiable setting in a configuration file. */
-    public static List<String> ofFile(NodePlan plan) {
+    /**
+     * Checks a configuration file.
+     *
+     * @throws BadInput for its first unsatisfiable setting
+     */
+    public static void check(NodePlan plan) {
         var check = new UnsatisfiableSettings(plan);
         check.gossip();
         plan.networks().forEach(check::network);
         plan.networks().forEach(check::capacity);
-        return check.found;
+        if (!check.found.isEmpty()) {
+            throw new BadInput(check.found.getFirst());
+        }
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.dunlin.daemon.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,9 +47,7 @@ class NamedFilesTest {
         Files.createFile(home.resolve("pools"));
         var files = files();
 
-        assertThatThrownBy(() -> files.secret("keys"))
-                .hasMessageStartingWith("key file " + etc.resolve("keys") + " does not exist")
-                .hasMessageEndingWith("(upgrade step \"Move key files\")");
+        assertThat(files.secret("keys")).isEqualTo(etc.resolve("keys"));
         assertThat(files.stateFile("pools")).isEqualTo(home.resolve("pools"));
         assertThat(files.warnings())
                 .containsExactly("node.yaml: \"pools\" resolved to " + home.resolve("pools")

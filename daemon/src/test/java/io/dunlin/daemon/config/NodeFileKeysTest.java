@@ -21,8 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which files may run without a key, or with clear text. */
 class NodeFileKeysTest {
-    private static final String ADD_A_KEY = "(upgrade step \"Add a key\")";
-    private static final String MARK = "(upgrade step \"Mark plaintext networks\")";
 
     private static NodePlan check(String text) {
         NodePlan plan = NodeFile.parse("node.yaml", text);
@@ -30,12 +28,11 @@ class NodeFileKeysTest {
         return plan;
     }
 
-    private static void assertRefused(String text, String cause, String step) {
+    private static void assertRefused(String text, String... parts) {
         assertThatThrownBy(() -> check(text))
                 .isInstanceOf(BadInput.class)
                 .hasMessageStartingWith("node.yaml:")
-                .hasMessageContaining(cause)
-                .hasMessageEndingWith(step);
+                .hasMessageContainingAll(parts);
     }
 
     @ParameterizedTest
@@ -48,7 +45,7 @@ class NodeFileKeysTest {
             """)
     void gossipThatStrangersCanReachNeedsAKeyOrTheOptOut(String address, String settings) {
         String text = SHORT.replace("192.168.39.1", address) + settings.replace("; ", "\n") + "\n";
-        assertRefused(text, "overlay-node keys create cluster.key", ADD_A_KEY);
+        assertRefused(text, "overlay-node keys create cluster.key");
         assertThat(check(text + "plaintext: true\n").node().isPlaintext()).isTrue();
     }
 
@@ -63,16 +60,16 @@ class NodeFileKeysTest {
     void theOptOutOfANodeDoesNotOverrideAnEncryptedNetwork() {
         assertRefused(
                 SHORT + "gossip: {}\nplaintext: true\nnetworks: [{name: shop, encrypted: true}]\n",
-                "network \"shop\" is encrypted, but the node has no key",
-                ADD_A_KEY);
+                "network \"shop\" is encrypted, but the node has no key");
     }
 
     @Test
     void oldFilesThatSentClearTextNameTheirStep() {
         String unmarked = GOOD.replace("plaintext: true", "");
-        assertRefused(unmarked, "MTU 1450 does not fit", MARK);
-        assertRefused(unmarked.replace("mtu: 1450", ""), "no static security association with 192.168.39.2", MARK);
-        assertRefused(GOOD.replace("plaintext: true", "encrypted: false"), "\"plaintext: true\"", MARK);
+        assertRefused(unmarked, "MTU 1450 does not fit", "plaintext");
+        assertRefused(
+                unmarked.replace("mtu: 1450", ""), "no static security association with 192.168.39.2", "plaintext");
+        assertRefused(GOOD.replace("plaintext: true", "encrypted: false"), "\"plaintext: true\"");
         assertRefused(GOOD.replace("mtu: 1450", "encrypted: true"), "mutually exclusive", "remove one of them");
         assertThat(check(unmarked + "plaintext: true\n").networks()).hasSize(1);
     }
@@ -86,7 +83,7 @@ class NodeFileKeysTest {
         String text = SHORT + "gossip: {keyFile: '" + file + "'}\nnetworks: [{name: shop}]\n";
         var key = new byte[32];
         Files.writeString(file, Base64.getEncoder().encodeToString(key));
-        assertRefused(text + "plaintext: true\n", "all zeros", ADD_A_KEY);
+        assertRefused(text + "plaintext: true\n", "all zeros");
 
         key[0] = 1;
         Files.writeString(file, Base64.getEncoder().encodeToString(key));

@@ -302,8 +302,7 @@ class NodeFileTest {
                 Files.writeString(directory.resolve("latin.yaml"), SHORT + "# Büro\n", StandardCharsets.ISO_8859_1);
         assertThatThrownBy(() -> NodeFile.read(latin))
                 .isInstanceOf(BadInput.class)
-                .hasMessage(latin
-                        + ":3: invalid UTF-8 text: save the file as UTF-8 (upgrade step \"Save files as UTF-8\")");
+                .hasMessage(latin + ":3: invalid UTF-8 text: save the file as UTF-8");
         assertThatThrownBy(() -> NodeFile.read(directory))
                 .isInstanceOf(BadInput.class)
                 .hasMessage(directory + " is a directory: --config expects a configuration file");

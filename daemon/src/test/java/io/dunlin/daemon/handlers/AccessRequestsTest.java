@@ -66,7 +66,7 @@ class AccessRequestsTest extends NodeUnderControl {
                 .containsExactly("changed: policy backend/db");
         assertThat(policy()).isEqualTo(AccessPolicy.allowFrom("web").audit());
 
-        assertThatThrownBy(() -> reload("{name: db}")).hasMessageContainingAll("[nobody]", "Open services explicitly");
+        assertThatThrownBy(() -> reload("{name: db}")).hasMessageContainingAll("[nobody]", "--allow-all");
         assertThat(policy()).isEqualTo(AccessPolicy.allowFrom("web").audit());
         reload("{name: db, allowFrom: [nobody]}");
         assertThat(policy()).isEqualTo(AccessPolicy.CLOSED);
@@ -122,7 +122,7 @@ class AccessRequestsTest extends NodeUnderControl {
         update("'allowFrom':['api']");
 
         assertThatThrownBy(() -> reloadNetworks(WITH_MULTICAST.formatted("{name: db}, {name: web}")))
-                .hasMessageContaining("Open services explicitly");
+                .hasMessageContaining("--allow-all");
         assertThat(reloadNetworks(WITH_MULTICAST.formatted("{name: db}, {name: web, allowFrom: [nobody]}")))
                 .contains("changed: network backend");
         assertThat(network().policies().all())

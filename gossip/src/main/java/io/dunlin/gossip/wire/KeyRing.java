@@ -268,7 +268,7 @@ public final class KeyRing implements Keys, AutoCloseable {
             if (key.matches(new byte[bytes.length])) {
                 throw new IllegalArgumentException(
                         "the key is all zeros, as if it had been wiped or never filled: expected random bytes, as"
-                                + " \"overlay-node keys create cluster.key\" writes them (upgrade step \"Add a key\")");
+                                + " \"overlay-node keys create cluster.key\" writes them");
             }
             return key;
         }

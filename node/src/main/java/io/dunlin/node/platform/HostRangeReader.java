@@ -24,7 +24,7 @@ import java.util.Optional;
  * reached through a device of any Dunlin node, which belongs to an overlay.
  */
 public final class HostRangeReader {
-    /** The start of the alias of each of Dunlin's devices. Those of 0.7.0 may have it only in their name. */
+    /** The start of the alias of each of Dunlin's devices. */
     private static final String MARK = "dunlin";
 
     /** The build sets this property, so that tests do not depend on the machine's addresses. Their namespaces still count. */
@@ -119,11 +119,8 @@ public final class HostRangeReader {
     private boolean isOwn(String device) throws IOException {
         Boolean isOwn = ownDevices.get(device);
         if (isOwn == null) {
-            isOwn = device.startsWith(MARK)
-                    || (!device.equals(NO_DEVICE)
-                            && aliases.of(device)
-                                    .map(alias -> alias.startsWith(MARK))
-                                    .orElse(true));
+            isOwn = !device.equals(NO_DEVICE)
+                    && aliases.of(device).map(alias -> alias.startsWith(MARK)).orElse(true);
             ownDevices.put(device, isOwn);
         }
         return isOwn;

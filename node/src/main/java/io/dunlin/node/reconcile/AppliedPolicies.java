@@ -58,7 +58,7 @@ final class AppliedPolicies {
                         + name
                         + " to everyone: write allowFrom: [nobody], or first open it with \"overlay-node service update --network "
                         + network.spec().name() + " --allow-all " + name
-                        + "\" (upgrade step \"Open services explicitly\")");
+                        + "\"");
             }
             if (!service.policy().isOpen() && !service.policy().equals(applied.get(name))) {
                 AccessPolicy previous = network.policies().get(name);

@@ -17,13 +17,12 @@ public interface Wording {
         return "members encrypt their traffic, so this one needs the cluster's key or a swarm's token: add "
                 + option("key-file", "FILE") + " or " + option("token-file", "FILE")
                 + ". To create a key, run \"overlay-node keys create cluster.key\". To send clear text and let anyone"
-                + " join, add " + option("plaintext") + " (upgrade step \"Add a key\")";
+                + " join, add " + option("plaintext");
     }
 
     default String plaintextNetwork(String network) {
         return "network \"" + network + "\" is not encrypted: to use it anyway, add " + option("plaintext")
-                + ". Otherwise, choose another network, or upgrade and restart all its members together"
-                + " (upgrade step \"Mark plaintext networks\")";
+                + ". Otherwise, choose another network, or upgrade and restart all its members together";
     }
 
     default String keyRefused(HostPort seed, boolean hasKey) {

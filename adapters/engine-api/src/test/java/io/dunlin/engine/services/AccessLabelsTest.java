@@ -61,16 +61,16 @@ class AccessLabelsTest {
                         .expect(400)
                         .json()
                         .toString())
-                .contains("Open services explicitly");
+                .contains("to admit everyone");
         assertThat(services.api
                         .post(services.updateTarget("db") + "&rollback=previous", services.shown("db"))
                         .expect(400)
                         .json()
                         .toString())
-                .contains("Open services explicitly");
+                .contains("--allow-all");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> services.swarm.updateService(null, "db", old -> ServiceDefinition.of(old.spec())))
-                .withMessageContaining("Open services explicitly");
+                .withMessageContaining("AccessPolicy.OPEN");
         assertThat(services.definition("db").policy()).isEqualTo(AccessPolicy.CLOSED);
 
         services.swarm.updateService(null, "db", old -> old.policy(AccessPolicy.OPEN));

@@ -157,11 +157,9 @@ final class Destination {
         }
         Answer known = offerOf(current, port);
         if (known instanceof Answer.Served) {
-            return current.peer().provesPorts()
-                    ? proofs.computeIfAbsent(port, _ -> new PortProof(proof -> prove(port, proof)))
-                            .ask(since, now)
-                            .orElse(known)
-                    : known;
+            return proofs.computeIfAbsent(port, _ -> new PortProof(proof -> prove(port, proof)))
+                    .ask(since, now)
+                    .orElse(known);
         }
         if (offerAskedAt != null && since - offerAskedAt <= QUICK_LIFETIME.toNanos()) {
             return known;

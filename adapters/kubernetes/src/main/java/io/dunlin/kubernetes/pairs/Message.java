@@ -25,6 +25,9 @@ sealed interface Message {
 
     int MAX_PORTS = 4096;
 
+    /** The flag by which a {@link Hello} says that its sender gives and demands a {@link Claim} for each port. It is required. */
+    byte PROVES_PORTS = 1;
+
     /**
      * The first message in each direction.
      *
@@ -32,11 +35,9 @@ sealed interface Message {
      * @param address the sender's own address, which must be the one that the recipient sees
      * @param spi the SPI at which the sender receives this session's packets
      * @param share the sender's share of the key exchange
-     * @param provesPorts whether the sender gives and demands a {@link Claim} for each port
      */
     @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
-    record Hello(Workload workload, long boot, IpAddress address, int mtu, int spi, byte[] share, boolean provesPorts)
-            implements Message {}
+    record Hello(Workload workload, long boot, IpAddress address, int mtu, int spi, byte[] share) implements Message {}
 
     /** Takes the place of a {@link Hello} if the sender does not accept the session. */
     record Rejection(String cause) implements Message {}
@@ -86,7 +87,7 @@ sealed interface Message {
                     out.putLong(hello.address().high()).putLong(hello.address().low());
                     put(out.putInt(hello.mtu()).putInt(hello.spi()), hello.share());
                     put(out, hello.workload());
-                    out.put((byte) (hello.provesPorts() ? 1 : 0));
+                    out.put(PROVES_PORTS);
                 }
                 case Claim(int port, int sourcePort, boolean isConnected) ->
                     out.put((byte) 5)
@@ -140,14 +141,17 @@ sealed interface Message {
         }
     }
 
-    private static Hello hello(ByteBuffer in) {
+    private static Hello hello(ByteBuffer in) throws ProtocolException {
         long boot = in.getLong();
         var address = new IpAddress(in.getLong(), in.getLong());
         int mtu = in.getInt();
         int spi = in.getInt();
         byte[] share = bytes(in);
         var workload = new Workload(text(in), text(in), text(in), labels(in));
-        return new Hello(workload, boot, address, mtu, spi, share, in.hasRemaining() && (in.get() & 1) != 0);
+        if (!in.hasRemaining() || (in.get() & PROVES_PORTS) == 0) {
+            throw new ProtocolException("the peer's agent is too old to prove its access to a port: restart that pod");
+        }
+        return new Hello(workload, boot, address, mtu, spi, share);
     }
 
     private static Verdict.Finding finding(byte code) {

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -64,7 +63,6 @@ final class SessionLoop implements Closeable {
     private Message.Offer offered = Message.Offer.NONE;
     private boolean isDraining;
     private boolean hasClient;
-    private boolean hasReportedOldCaller;
     private long tickedAt = System.nanoTime();
 
     SessionLoop(
@@ -211,28 +209,12 @@ final class SessionLoop implements Closeable {
         Message.Offer offer = offer(true);
         if (port != 0 && !offer.ports().contains(port)) {
             missListener.accept(session.peer().address().toInetAddress(), port);
-        } else if (port != 0 && !session.peer().provesPorts() && !hasReportedOldCaller) {
-            hasReportedOldCaller = true;
-            LOG.warn(
-                    "the agent of {} ({}) is too old to prove its access to port {}, so it counts as a caller without the"
-                            + " label: restart it with this version (upgrade step \"Upgrade through permissive\")",
-                    session.peer().workload().name(),
-                    session.peer().address(),
-                    port);
         }
-        send(session, offer);
+        session.send(offer);
     }
 
     private void answer(Session session, Message.Claim claim) {
         session.send(new Message.Verdict(claim.sourcePort(), grants.onClaim(session.peer(), claim)));
-    }
-
-    /** A caller that cannot prove its access is offered no port, so that it takes the kernel's path. */
-    private static void send(Session session, Message.Offer offer) {
-        session.send(
-                session.peer().provesPorts()
-                        ? offer
-                        : new Message.Offer(Set.of(), offer.isDraining(), offer.isReply()));
     }
 
     void notifyOfMisses(ObjIntConsumer<InetAddress> listener) {
@@ -261,7 +243,7 @@ final class SessionLoop implements Closeable {
         Message.Offer current = offer(false);
         if (!current.equals(offered)) {
             offered = current;
-            callers().forEach(session -> send(session, current));
+            callers().forEach(session -> session.send(current));
         }
     }
 

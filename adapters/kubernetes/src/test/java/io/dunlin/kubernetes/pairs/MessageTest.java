@@ -21,7 +21,7 @@ class MessageTest {
     private static Message.Hello hello(Map<String, String> labels) {
         var share = new byte[] {(byte) 0xab, (byte) 0xcd};
         return new Message.Hello(
-                new Workload("u", "p", "s", labels), 7, IpAddress.parse("10.0.0.1"), 1400, 0x80000001, share, true);
+                new Workload("u", "p", "s", labels), 7, IpAddress.parse("10.0.0.1"), 1400, 0x80000001, share);
     }
 
     @Test
@@ -42,7 +42,7 @@ class MessageTest {
     }
 
     @Test
-    void proofsHaveAFixedFormatAndAreUnknownToAHelloWithoutTheFlag() throws ProtocolException {
+    void proofsHaveAFixedFormatAndAHelloWithoutThemIsRefused() throws ProtocolException {
         HexFormat hex = HexFormat.of();
         var claim = new Message.Claim(80, 65_535, true);
 
@@ -51,12 +51,11 @@ class MessageTest {
         assertThat(Message.decode(hex.parseHex("06ffff01"))).contains(new Message.Verdict(65_535, Finding.SEEN));
         assertThat(Message.decode(hex.parseHex("06ffff02"))).contains(new Message.Verdict(65_535, Finding.ABSENT));
         assertThat(Message.decode(hex.parseHex("06ffff63"))).contains(new Message.Verdict(65_535, Finding.PENDING));
-        assertThat(((Message.Hello) Message.decode(hex.parseHex(HELLO)).orElseThrow()).provesPorts())
-                .isFalse();
+        assertThatThrownBy(() -> Message.decode(hex.parseHex(HELLO + "00"))).hasMessageContaining("too old");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {HELLO, "050050ffff01", "06ffff01"})
+    @ValueSource(strings = {HELLO + "01", "050050ffff01", "06ffff01"})
     void everyTruncationIsRefused(String message) {
         byte[] whole = HexFormat.of().parseHex(message);
         for (int length = 0; length < whole.length; length++) {

@@ -152,7 +152,7 @@ public record NetworkJson(
         if (!encrypted) {
             throw new BadInput(
                     "\"encrypted\": false is not accepted, because networks are encrypted by default: remove it, and"
-                            + " set \"plaintext\": true if the network must send clear text (upgrade step \"Mark plaintext networks\")");
+                            + " set \"plaintext\": true if the network must send clear text");
         }
         if (plaintext) {
             throw new BadInput("\"plaintext\" contradicts \"encrypted\": remove one of them");

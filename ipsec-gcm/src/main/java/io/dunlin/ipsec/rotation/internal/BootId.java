@@ -8,8 +8,7 @@ import java.util.random.RandomGenerator;
  * Identifies one incarnation of a node: 16 random bytes, generated at startup and whenever the node may have been
  * restored from a snapshot. Not secret.
  *
- * <p>A node replaces the first six bytes with a marker, without which version 0.7.0 would skip the key exchange. A status
- * whose boot ID lacks it is refused.
+ * <p>A node replaces the first six bytes with a marker, without which a node of 0.8.0 refuses its status.
  */
 public record BootId(long high, long low) {
     /** The marker, "dunkx1" in ASCII. */
@@ -24,10 +23,6 @@ public record BootId(long high, long low) {
     /** Returns a copy with the marker, which leaves 80 random bits. */
     BootId withKeyExchange() {
         return new BootId(MARKER | high & ~MARKER_MASK, low);
-    }
-
-    boolean supportsKeyExchange() {
-        return (high & MARKER_MASK) == MARKER;
     }
 
     byte[] array() {

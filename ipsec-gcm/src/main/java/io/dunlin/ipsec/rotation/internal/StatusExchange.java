@@ -67,10 +67,6 @@ final class StatusExchange {
     }
 
     void receive(Peer peer, Status status, Channels.Received received, KeyRing ring) throws MalformedMessageException {
-        if (!status.from().supportsKeyExchange()) {
-            peer.channel().setRejected(true);
-            return;
-        }
         BootId own = boot.get();
         if (peer.acknowledgesUnsentStatus(status, own)) {
             onRollbackReported(peer, status, ring);

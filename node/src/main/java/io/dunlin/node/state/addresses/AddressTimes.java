@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * comments give the default.
  *
  * @param patience how long a host may ignore a question before it is missing
- * @param takeoverUnit the unit of the silences before a takeover, which is {@code patience} too
+ * @param takeoverUnit the base of the takeover timeouts, which equals {@code patience} unless a test sets it
  * @param settle the time in which a row reaches all members, or 0 without gossip
  */
 record AddressTimes(long patience, long takeoverUnit, long settle, long quarantine, long reclaimAfter) {

@@ -37,7 +37,7 @@ final class RefusedPeers {
                 LOG.warn(
                         "node {}: refusing a key exchange with {}: it is invalid, or lacks a required signature. In a"
                                 + " swarm, check that both nodes can reach a manager. Otherwise, another member may be"
-                                + " forging its messages, or it runs a version before 0.3.0 (upgrade step \"Upgrade to 0.7.0 first\")",
+                                + " forging its messages",
                         node,
                         peer);
             }

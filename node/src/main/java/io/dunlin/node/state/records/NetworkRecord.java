@@ -53,9 +53,7 @@ public record NetworkRecord(
     private static final int INTERNAL = 2;
     private static final int MULTICAST = 4;
 
-    /** Tells a node of 0.7.0 not to ask the creator for addresses. */
-    private static final int OWNERLESS = 8;
-
+    // Nodes of 0.8.0 set the flag 8, which has no meaning.
     private static final int OWN_EGRESS_RULES = 16;
     private static final int EGRESS_HOLDERS = 32;
 
@@ -154,7 +152,6 @@ public record NetworkRecord(
                         (isEncrypted ? ENCRYPTED : 0)
                                 | (isInternal ? INTERNAL : 0)
                                 | (hasMulticast ? MULTICAST : 0)
-                                | OWNERLESS
                                 | (egress.hasOwnRules() ? OWN_EGRESS_RULES : 0)
                                 | (hasHolders ? EGRESS_HOLDERS : 0),
                         1)

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The announcement of a node: its row in the gossip table {@value #TABLE}, keyed by its name.
  * <pre>
  * version (1) │ the cluster's data-path port (2) │ VTEPs: count (1), each: 4 or 6 (1), address (4 or 16)
- * since version 2: discriminator (4)
- * since version 3: flags (1) │ if the node is on a free port: that port (2), addresses in the format of the VTEPs
+ * discriminator (4) │ flags (1) │ if the node is on a free port: that port (2), addresses in the format of the VTEPs
  * since version 4: if the node supports paths: X25519 public key (32), underlay MTU (2), 0 to 4 further addresses
  * since version 5: a signature, which always comes last ({@link NodeRecordSigner})
  * since version 6: no further field
@@ -34,23 +33,18 @@ public record NodeRecord(
         @Nullable Paths paths) {
     public static final String TABLE = "node";
     static final int MAX_VTEPS = 4;
-    private static final int WITHOUT_PROBES = 1;
-    private static final int WITH_PROBES = 2;
-    private static final int WITH_FLAGS = 3;
+    private static final int WITHOUT_PATHS = 3;
     private static final int WITH_PATHS = 4;
 
     /** In a network that awaits encryption, nodes of 0.8.0 send ESP only to peers whose signed record has this version. */
     private static final int SIGNED = 6;
 
-    // Flags. Unknown flags are ignored.
+    // Flags. Unknown ones are ignored. Nodes of 0.8.0 set 1, 32 and 128, which have no meaning.
     private static final int ON_FREE_PORT = 2;
     private static final int SUPPORTS_PATHS = 4;
     private static final int OUTBOUND_ONLY = 8;
     private static final int RELAYS = 16;
     private static final int UDP_BLOCKED = 64;
-
-    /** Always set, because 0.7.0 checks them: the node reaches free ports, enforces policies and expedites keys. */
-    private static final int CAPABILITIES = 1 | 32 | 128;
 
     /**
      * The listener of a node whose data path is not on the cluster's port.
@@ -139,7 +133,7 @@ public record NodeRecord(
     }
 
     public Bytes encode() {
-        return encode(paths == null ? WITH_FLAGS : WITH_PATHS);
+        return encode(paths == null ? WITHOUT_PATHS : WITH_PATHS);
     }
 
     /** Encodes the record in a version whose readers expect further bytes. */
@@ -148,7 +142,7 @@ public record NodeRecord(
     }
 
     private Bytes encode(int version) {
-        int flags = CAPABILITIES | (freePort != null ? ON_FREE_PORT : 0) | (paths != null ? paths.flags() : 0);
+        int flags = (freePort != null ? ON_FREE_PORT : 0) | (paths != null ? paths.flags() : 0);
         var out = new RecordWriter().number(version, 1).number(port, 2).addresses(vteps);
         out.number(discriminator, Integer.BYTES).number(flags, 1);
         if (freePort != null) {
@@ -166,11 +160,11 @@ public record NodeRecord(
         long version = in.number(1);
         int port = (int) in.number(2);
         List<IpAddress> vteps = in.addresses(MAX_VTEPS);
-        int discriminator = version >= WITH_PROBES ? (int) in.number(Integer.BYTES) : 0;
-        int flags = version >= WITH_FLAGS ? (int) in.number(1) : 0;
+        int discriminator = (int) in.number(Integer.BYTES);
+        int flags = (int) in.number(1);
         FreePort freePort = (flags & ON_FREE_PORT) != 0 ? freePort(in, port) : null;
         Paths paths = version >= WITH_PATHS && (flags & SUPPORTS_PATHS) != 0 ? paths(in, flags) : null;
-        boolean hasValidLength = version > WITH_PATHS || version >= WITHOUT_PROBES && in.isAtEnd();
+        boolean hasValidLength = version > WITH_PATHS || version >= WITHOUT_PATHS && in.isAtEnd();
         return in.isMalformed() || port == 0 || !hasValidLength
                 ? Optional.empty()
                 : Optional.of(new NodeRecord(port, vteps, discriminator, freePort, paths));

@@ -19,7 +19,7 @@ public record KeyPolicy(NodeConfig config, NodeOptions options) {
     /** What to do about a {@link #plaintextPeer}. */
     public static final String PLAINTEXT_PEER_REMEDY =
             "mark the network as plaintext here, or restart its other nodes with this"
-                    + " version and without that mark (upgrade step \"Mark plaintext networks\")";
+                    + " version and without that mark";
 
     /** Describes a node that disagrees with this one about a network's encryption. */
     public static String plaintextPeer(String node) {
@@ -34,7 +34,7 @@ public record KeyPolicy(NodeConfig config, NodeOptions options) {
         }
         return Optional.of("node \"" + config.name() + "\" has no key, so anyone who reaches its gossip could join: run"
                 + " \"overlay-node keys create cluster.key\", and give every node that file (gossip.keyFile in"
-                + " node.yaml, or NodeConfig.keyFile), or set plaintext on the node (upgrade step \"Add a key\")");
+                + " node.yaml, or NodeConfig.keyFile), or set plaintext on the node");
     }
 
     /** Returns the specification with its default encryption decided for this node. */
@@ -58,15 +58,14 @@ public record KeyPolicy(NodeConfig config, NodeOptions options) {
         }
         return Optional.of("network \"" + decided.name() + "\" is encrypted, but the node has no key: run"
                 + " \"overlay-node keys create cluster.key\", and give every node that file (gossip.keyFile in"
-                + " node.yaml, or NodeConfig.keyFile), or make the network plaintext on all nodes"
-                + " (upgrade step \"Add a key\")");
+                + " node.yaml, or NodeConfig.keyFile), or make the network plaintext on all nodes");
     }
 
     /** Returns the error for a static remote on an encrypted network, whose VTEP has no static keys. */
     public static String remoteWithoutKeys(String network, String remote, IpAddress vtep) {
         return "remote \"" + remote + "\": network \"" + network + "\" is encrypted, but the node has no static"
                 + " security association with " + vtep + ": add one, or for a plain VXLAN peer, mark the network as"
-                + " plaintext on all nodes (upgrade step \"Mark plaintext networks\")";
+                + " plaintext on all nodes";
     }
 
     /** Returns what to append to the error for an MTU that does not fit, if it would have before encryption became the default. */
@@ -74,7 +73,6 @@ public record KeyPolicy(NodeConfig config, NodeOptions options) {
         return network.encryption() == Encryption.DEFAULT
                         && neededMtu <= InnerMtu.of(underlayMtu, isUnderlayIpv4, false)
                 ? ". The network is encrypted by default: adjust the MTUs, or mark it as plaintext"
-                        + " (upgrade step \"Mark plaintext networks\")"
                 : "";
     }
 

@@ -129,7 +129,7 @@ final class AllocationCache {
         // An ingress endpoint matches the rule "outside", which no scope grants.
         List<Address> ingress = addresses(endpoints.stream()
                 .filter(each -> scope.isEmpty() && each.endpoint().equals(node.ingressEndpoint())));
-        return new Grants(TaskGrants.bind(tasks, endpoints), ingress, scope, true);
+        return new Grants(TaskGrants.bind(tasks, endpoints), ingress, scope);
     }
 
     private static List<Address> addresses(Stream<ClusterState.Attached> endpoints) {

@@ -12,9 +12,8 @@ import java.util.Optional;
  *
  * @param ingress the addresses of the node's ingress endpoint
  * @param scope the scope of the node's token, if it has joined with a scoped one
- * @param signs always true, and ignored: every node must sign. Version 0.7.0 verifies no identity without it
  */
-public record Grants(List<Task> tasks, List<Address> ingress, Optional<Scope> scope, boolean signs) {
+public record Grants(List<Task> tasks, List<Address> ingress, Optional<Scope> scope) {
     public Grants {
         tasks = List.copyOf(tasks);
         ingress = List.copyOf(ingress);
@@ -51,14 +50,15 @@ public record Grants(List<Task> tasks, List<Address> ingress, Optional<Scope> sc
     void write(ByteWriter out) {
         out.list(tasks, Task::write).list(ingress, ByteWriter::address).bool(scope.isPresent());
         scope.ifPresent(each -> each.write(out));
-        out.bool(signs);
+        out.bool(true); // Unused, but part of the stored format.
     }
 
     static Grants read(ByteReader in) {
-        return new Grants(
+        var grants = new Grants(
                 in.list(Task::read),
                 in.list(ByteReader::address),
-                in.bool() ? Optional.of(Scope.read(in)) : Optional.empty(),
-                in.bool());
+                in.bool() ? Optional.of(Scope.read(in)) : Optional.empty());
+        var _ = in.bool();
+        return grants;
     }
 }

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  * entry:  name, ID, true
  * </pre>
  *
- * <p>Each node's entry is preceded by one with the same name and an empty ID. Version 0.7.0 requires signatures only of
- * nodes that have both that entry and the flag. This version requires them of every node, and ignores both.
+ * <p>The flag has no meaning. Neither has an entry with an empty ID, which managers of 0.8.0 send for each node, and
+ * which a node may have stored.
  *
  * <p>Like {@link NetworkAllocations}, it is split into about √n shards. A node reports the digest of its whole
  * roster. If that is a recent version, it receives only the shards that differ, and otherwise all of them.
@@ -114,9 +114,7 @@ public final class Roster {
         List<List<Row>> parts =
                 Stream.<List<Row>>generate(ArrayList::new).limit(count).toList();
         for (NodeEntry node : nodes) {
-            List<Row> part = parts.get(Math.floorMod(node.id().hashCode(), count));
-            part.add(new Row(new Entry(node.name(), ""), true));
-            part.add(new Row(Entry.of(node), true));
+            parts.get(Math.floorMod(node.id().hashCode(), count)).add(new Row(Entry.of(node), true));
         }
         var current = new Version(digest, shards.stream().map(Shard::digest).toList());
         return new Roster(

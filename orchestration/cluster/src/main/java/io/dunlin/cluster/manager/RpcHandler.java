@@ -184,7 +184,7 @@ final class RpcHandler implements RpcServer.Handler {
      * @param version their {@linkplain VersionedUpdate version}
      */
     private record Poll(long since, long incarnation, long version, long uptimeNanos) {
-        /** Skips the three fields that only managers of version 0.7.0 read. */
+        /** Skips the three unused fields. */
         static Poll read(ByteReader in) {
             long since = in.int64();
             var _ = in.byteArray();

@@ -419,7 +419,7 @@ public final class Worker implements Closeable {
         }
     }
 
-    /** Encodes a poll. Managers of version 0.7.0 need its three constant fields to send allocations and grants. */
+    /** Encodes a poll. Its three constant fields are unused, but managers read the others by their position. */
     private byte[] watch(long knownVersion) {
         return new ByteWriter()
                 .constant(RpcMethod.WATCH)

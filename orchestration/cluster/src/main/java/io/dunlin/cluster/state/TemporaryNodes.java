@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 public final class TemporaryNodes {
     public static final Duration ROTATION_DELAY = Duration.ofMinutes(10);
 
-    /** The number of departed nodes whose certificates are rejected. An earlier one is unknown, and gets no keys either. */
+    /**
+     * How many departed nodes are remembered, so that their certificates can be rejected. Older ones count as unknown
+     * nodes, which receive no keys.
+     */
     static final int MAX_DEPARTED = 1024;
 
     private static final long NEVER = Long.MAX_VALUE;

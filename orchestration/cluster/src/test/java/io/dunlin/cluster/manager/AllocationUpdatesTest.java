@@ -2,7 +2,6 @@ package io.dunlin.cluster.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.cluster.bytes.ByteWriter;
 import io.dunlin.cluster.manager.NetworkAllocations.Entry;
 import io.dunlin.cluster.state.ClusterState;
 import io.dunlin.cluster.state.Command;
@@ -20,7 +19,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
@@ -203,18 +201,5 @@ class AllocationUpdatesTest {
 
         assertThat(follower.entries()).hasSize(2);
         assertThat(rosterOf(follower).find("old")).isPresent();
-    }
-
-    /** Version 0.7.0 requires signatures only of a node that has the entry without an ID, and the flag. */
-    @Test
-    void theRosterTellsReleasedNodesThatAnOldNodeMustSignToo() {
-        var written = new ByteWriter();
-        Roster.EMPTY
-                .update(List.of(NodeEntry.of("id", "old", Role.WORKER, 5, 1)))
-                .write(written, Set.of());
-
-        var marker = new ByteWriter().string("old").string("").bool(true);
-        assertThat(written.toBytes())
-                .endsWith(marker.string("old").string("id").bool(true).toBytes());
     }
 }

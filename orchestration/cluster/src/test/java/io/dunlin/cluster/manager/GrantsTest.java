@@ -86,16 +86,6 @@ class GrantsTest {
     }
 
     @Test
-    void aNodeThatReportsAVersionWithoutSignaturesMustStillSign() {
-        var _ = attach("one");
-        assertThat(grants().signs()).isTrue();
-
-        apply(new Command.SetLevel("w", ClusterState.SECRETS_LEVEL));
-
-        assertThat(grants().signs()).isTrue();
-    }
-
-    @Test
     void grantsAreStoredAndStoredAllocationsWithoutThemAreRead() {
         startTask("program");
         List<Address> addresses = attach("api.1.abcdef");

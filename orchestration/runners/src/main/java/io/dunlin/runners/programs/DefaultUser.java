@@ -112,8 +112,6 @@ final class DefaultUser {
 
     /** Returns the error for a program that could run with a named user. An interruption is passed on. */
     static IOException refusal(String problem, @Nullable IOException cause) {
-        return cause instanceof InterruptedIOException
-                ? cause
-                : new IOException(problem + " (upgrade step \"Name the user\")", cause);
+        return cause instanceof InterruptedIOException ? cause : new IOException(problem, cause);
     }
 }

@@ -466,7 +466,7 @@ class ProgramsNamespaceTest {
                 .forEach((spec, cause) -> assertThatIOException()
                         .isThrownBy(() -> programs.start(order(spec)))
                         .withMessageStartingWith("the default user nobody may not " + cause + ":")
-                        .withMessageEndingWith("(upgrade step \"Name the user\")"));
+                        .withMessageEndingWith("choose a user with --user"));
 
         RunningTask task =
                 programs.start(order(TaskSpec.program(script.toString()).user("root")));

@@ -122,7 +122,7 @@ record ServiceChanges(ClusterMember member, Host host) {
         if (!before.policy().isOpen() && !after.hasPolicy()) {
             throw new IllegalArgumentException(
                     service + " has access rules, but its new definition has no policy: set one,"
-                            + " or AccessPolicy.OPEN to admit everyone (upgrade step \"Open services explicitly\")");
+                            + " or AccessPolicy.OPEN to admit everyone");
         }
         if (before.tasks().isEmpty() && after.tasks().isPresent()) {
             throw ManagedServices.noTasks(old.name());
@@ -206,7 +206,7 @@ record ServiceChanges(ClusterMember member, Host host) {
                 throw Rejections.invalid("a rollback does not remove the first access rules of service " + before.name()
                         + ": admit everyone with \"overlay-node service update --network " + network
                         + " --allow-all " + before.name()
-                        + "\", or with the label io.dunlin.allow-from=* (upgrade step \"Open services explicitly\")");
+                        + "\", or with the label io.dunlin.allow-from=*");
             }
             return after;
         });

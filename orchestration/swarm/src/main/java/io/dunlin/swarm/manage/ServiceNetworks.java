@@ -52,7 +52,7 @@ record ServiceNetworks(List<NetworkEntry> all) {
                     .orElseThrow(
                             () -> Rejections.invalid("service " + service.spec().name()
                                     + " names no network, and the swarm has no ingress network to isolate it in: choose one with"
-                                    + " --network (upgrade step \"Name the network\")"));
+                                    + " --network"));
         }
         List<NetworkEntry> created =
                 all.stream().filter(network -> !network.isIngress()).toList();

@@ -42,7 +42,7 @@ class NodeGrantsTest {
         List<Grants.Task> tasks = List.of(
                 new Grants.Task("web.1.aaaaaa", "web", List.of(WEB), List.of()),
                 new Grants.Task("api.1.bbbbbb", "api", List.of(), List.of()));
-        var grants = new Grants(scope.isEmpty() ? tasks : List.of(), List.of(INGRESS), scope, true);
+        var grants = new Grants(scope.isEmpty() ? tasks : List.of(), List.of(INGRESS), scope);
         return new NodeGrants(new Entry("n", OWN, List.of(), Optional.of(grants)));
     }
 

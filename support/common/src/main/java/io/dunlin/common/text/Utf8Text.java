@@ -31,8 +31,7 @@ public final class Utf8Text {
         }
         if (isMalformed || end < text.limit()) {
             Arrays.fill(text.array(), '\0');
-            throw new IllegalArgumentException(place.apply(line)
-                    + "invalid UTF-8 text: save the file as UTF-8 (upgrade step \"Save files as UTF-8\")");
+            throw new IllegalArgumentException(place.apply(line) + "invalid UTF-8 text: save the file as UTF-8");
         }
         return text.position(end > 0 && text.get(0) == BYTE_ORDER_MARK ? 1 : 0);
     }

@@ -20,9 +20,7 @@ class Utf8TextTest {
     private static void assertRefused(byte[] bytes, int line) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> decode(bytes))
-                .withMessage(
-                        "file:%d: invalid UTF-8 text: save the file as UTF-8 (upgrade step \"Save files as UTF-8\")",
-                        line);
+                .withMessage("file:%d: invalid UTF-8 text: save the file as UTF-8", line);
     }
 
     @ParameterizedTest

@@ -231,8 +231,7 @@ class HostFirewallNamespaceTest {
                 .start();
 
         assertThat(server.awaitExit()).isEqualTo(2);
-        assertThat(server.awaitLine("dunlin: error"))
-                .contains("keys create", "plaintext", "(upgrade step \"Add a key\")");
+        assertThat(server.awaitLine("dunlin: error")).contains("keys create", "plaintext");
         assertThat(warnings(server))
                 .satisfiesExactly(
                         line -> assertThat(line).contains("DUNLIN_KEY_FILE is empty"),

@@ -67,7 +67,7 @@ final class AccessLabels {
         if (policy.isEmpty() && !before.isOpen()) {
             throw new IllegalArgumentException(
                     "the service has access rules, so it needs the label " + LabelFields.PREFIX + FROM
-                            + ": list its callers, or set it to \"nobody\", or to \"*\" to admit everyone (upgrade step \"Open services explicitly\")");
+                            + ": list its callers, or set it to \"nobody\", or to \"*\" to admit everyone");
         }
         boolean isAudit =
                 LabelFields.value(settings, MODE, AccessLabels::isAudit).orElse(false);

@@ -15,7 +15,6 @@ import io.dunlin.vxlan.io.linux.internal.SocketGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -88,11 +87,8 @@ public final class DockerFirewall implements FilteredSockets.Firewall {
             return;
         }
         LongSupplier nanoClock = System::nanoTime;
-        Instant launched = ProcessHandle.current().info().startInstant().orElseGet(Instant::now);
         var firewall = new DockerFirewall(
-                node.filteredSockets(),
-                new OpenedPorts(directory, launched, nanoClock),
-                new NftablesBackend(new EngineClient(docker)));
+                node.filteredSockets(), new OpenedPorts(directory), new NftablesBackend(new EngineClient(docker)));
         firewall.sockets.filterWith(firewall);
         firewall.update();
         node.health().include(firewall::problems);

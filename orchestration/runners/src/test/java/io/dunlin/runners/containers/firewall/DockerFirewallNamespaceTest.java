@@ -25,8 +25,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -313,15 +311,14 @@ class DockerFirewallNamespaceTest {
     }
 
     @Test
-    void anUpgradeClosesNoPort() throws IOException {
-        Files.setLastModifiedTime(Files.createFile(directory.resolve("docker.json")), FileTime.fromMillis(0));
+    void noPortCountsAsOpenedWithoutTheList() throws IOException {
+        Files.createFile(directory.resolve("docker.json"));
         restart();
         setRules("node", UNKNOWN_RULE);
         FilteredSockets.Gate old = publish("old", 5432);
         update();
 
-        assertThat(old.mayListen(5432)).isTrue();
-        assertThat(firewall.problems()).hasSize(1);
+        assertThat(old.mayListen(5432)).isFalse();
     }
 
     @Test
@@ -330,7 +327,7 @@ class DockerFirewallNamespaceTest {
             docker.bind(UnixDomainSocketAddress.of(directory.resolve("docker.sock")));
             Thread.ofPlatform().daemon().start(new FutureTask<>(() -> answerInfo(docker) + answerInfo(docker)));
             var backend = new NftablesBackend(new EngineClient(directory.resolve("docker.sock")));
-            firewall = new DockerFirewall(sockets, new OpenedPorts(directory, Instant.EPOCH, () -> 0), backend);
+            firewall = new DockerFirewall(sockets, new OpenedPorts(directory), backend);
             assertThat(backend.refresh()).isTrue();
         }
         assertThat(firewall.problems()).singleElement().asString().contains("nftables backend");
@@ -354,7 +351,7 @@ class DockerFirewallNamespaceTest {
         sockets = new FilteredSockets();
         firewall = new DockerFirewall(
                 sockets,
-                new OpenedPorts(directory, Instant.now(), () -> 0),
+                new OpenedPorts(directory),
                 new NftablesBackend(new EngineClient(directory.resolve("docker.sock"))));
         sockets.filterWith(firewall);
     }

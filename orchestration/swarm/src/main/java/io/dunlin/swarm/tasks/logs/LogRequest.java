@@ -11,9 +11,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A request for a page of a task's log, sent from a manager to the task's node. It shares its channel with the
- * {@link OutputRequest} of version 0.7.0. That request and its response are JSON objects, and the binary messages of this
- * class never start with a brace. Readers skip trailing bytes, so that later versions can append fields.
+ * A request for a page of a task's log, sent from a manager to the task's node.
+ * Readers skip trailing bytes, so that later versions can append fields.
  *
  * @param task the task ID
  */
@@ -28,11 +27,6 @@ public record LogRequest(String task, LogQuery query) {
         LOG_REQUEST,
         PAGE,
         FAILURE
-    }
-
-    /** Returns whether a request is an {@link OutputRequest}. */
-    static boolean isJson(byte[] message) {
-        return message.length > 0 && message[0] == '{';
     }
 
     public byte[] toBytes() {

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Serves the managers' queries for the logs of this node's tasks: a {@link LogRequest}, or the {@link OutputRequest} of
- * version 0.7.0. The response to a log request is empty if no runner has a log of the task. Thread-safe.
+ * Serves the managers' queries for the logs of this node's tasks. The response to a {@link LogRequest} is empty if no
+ * runner has a log of the task. Thread-safe.
  *
  * @param runners supplies the runners to ask, in order
  */
@@ -24,26 +24,11 @@ public record TaskLogs(Supplier<List<TaskRunner>> runners) implements UnaryOpera
 
     @Override
     public byte[] apply(byte[] request) {
-        boolean isJson = LogRequest.isJson(request);
         try {
-            return isJson
-                    ? OutputRequest.response(output(OutputRequest.read(request)))
-                    : page(LogRequest.read(request));
+            return page(LogRequest.read(request));
         } catch (IOException | RuntimeException e) {
-            String reason = FAILURE + FailureLog.describe(e);
-            return isJson
-                    ? OutputRequest.response(new TaskOutput("(" + reason + ")\n", ""))
-                    : LogRequest.failure(reason);
+            return LogRequest.failure(FAILURE + FailureLog.describe(e));
         }
-    }
-
-    private TaskOutput output(OutputRequest request) throws IOException {
-        String task = checked(request.task());
-        return TaskOutput.read(
-                query -> read(task, query).orElse(new LogPage(List.of(), "", false)),
-                request.position(),
-                request.lines(),
-                request.mostBytes());
     }
 
     /**

@@ -3,14 +3,11 @@ package io.dunlin.swarm.tasks.logs;
 import io.dunlin.swarm.LogPage;
 import io.dunlin.swarm.LogQuery;
 import java.io.IOException;
-import java.time.Instant;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * A part of a task's log as plain text, assembled from {@linkplain LogPage pages}. It answers the control API's
- * {@code task-output} and an {@link OutputRequest}, and is encoded as JSON in both.
+ * {@code task-output}, as JSON.
  *
  * @param text complete lines, possibly followed by a partial line
  * @param position the cursor after the text, or an empty string if the task has no log
@@ -18,9 +15,6 @@ import java.util.stream.Collectors;
 public record TaskOutput(String text, String position) {
     /** Bounds the search for the end of a log, whose node may claim to have more pages forever. */
     private static final int MAX_PAGES = 256;
-
-    /** A position that a node of version 0.7.0 has returned for a container: the time of its last entry, and a count. */
-    private static final Pattern TIMESTAMP = Pattern.compile("(\\d{1,12})\\.(\\d{9})\\+\\d+");
 
     /** The log of one task. */
     @FunctionalInterface
@@ -38,11 +32,7 @@ public record TaskOutput(String text, String position) {
         if (position.isEmpty()) {
             return last(log, lines, max);
         }
-        Matcher time = TIMESTAMP.matcher(position);
-        LogQuery query = time.matches()
-                ? LogQuery.ALL.since(
-                        Instant.ofEpochSecond(Long.parseLong(time.group(1)), Long.parseLong(time.group(2)) + 1))
-                : LogQuery.ALL.after(position);
+        LogQuery query = LogQuery.ALL.after(position);
         for (int size = max; ; size /= 2) {
             LogPage page = log.page(query.maxBytes(size));
             String text = text(page);

@@ -10,7 +10,6 @@ import io.dunlin.swarm.RunningTask;
 import io.dunlin.swarm.TaskOrder;
 import io.dunlin.swarm.TaskRunner;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
@@ -89,14 +88,6 @@ class TaskLogsTest {
     }
 
     @Test
-    void theRequestForPlainTextIsAnswered() {
-        String request = "{\"task\":\"a\",\"position\":\"7\",\"lines\":3,\"mostBytes\":100}";
-        assertThat(node.apply(request.getBytes(StandardCharsets.UTF_8)))
-                .asString(StandardCharsets.UTF_8)
-                .isEqualTo("{\"text\":\"a 3\\n\",\"position\":\"7+\"}");
-    }
-
-    @Test
     void plainTextKeepsTheLastWholeLinesOfSeveralPages() throws IOException {
         TaskOutput.Log log = query -> {
             int number = query.cursor().isEmpty() ? 1 : Integer.parseInt(query.cursor()) + 1;
@@ -109,14 +100,6 @@ class TaskLogsTest {
     void plainTextEndsAlthoughANodeAlwaysHasMore() throws IOException {
         TaskOutput.Log log = _ -> new LogPage(List.of(new Line(NOON, false, "x\n")), "c", true);
         assertThat(TaskOutput.read(log, "", 100, 4)).isEqualTo(new TaskOutput("x\nx\n", "c"));
-    }
-
-    @Test
-    void plainTextContinuesAfterAContainersPositionOfVersion070() throws IOException {
-        TaskOutput.Log log =
-                query -> new LogPage(List.of(), query.cursor() + query.since().orElseThrow(), false);
-        assertThat(TaskOutput.read(log, "60.000000005+2", 0, 100).position())
-                .isEqualTo("1970-01-01T00:01:00.000000006Z");
     }
 
     @Test
