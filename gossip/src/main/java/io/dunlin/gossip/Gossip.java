@@ -269,6 +269,16 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
+     * Describes each live member that accepts this member's key, but has been sending with another for 15 s.
+     *
+     * @since 0.9.0
+     * @hidden
+     */
+    public List<String> unreadableMembers() {
+        return protocol.unreadableMembers();
+    }
+
+    /**
      * Returns the address of a newer process that has this member's name, for as long as that process responds. A member
      * can be replaced in this way while it is paused or partitioned. It should then stop, because its peers know only one
      * address for each name.

@@ -69,6 +69,11 @@ final class ListenerDispatcher implements Observer {
     }
 
     @Override
+    public void unreadable(String report) {
+        LOG.warn("gossip {}: {}", name, report);
+    }
+
+    @Override
     public void skipped(String report) {
         LOG.warn(
                 "gossip {}: {}. If both are one cluster, give them the same seeds and cluster name; otherwise, give each its own key",

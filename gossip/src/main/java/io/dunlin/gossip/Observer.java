@@ -42,6 +42,9 @@ interface Observer {
     /** Called once when a member of another cluster is found at the address of a seed or of a former member. */
     default void skipped(String report) {}
 
+    /** Called once when a live member keeps sending with a key that this member lacks. */
+    default void unreadable(String report) {}
+
     /**
      * Called when a member is reachable only by UDP or only by TCP.
      *

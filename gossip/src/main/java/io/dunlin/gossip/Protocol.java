@@ -66,6 +66,7 @@ final class Protocol {
     private final PushPuller pushPuller;
     private final BlockedTransportDetector blockedTransports;
     private final ForeignNodes foreignNodes;
+    private final UnreadableMembers unreadable;
     private final JoinGuard guard;
     private final Seeds seeds;
     private final Rejoin rejoin;
@@ -155,6 +156,7 @@ final class Protocol {
                 new Gossiper(profile, this.clock, random, table, roster, sender, pushPuller.repairs()::checkForBurst);
         broadcasts.onQueued(gossiper::wake);
         this.foreignNodes = new ForeignNodes(this.clock, observer);
+        this.unreadable = new UnreadableMembers(this.clock, table, observer);
         this.guard = new JoinGuard(
                 this.clock, table, pushPuller, routing, foreignNodes, this::seeds, this::introduction, this::lastSeen);
         this.seeds = new Seeds(
@@ -300,6 +302,11 @@ final class Protocol {
         return foreignNodes.reports();
     }
 
+    /** Describes the live members that send with an unknown key. Thread-safe. */
+    List<String> unreadableMembers() {
+        return unreadable.reports();
+    }
+
     /**
      * Announces that this member is leaving. {@code done} runs when the announcement reaches its retransmit limit, or
      * after {@code timeout}. Call {@link #stop} afterwards.
@@ -416,6 +423,9 @@ final class Protocol {
             });
             if (refused != null) {
                 drops.count(refused, from);
+                if (refused == Refused.NO_KEY_FITS) {
+                    unreadable.undecryptable(from);
+                }
             }
         }
 
@@ -446,6 +456,7 @@ final class Protocol {
     private void handle(Message message, Sender from) {
         switch (message) {
             case Ping ping -> {
+                unreadable.pingedFrom(from.address());
                 String member = ping.source().node();
                 Bytes digest =
                         member == null ? Bytes.EMPTY : pushPuller.repairs().pingedBy(member);

@@ -119,7 +119,8 @@ public final class NodeMembership {
     }
 
     /**
-     * Reports a node that has been replaced, is split from its seeds, or has met another cluster. A swarm has its own checks.
+     * Reports a node that has been replaced, is split from its seeds, has met another cluster, or cannot decrypt what a member
+     * sends. A swarm has its own checks.
      *
      * @param isLastHost whether all other hosts have retired, so that no seed is expected to answer
      */
@@ -139,9 +140,11 @@ public final class NodeMembership {
         String cause = self.members() > 1
                 ? "the cluster may be split, because it cannot reach a seed: "
                 : "it has joined none of its seeds: ";
-        return Stream.concat(
+        return Stream.of(
                         self.seedErrors().stream().limit(isLastHost ? 0 : 1).map(error -> cause + error),
-                        self.foreignNodes().stream().limit(1))
+                        self.foreignNodes().stream().limit(1),
+                        self.unreadableMembers().stream().limit(1))
+                .flatMap(details -> details)
                 .map(detail -> new Problem(Problem.NODE, "this node", detail))
                 .toList();
     }

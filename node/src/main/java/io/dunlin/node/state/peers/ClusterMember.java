@@ -481,6 +481,11 @@ public final class ClusterMember implements AutoCloseable {
         return gossip.foreignNodes();
     }
 
+    /** Describes the live nodes that send with a gossip key which this node lacks. */
+    public List<String> unreadableMembers() {
+        return gossip.unreadableMembers();
+    }
+
     /** Returns the gossip address of a newer node that has this node's name. */
     public Optional<String> successor() {
         return gossip.successor().map(HostPort::text);
