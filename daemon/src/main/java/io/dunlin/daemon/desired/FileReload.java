@@ -2,6 +2,7 @@ package io.dunlin.daemon.desired;
 
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.Problem;
 import io.dunlin.node.reconcile.DesiredState;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.reconcile.RejectedStateException;
@@ -24,27 +25,54 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rereads a running node's configuration file and applies the changes. Thread-safe.
- *
- * @param file reads and parses the file, as at startup
- * @param keys follows the node's key file, if it has one
  */
-public record FileReload(
-        Supplier<NodePlan> file, PlanRules rules, NetworkReconciler networks, Optional<FollowedKeys> keys) {
+public final class FileReload {
     /**
      * The maximum time that a reload waits for new networks, endpoints and services, which usually start within
      * milliseconds. Any that take longer are reported as pending.
      */
     private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(5);
 
+    private final Supplier<NodePlan> file;
+    private final PlanRules rules;
+    private final NetworkReconciler networks;
+    private final Optional<FollowedKeys> keys;
+
+    /** The failure of a reload that nobody waited for, until another succeeds. */
+    private volatile List<Problem> problems = List.of();
+
+    private FileReload(
+            Supplier<NodePlan> file, PlanRules rules, NetworkReconciler networks, Optional<FollowedKeys> keys) {
+        this.file = file;
+        this.rules = rules;
+        this.networks = networks;
+        this.keys = keys;
+    }
+
     /**
      * Creates a reloader and its reconciler for a node that was started with the given configuration. Nothing is
      * applied until {@link NetworkReconciler#start} is called.
+     *
+     * @param file reads and parses the file, as at startup
      */
     public static FileReload of(
             OverlayNode node, NodePlan plan, Supplier<NodePlan> file, ReconcileLoop loop, Consumer<String> log) {
         var rules = new PlanRules(plan);
         return new FileReload(
                 file, rules, new NetworkReconciler(node, rules.initialState(), loop, log), node.followedKeys());
+    }
+
+    public PlanRules rules() {
+        return rules;
+    }
+
+    public NetworkReconciler networks() {
+        return networks;
+    }
+
+    /** Returns the failure of {@link #runUnattended}, unless a reload has succeeded since. */
+    public List<Problem> problems() {
+        return problems;
     }
 
     /**
@@ -97,6 +125,7 @@ public record FileReload(
         } catch (RejectedStateException e) {
             throw new BadInput(String.valueOf(e.getMessage()), e);
         }
+        problems = List.of();
         Optional<String> keyChange = keys.flatMap(FollowedKeys::reload);
         await(change.progress().values().stream()
                 .map(ReconcileLoop.Progress::tried)
@@ -106,6 +135,20 @@ public record FileReload(
             networks.pendingReason(item).ifPresent(why -> waiting.add(new Waiting(item, why)));
         }
         return new Outcome(change.diff(), rules.needsRestart(plan), waiting, describeKeys(keyChange));
+    }
+
+    /** Like {@link #run}, for a reload whose result nobody waits for. Its failure therefore also becomes a problem. */
+    public synchronized Outcome runUnattended() throws InterruptedException {
+        try {
+            return run();
+        } catch (RuntimeException e) {
+            problems = List.of(new Problem(
+                    Problem.ERROR,
+                    "configuration file",
+                    "the last reload failed, so the previous configuration stays in use: "
+                            + (e instanceof BadInput ? e.getMessage() : e) + "; correct the file, and reload it"));
+            throw e;
+        }
     }
 
     private List<String> describeKeys(Optional<String> change) {

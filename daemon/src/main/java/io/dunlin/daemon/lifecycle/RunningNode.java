@@ -70,6 +70,7 @@ public final class RunningNode implements AutoCloseable {
         this.log = log;
         this.loop = new ReconcileLoop(node.supervisor());
         this.reload = FileReload.of(node, plan, file, loop, log);
+        node.health().include(reload::problems);
         node.followedKeys().ifPresent(keys -> keys.reportTo(line -> LOG.info(log, line)));
         own(plan.associations()::wipe);
         own(reload.networks()::onNodeClosed);
@@ -261,7 +262,8 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /**
-     * Reloads the configuration file and logs the changes. If the file is invalid, nothing is changed.
+     * Reloads the configuration file and logs the changes. If the file is invalid, nothing is changed, and the
+     * node has a problem until a reload succeeds.
      *
      * @param reason the reason for the reload, used as the prefix of each log line
      */
@@ -274,7 +276,7 @@ public final class RunningNode implements AutoCloseable {
             }
         }
         try {
-            ReloadReply.of(reload.run()).lines().forEach(line -> LOG.info(log, reason + ": " + line));
+            ReloadReply.of(reload.runUnattended()).lines().forEach(line -> LOG.info(log, reason + ": " + line));
         } catch (BadInput e) {
             LOG.warn(log, reason + ": reload failed, so nothing was changed: " + e.getMessage());
         } catch (InterruptedException e) {

@@ -11,14 +11,18 @@ import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.swarm.ClusterMode;
 import io.dunlin.gossip.GossipConfig;
+import io.dunlin.node.NodeHealth;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -71,6 +75,33 @@ class RunningNodeTest {
             assertThat(running.node().health().problems())
                     .extracting(Problem::kind)
                     .containsExactly(Problem.FATAL);
+        }
+    }
+
+    @Test
+    void aFailedReloadThatNobodyWaitsForIsAProblemUntilOneSucceeds(@TempDir Path directory)
+            throws IOException, InterruptedException {
+        String valid = "{node: n, dataPath: {address: 127.0.239.2, socket: portable}}";
+        String mistyped = valid.replace("socket", "sokcet");
+        var text = new AtomicReference<>(valid);
+        Supplier<NodePlan> file = () -> NodeFile.parse("node.yaml", Objects.requireNonNull(text.get()));
+        try (var socket = new ControlSocket(
+                        Supervisor.standalone(), directory.resolve("run").resolve("n.sock"), new RouteTable(List::of));
+                RunningNode running = RunningNode.start(
+                                file.get(), file, ClusterMode.STANDALONE, socket, false, _ -> {})
+                        .orElseThrow()) {
+            NodeHealth health = running.node().health();
+            text.set(mistyped);
+            assertThatThrownBy(running::reload).hasMessageContaining("sokcet");
+            assertThat(health.problems()).isEmpty();
+
+            running.reload("SIGHUP");
+            assertThatThrownBy(running::reload).hasMessageContaining("sokcet");
+            assertThat(health.problems()).singleElement().asString().contains("reload failed", "sokcet");
+
+            text.set(valid);
+            running.reload();
+            assertThat(health.problems()).isEmpty();
         }
     }
 }
