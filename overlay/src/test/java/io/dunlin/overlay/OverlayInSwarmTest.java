@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.LinkOptions;
+import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.ServiceSpec;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OverlayInSwarmTest {
     private static final String MANAGER = "127.0.121.1";
     private static final NodeOptions NO_PROXY = NodeOptions.DEFAULT.links(LinkOptions.DEFAULT.noProxy());
+    private static final AccessPolicy RULES = AccessPolicy.allowFrom("api:5432");
 
     @TempDir
     private Path directory;
@@ -107,6 +110,31 @@ class OverlayInSwarmTest {
             assertThat(web.caller(accepted).orElseThrow().endpoint()).isEqualTo("app");
         }
         assertThat(swarm.members()).extracting(SwarmMember::name).containsExactlyInAnyOrder("manager", "web");
+    }
+
+    @Test
+    void aSwarmNodeKeepsItsSharedRulesAcrossARestart() throws IOException {
+        NetworkSpec backend = NetworkSpec.named("backend");
+        manager.overlay().network(backend).policies().set("db", RULES);
+        manager.close();
+
+        manager = SwarmNode.resume(managerIn("manager")).orElseThrow();
+        assertThat(manager.overlay().network(backend).policies().get("db")).isEqualTo(RULES);
+    }
+
+    @Test
+    void aMemberWithStateKeepsItsSharedRulesAcrossARestart() throws IOException {
+        Overlay.Builder member = program("web", 2).network("backend").state(directory.resolve("web"));
+        try (Overlay first = member.token(manager.joinToken(SwarmRole.WORKER)).start()) {
+            first.network().policies().set("db", RULES);
+        }
+        assertThat(manager.overlay().networks())
+                .as("networks that could remember the rules")
+                .isEmpty();
+
+        try (Overlay second = member.start()) {
+            assertThat(second.network().policies().get("db")).isEqualTo(RULES);
+        }
     }
 
     @Test
