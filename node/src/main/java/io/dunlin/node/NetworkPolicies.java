@@ -2,6 +2,8 @@ package io.dunlin.node;
 
 import io.dunlin.node.network.services.ServicePolicies;
 import io.dunlin.node.packet.policy.OutsideClients;
+import java.io.Closeable;
+import java.io.IOException;
 import java.util.Map;
 
 /**
@@ -46,6 +48,18 @@ public final class NetworkPolicies {
     @SuppressWarnings("InvalidBlockTag")
     public void requireStorable(AccessPolicy policy) {
         enforced.requireStorable(policy);
+    }
+
+    /**
+     * Waits until no command on another node is changing a service's policy, and this node knows the result of the last one. A
+     * command reads and sets the policy before it closes the result. The caller orders this node's own commands.
+     *
+     * @throws IllegalStateException if the turn does not come within a few seconds
+     * @hidden
+     */
+    @SuppressWarnings("InvalidBlockTag")
+    public Closeable awaitTurn(String service) throws IOException {
+        return enforced.awaitTurn(service);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.handlers;
 
+import static io.dunlin.testkit.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
@@ -13,6 +14,8 @@ import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.swarm.SwarmControl;
 import io.dunlin.engine.assembly.EngineSocket;
 import io.dunlin.engine.host.EmbeddedHost;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.wire.KeyRing;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
@@ -57,7 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Sends each pair of requests that update one object together: both must take effect, or one must be refused. In a swarm,
- * they go to the leader, to a follower, and to both.
+ * they go to the leader, to a follower, and to both. Without managers, changes of access rules also go to different hosts.
  */
 @Tag("slow")
 @Timeout(180)
@@ -70,6 +73,7 @@ class ConcurrentUpdatesTest {
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final List<Host> hosts = new ArrayList<>();
+    private final List<OverlayNode> standalone = new ArrayList<>();
     private int requests;
 
     @TempDir
@@ -185,12 +189,21 @@ class ConcurrentUpdatesTest {
                                 "update-service",
                                 "{'service':'web','publishRemove':['%d:80']}".formatted(FIRST_PORT + n)),
                         (host, n) -> !isPublished.isPresent(host, n)),
+                ofAccessRules().getFirst());
+    }
+
+    private static List<Update> ofAccessRules() {
+        Step allow = (host, n) -> host.ask("update-service", "{'service':'web','allowFromAdd':['c%dx']}".formatted(n));
+        Effect isAllowed = (host, n) -> service(host).toString().contains("c" + n + "x");
+        return List.of(
+                new Update("allow", null, allow, isAllowed),
                 new Update(
-                        "allow",
+                        "disallow",
                         null,
+                        allow,
                         (host, n) ->
-                                host.ask("update-service", "{'service':'web','allowFromAdd':['c%dx']}".formatted(n)),
-                        (host, n) -> service(host).toString().contains("c" + n + "x")));
+                                host.ask("update-service", "{'service':'web','allowFromRemove':['c%dx']}".formatted(n)),
+                        (host, n) -> !isAllowed.isPresent(host, n)));
     }
 
     private static List<Update> ofSwarm() {
@@ -279,6 +292,27 @@ class ConcurrentUpdatesTest {
         return pairs("service", ofAnyService(NETWORK + "3:")).stream();
     }
 
+    /** The first host gives the turns, so the rounds cover pairs with it and without it. */
+    @TestFactory
+    Stream<DynamicTest> withoutManagersOnSeveralHosts() throws IOException {
+        for (int number = 4; number <= 6; number++) {
+            var gossip = GossipConfig.named("m" + number)
+                    .listen(NETWORK + number + ":7946")
+                    .join(NETWORK + "4:7946")
+                    .encrypted(KeyRing.of("k".repeat(32).getBytes(UTF_8)));
+            OverlayNode node = OverlayNode.start(
+                    node(number).gossip(gossip),
+                    NodeOptions.DEFAULT.policyFile(directory.resolve("policies" + number)));
+            resources.push(node);
+            var host = new Host(null, control(node, Optional.empty()), directory);
+            hosts.add(host);
+            host.ask("create-network", "{'network':{'name':'backend'}}");
+            host.ask("create-service", "{'service':{'name':'web'},'allowFrom':['first']}");
+            standalone.add(node);
+        }
+        return pairs("service", ofAccessRules()).stream();
+    }
+
     private List<DynamicTest> pairs(String object, List<Update> updates) {
         var tests = new ArrayList<DynamicTest>();
         for (Update one : updates) {
@@ -339,13 +373,18 @@ class ConcurrentUpdatesTest {
         }
     }
 
-    /** A manager has applied all earlier changes when one of its own returns. */
+    /** A manager has applied all earlier changes when one of its own returns. Without managers, all hosts must agree. */
     private void catchUp() throws IOException {
         for (Host host : hosts) {
             if (host.node() != null) {
                 host.swarm().setAvailability("m2", Availability.ACTIVE);
             }
         }
+        await(() -> standalone.stream()
+                        .map(node -> node.networks().getFirst().policies().get("web"))
+                        .distinct()
+                        .count()
+                <= 1);
     }
 
     private static NodeConfig node(int host) {

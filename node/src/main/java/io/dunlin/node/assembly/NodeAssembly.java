@@ -62,6 +62,7 @@ import io.dunlin.node.network.events.ClusterEvents;
 import io.dunlin.node.network.events.Refusal;
 import io.dunlin.node.network.services.LocalBackends;
 import io.dunlin.node.network.services.LocalServices;
+import io.dunlin.node.network.services.PolicyTurns;
 import io.dunlin.node.network.services.ServiceCatalog;
 import io.dunlin.node.network.services.ServicePolicies;
 import io.dunlin.node.network.sockets.DialedNames;
@@ -167,6 +168,7 @@ public final class NodeAssembly {
     private final Devices devices;
     private final DeviceMonitor deviceMonitor;
     public final HostLoops hostLoops;
+    private final PeerQueries queries;
     private final ReplyPathQueries replyPaths;
     private final DerivedState derived;
     private final NodeCluster cluster;
@@ -327,7 +329,7 @@ public final class NodeAssembly {
                     env, lock, options, membership, vteps, dataPaths, prober, encryption, gateway::isOverlay);
             this.peerStatuses = new PeerStatuses(lock, membership, peers, prober, traversal);
             this.pathStatuses = new PathStatuses(env, lock, membership, peers, dataPaths, prober, traversal);
-            var queries = new PeerQueries(
+            this.queries = new PeerQueries(
                     name,
                     (to, message) -> membership.member().ifPresent(member -> member.sendReliably(to, message)),
                     membership.newAuthenticator(),
@@ -336,6 +338,10 @@ public final class NodeAssembly {
                     errors);
             this.replyPaths = new ReplyPathQueries(env, membership, networks, queries);
             queries.handle(PeerQueries.Topic.REPLY_PATH, replyPaths);
+            queries.handle(
+                    PeerQueries.Topic.POLICY_TURN,
+                    PolicyTurns.handler(vni ->
+                            networks.find(vni).map(network -> network.policies().turns())));
             this.flows = new FlowReports(env, membership, networks, peerStatuses, recent, queries);
             this.explainer = new NodeExplainAdapter(
                     env,
@@ -476,8 +482,8 @@ public final class NodeAssembly {
             var reservations = new Reservations(lock, membership, state, assignment);
             var remotes = new StaticRemotes(
                     env, lock, membership, encryption::hasStaticKeysFor, state, services, multicast.directory());
-            var policies =
-                    new ServicePolicies(env, lock, membership, state, guards, services.definitions(), policyStore);
+            var policies = new ServicePolicies(
+                    env, lock, membership, state, guards, services.definitions(), policyStore, queries);
             var catalog = new ServiceCatalog(
                     lock, state, services, identityUpdates, services.table(), services.directory(), env.nanoClock());
             var own = new LocalServices(env, lock, membership, state, policies, assignment, services);

@@ -56,7 +56,7 @@ public sealed interface ControlPlane permits StandaloneControlPlane, SwarmContro
      * Removes the access rules that a removed service has left in force. Returns false, and changes nothing, if the
      * service exists or has no rules.
      */
-    default boolean removeOrphanedRules(@Nullable String network, String name) {
+    default boolean removeOrphanedRules(@Nullable String network, String name) throws IOException {
         return false;
     }
 

@@ -15,6 +15,7 @@ import io.dunlin.node.PublishedPort;
 import io.dunlin.node.ServiceSpec;
 import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.overlay.input.BadInput;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -109,15 +110,23 @@ public final class StandaloneControlPlane implements ControlPlane {
             throws IOException {
         rejectTasks(settings.tasks() != null || settings.registryAuth() != null);
         rejectLabels(settings);
+        OverlayNetwork overlay = localServices.network(network);
         synchronized (lockOf(spec.name())) {
-            return create(network, spec, settings);
+            try (var _ = awaitTurnIf(!settings.access().equals(AccessChange.NONE), overlay, spec.name())) {
+                return create(overlay, spec, settings);
+            }
         }
     }
 
-    private ServicesReply.Service create(@Nullable String network, ServiceSpec spec, ServiceChange settings)
+    /** Keeps other hosts' commands from changing a service's rules, if this one may change them. Needs the service's lock. */
+    private static Closeable awaitTurnIf(boolean changesRules, OverlayNetwork overlay, String service)
+            throws IOException {
+        return changesRules ? overlay.policies().awaitTurn(service) : () -> {};
+    }
+
+    private ServicesReply.Service create(OverlayNetwork overlay, ServiceSpec spec, ServiceChange settings)
             throws IOException {
         List<PublishedPort> published = settings.ports().added();
-        OverlayNetwork overlay = localServices.network(network);
         String networkName = overlay.spec().name();
         boolean isReconciled = reconciler.wanted().network(networkName).isPresent() || !published.isEmpty();
         if (isReconciled) {
@@ -154,7 +163,9 @@ public final class StandaloneControlPlane implements ControlPlane {
             var _ = ports.applyTo(reconciler.wanted()); // Validates before anything is changed.
             // The rules come first, so that a new port is never open to clients that they exclude.
             if (!change.access().equals(AccessChange.NONE)) {
-                changeAccess(overlay, spec.name(), change.access());
+                try (var _ = overlay.policies().awaitTurn(spec.name())) {
+                    changeAccess(overlay, spec.name(), change.access());
+                }
             }
             if (!change.ports().equals(PublishedChange.NONE)) {
                 reconciler.applyCommand(ports::applyTo, ports::undo);
@@ -174,14 +185,16 @@ public final class StandaloneControlPlane implements ControlPlane {
     }
 
     @Override
-    public boolean removeOrphanedRules(@Nullable String network, String name) {
+    public boolean removeOrphanedRules(@Nullable String network, String name) throws IOException {
         OverlayNetwork overlay = localServices.network(network);
         synchronized (lockOf(name)) {
             if (overlay.services().status(name).isPresent()
                     || overlay.policies().get(name).isOpen()) {
                 return false;
             }
-            overlay.policies().set(name, AccessPolicy.OPEN);
+            try (var _ = overlay.policies().awaitTurn(name)) {
+                overlay.policies().set(name, AccessPolicy.OPEN);
+            }
             return true;
         }
     }
@@ -191,14 +204,16 @@ public final class StandaloneControlPlane implements ControlPlane {
      * stay if it has backends, because those remain reachable at their own addresses.
      */
     @Override
-    public ServicesReply.Service removeService(@Nullable String network, String name) {
+    public ServicesReply.Service removeService(@Nullable String network, String name) throws IOException {
+        OverlayNetwork overlay = localServices.network(network);
         synchronized (lockOf(name)) {
-            return remove(network, name);
+            try (var _ = awaitTurnIf(!overlay.policies().get(name).isOpen(), overlay, name)) {
+                return remove(overlay, name);
+            }
         }
     }
 
-    private ServicesReply.Service remove(@Nullable String network, String name) {
-        OverlayNetwork overlay = localServices.network(network);
+    private ServicesReply.Service remove(OverlayNetwork overlay, String name) {
         String networkName = overlay.spec().name();
         ServicesReply.Service before = localServices.describe(overlay, name);
         OverlayService own = overlay.services()

@@ -1,7 +1,6 @@
 package io.dunlin.node.network.services;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.dunlin.gossip.Row;
 import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.EndpointOptions;
@@ -15,19 +14,15 @@ import io.dunlin.node.packet.policy.ServiceRules;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
-import io.dunlin.node.state.services.GossipedPolicies;
+import io.dunlin.node.state.queries.PeerQueries;
 import io.dunlin.node.state.services.NameInNetwork;
 import io.dunlin.node.state.services.OwnPolicies;
-import io.dunlin.node.state.services.PolicyAnnouncements;
-import io.dunlin.node.state.services.PolicyDigests;
 import io.dunlin.node.state.services.PolicyStore;
-import io.dunlin.node.state.services.Seniority;
 import io.dunlin.node.state.services.ServiceDefinitions;
 import io.dunlin.vxlan.wire.IpAddress;
-import java.time.Duration;
+import java.io.Closeable;
+import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,40 +31,26 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the shared, the node's own and the managed access policies of one network, and enforces them for its local
- * endpoints. Thread-safe.
- *
- * <p>An endpoint accepts no new flow while its policies are unknown. That is so while it awaits its services, and, for a
- * backend that follows shared policies, until the node has {@linkplain PolicyDigests caught up} with the network's other
- * nodes, or has found that none answers. An {@linkplain AdoptedBackends adopted backend} also waits for its services.
+ * Enforces the {@linkplain PolicySources access policies} of one network for its local endpoints. An endpoint accepts
+ * no new flow while its policies are {@linkplain UnknownPolicies unknown}. Thread-safe.
  */
 public final class ServicePolicies {
-    private static final Duration JOIN_POLL_INTERVAL = Duration.ofMillis(20);
-
-    /** The time after which the wait for other nodes' policies is reported as a problem. */
-    private static final Duration USUAL_WAIT = Duration.ofSeconds(30);
-
-    private final NodeEnvironment env;
     private final NodeLock lock;
     private final PolicyTable table;
     private final NetworkState network;
     private final PolicyStore policyStore;
+    private final PolicyTurns turns;
 
     @GuardedBy("lock")
     private final Guards guards;
 
     @GuardedBy("lock")
-    private final GossipedPolicies gossiped;
+    private final SharedPolicies shared;
 
     @GuardedBy("lock")
-    private final PolicyDigests digests;
+    private final PolicySources sources;
 
     @GuardedBy("lock")
     private final OwnPolicies own;
@@ -84,27 +65,7 @@ public final class ServicePolicies {
     private final Map<Attachment, OutsideClients> outsideClients = new HashMap<>();
 
     @GuardedBy("lock")
-    private Map<String, AccessPolicy> managed = Map.of();
-
-    @GuardedBy("lock")
-    private @Nullable SortedSet<Row> learnedRows;
-
-    @GuardedBy("lock")
-    private boolean isClosed;
-
-    @GuardedBy("lock")
-    private boolean isReviewScheduled;
-
-    /** Whether the node has yet to receive the policies of other nodes. Once false, it stays so. */
-    @GuardedBy("lock")
-    private boolean awaitsOthers = true;
-
-    @GuardedBy("lock")
-    private long openedAtNanos;
-
-    /** Whether a change has failed, so that the guards may lag behind the policies. */
-    @GuardedBy("lock")
-    private boolean wasInterrupted;
+    private final UnknownPolicies unknown;
 
     private volatile ServiceRules snapshot = ServiceRules.NONE;
 
@@ -115,19 +76,21 @@ public final class ServicePolicies {
             NetworkState network,
             Guards guards,
             ServiceDefinitions definitions,
-            PolicyStore policyStore) {
-        this.env = env;
+            PolicyStore policyStore,
+            PeerQueries queries) {
         this.lock = lock;
         this.table = new PolicyTable(env, membership, network);
         this.network = network;
         this.guards = guards;
         this.policyStore = policyStore;
-        this.gossiped = new GossipedPolicies(env.name(), network.vni(), table);
-        this.digests = new PolicyDigests(env.name(), network.vni(), gossiped, table);
+        this.shared = new SharedPolicies(env, lock, network, table, policyStore, this::localServices, this::guardAll);
+        this.turns = new PolicyTurns(env, lock, network, table, shared, queries);
         this.own = new OwnPolicies(env.name(), network.vni(), table);
+        this.sources = new PolicySources(table, own, shared);
         this.endpointGuards = new EndpointGuards(env, guards, network.vni());
         this.adopted = new AdoptedBackends(
                 env.platform(), service -> definitions.oldest(NameInNetwork.of(network.vni(), service)) != null);
+        this.unknown = new UnknownPolicies(sources, shared, adopted, env.nanoClock());
     }
 
     /** Implements {@link io.dunlin.node.NetworkPolicies#requireStorable}. */
@@ -135,6 +98,15 @@ public final class ServicePolicies {
         if (!policy.isOpen()) {
             policyStore.requireWritable();
         }
+    }
+
+    public PolicyTurns turns() {
+        return turns;
+    }
+
+    /** Implements {@link io.dunlin.node.NetworkPolicies#awaitTurn}. */
+    public Closeable awaitTurn(String service) throws IOException {
+        return turns.await(nameOf(service));
     }
 
     /** Replaces the shared policy of a service, and writes it to disk unless the caller holds the lock. */
@@ -160,12 +132,11 @@ public final class ServicePolicies {
             try (var _ = lock.change()) {
                 network.requireOpen();
                 learn();
-                before = sharedPolicyOf(name);
+                before = sources.ofCluster(name);
                 requireEnforceable(name, policy);
-                if (!policy.equals(before)) {
+                if (!policy.equals(before) || unknown.isLost(name)) {
                     requireUnmanaged(service);
-                    gossiped.set(name, policy, env.wallClock().getAsLong());
-                    policyStore.save(network.name(), gossiped);
+                    shared.set(name, policy);
                 }
                 own.remove(name);
                 if (policy.isOpen()) {
@@ -209,48 +180,45 @@ public final class ServicePolicies {
     /** Refuses to make an endpoint the backend of services whose policies {@linkplain HostBackends cannot protect} it. */
     void requireEnforceable(EndpointSpec endpoint, EndpointOptions options, List<String> services) {
         synchronized (lock) {
-            HostBackends.requireNoBypass(endpoint, options, policiesOf(lowerCase(services)));
+            HostBackends.requireNoBypass(endpoint, options, sources.ofBackend(lowerCase(services)));
         }
     }
 
     @GuardedBy("lock")
     private void requireUnmanaged(String service) {
-        if (managed.containsKey(nameOf(service))) {
+        if (sources.isManaged(nameOf(service))) {
             throw new IllegalStateException("service \"" + service
                     + "\" belongs to the swarm: change its rules by updating the service on a manager");
         }
     }
 
     /**
-     * Undoes a {@link #set} whose service could not be created, unless the policy has been changed again, or adopted backends
-     * would be left open.
+     * Undoes a {@link #set} whose service could not be created, unless the policy has been changed again, or backends whose
+     * rules were unknown would be left open.
      */
     void restore(String service, AccessPolicy attempted, AccessPolicy previous) {
         synchronized (lock) {
             String name = nameOf(service);
-            boolean wouldOpen = previous.isOpen() && adopted.isAwaited(name);
-            if (!isClosed
+            boolean wouldOpen = (previous.isOpen() && adopted.isAwaited(name)) || shared.hasReplacedLoss(name);
+            if (!shared.isClosed()
                     && !wouldOpen
                     && !attempted.equals(previous)
-                    && gossiped.get(name).equals(attempted)) {
-                gossiped.set(name, previous, env.wallClock().getAsLong());
-                changed();
+                    && shared.get(name).equals(attempted)) {
+                shared.set(name, previous);
+                guardAll();
             }
         }
     }
 
     public AccessPolicy get(String service) {
         synchronized (lock) {
-            return policyOf(service.toLowerCase(Locale.ROOT));
+            return sources.get(service.toLowerCase(Locale.ROOT));
         }
     }
 
     public Map<String, AccessPolicy> all() {
         synchronized (lock) {
-            var services = new TreeSet<>(gossiped.services());
-            services.addAll(managed.keySet());
-            services.addAll(own.services());
-            return Collections.unmodifiableMap(withRules(services));
+            return sources.all();
         }
     }
 
@@ -261,12 +229,11 @@ public final class ServicePolicies {
         synchronized (lock) {
             try (var _ = lock.change()) {
                 network.requireOpen();
-                if (!replacement.equals(managed) || wasInterrupted) {
-                    managed = replacement;
+                if (sources.setManaged(replacement) || shared.wasInterrupted()) {
                     guardAll();
                 }
             } catch (RuntimeException | Error e) {
-                wasInterrupted = true;
+                shared.markInterrupted();
                 throw e;
             }
         }
@@ -296,30 +263,7 @@ public final class ServicePolicies {
     /** Applies the stored policies, and then those that gossip has delivered, before the network has endpoints. */
     public void open() {
         synchronized (lock) {
-            policyStore.restore(network.name(), gossiped);
-            openedAtNanos = env.nanoClock().getAsLong();
-            guardAll();
-            learn();
-            if (awaitsOthers) {
-                env.supervisor().complete("dunlin-policy-join", this::awaitOthers);
-            }
-        }
-    }
-
-    /** Ends the wait for other nodes also if none answers, in which case gossip delivers nothing. */
-    private void awaitOthers() {
-        while (true) {
-            LockSupport.parkNanos(JOIN_POLL_INTERVAL.toNanos());
-            synchronized (lock) {
-                if (isClosed || !awaitsOthers) {
-                    return;
-                }
-                if (!awaitsRows() && !lacksPolicies()) {
-                    try (var _ = lock.change()) {
-                        learn();
-                    }
-                }
-            }
+            shared.restore();
         }
     }
 
@@ -329,73 +273,7 @@ public final class ServicePolicies {
      */
     public void learn() {
         synchronized (lock) {
-            boolean hasHeard = awaitsOthers && !awaitsRows(); // This must precede the reading of the rows.
-            learnRows();
-            if (hasHeard && !isClosed && !lacksPolicies()) {
-                awaitsOthers = false;
-                wasInterrupted = true; // until all endpoints are guarded
-                guardAll();
-            }
-        }
-    }
-
-    /** Stored policies stand in for those of seeds that do not answer. */
-    @GuardedBy("lock")
-    private boolean awaitsRows() {
-        return table.awaitsRows(gossiped.services().isEmpty());
-    }
-
-    @GuardedBy("lock")
-    private boolean lacksPolicies() {
-        SortedSet<Row> rows = table.rows().orElse(null);
-        Seniority seniority = table.seniority().orElse(null);
-        return rows != null && seniority != null && digests.differFromAll(rows, seniority);
-    }
-
-    @SuppressWarnings("ReferenceEquality") // the table returns the same snapshot until a row changes
-    private void learnRows() {
-        synchronized (lock) {
-            SortedSet<Row> rows = table.rows().orElse(null);
-            Seniority seniority = table.seniority().orElse(null);
-            if (isClosed
-                    || rows == null
-                    || seniority == null
-                    || (rows == learnedRows && !gossiped.needsReview(seniority))) {
-                return;
-            }
-            learnedRows = rows;
-            try {
-                learn(rows, seniority);
-            } catch (RuntimeException | Error e) {
-                wasInterrupted = true;
-                learnedRows = null;
-                throw e;
-            }
-        }
-    }
-
-    @GuardedBy("lock")
-    private void learn(SortedSet<Row> rows, Seniority seniority) {
-        var local = new HashSet<String>();
-        network.endpoints().forEach(endpoint -> local.addAll(servicesOf(endpoint)));
-        if (gossiped.learn(rows, local::contains) || wasInterrupted) {
-            changed();
-        }
-        if (gossiped.review(rows, local::contains, seniority, env.nanoClock().getAsLong()) && !isReviewScheduled) {
-            env.supervisor().complete("dunlin-policy-review", this::reviewLater);
-            isReviewScheduled = true;
-        }
-    }
-
-    private void reviewLater() {
-        LockSupport.parkNanos(PolicyAnnouncements.TURN.toNanos()); // An early review only schedules another.
-        synchronized (lock) {
-            isReviewScheduled = false;
-            if (!isClosed) {
-                try (var _ = lock.change()) {
-                    learn();
-                }
-            }
+            shared.learn();
         }
     }
 
@@ -405,13 +283,13 @@ public final class ServicePolicies {
      */
     public void guard(Attachment endpoint) {
         synchronized (lock) {
-            if (gossiped.hasSkipped()) {
-                learnedRows = null; // The endpoint may need a policy that was left out.
+            if (shared.hasSkipped()) {
+                shared.invalidate(); // The endpoint may need a policy that was left out.
             }
             learn();
             updateGuard(endpoint);
             if (!servicesOf(endpoint).isEmpty()) {
-                learnedRows = null; // The local backends decide which policies this node announces.
+                shared.invalidate(); // The local backends decide which policies this node announces.
             }
         }
     }
@@ -420,8 +298,8 @@ public final class ServicePolicies {
     public void onServicesDeclared() {
         synchronized (lock) {
             if (adopted.releaseDeclared()) {
-                wasInterrupted = true; // until all endpoints are guarded
-                learnedRows = null;
+                shared.markInterrupted(); // until all endpoints are guarded
+                shared.invalidate();
                 learn(); // The rules that arrived with a service come first.
                 guardAll();
             }
@@ -456,7 +334,7 @@ public final class ServicePolicies {
                 clients.freeze();
             }
             endpointGuards.remove(endpoint);
-            learnedRows = null;
+            shared.invalidate();
         }
     }
 
@@ -466,11 +344,8 @@ public final class ServicePolicies {
      */
     public void close() {
         synchronized (lock) {
-            isClosed = true;
-            gossiped.withdraw();
-            digests.withdraw();
+            shared.close();
             own.withdraw();
-            policyStore.detached(network.name());
         }
     }
 
@@ -480,19 +355,8 @@ public final class ServicePolicies {
         var details = new ArrayList<String>();
         synchronized (lock) {
             problems.addAll(endpointGuards.problems());
-            details.addAll(gossiped.faults());
-            boolean isOverdue = env.nanoClock().getAsLong() - openedAtNanos > USUAL_WAIT.toNanos();
-            var undeclared = new TreeSet<String>();
-            network.endpoints().forEach(endpoint -> undeclared.addAll(unknownServicesOf(endpoint)));
-            if (isOverdue && !undeclared.isEmpty()) {
-                details.add(
-                        "the adopted backends of " + String.join(", ", undeclared) + " accept no connections, because"
-                                + " their rules are not known: declare these services, or call removeLeftovers()");
-            }
-            if (isOverdue && awaitsOthers) {
-                details.add("other nodes know rules that have not arrived, so this node's backends accept no"
-                        + " connections: check gossip between the nodes");
-            }
+            details.addAll(shared.faults());
+            details.addAll(unknown.faults(network.endpoints()));
         }
         if (!details.isEmpty()) {
             problems.add(new Problem(Problem.SERVICE, table.subject(), String.join("; ", details)));
@@ -500,106 +364,38 @@ public final class ServicePolicies {
         return problems;
     }
 
-    @GuardedBy("lock")
-    private void changed() {
-        policyStore.save(network.name(), gossiped);
-        guardAll();
-    }
-
     /** Returns the current policies. Lock-free. */
     public ServiceRules snapshot() {
         return snapshot;
     }
 
-    @GuardedBy("lock")
     private void guardAll() {
-        Set<String> ofSwarm = managed.keySet();
-        snapshot = new ServiceRules(
-                sharedPolicies(),
-                (node, service) -> ofSwarm.contains(service) ? Optional.empty() : table.ownPolicyOf(node, service));
-        network.endpoints().forEach(endpoint -> updateGuard(endpoint));
-        if (!awaitsOthers && !isClosed) {
-            digests.announce();
+        synchronized (lock) {
+            snapshot = sources.snapshot();
+            network.endpoints().forEach(endpoint -> updateGuard(endpoint));
+            shared.onEnforced();
         }
-        wasInterrupted = false;
     }
 
     @GuardedBy("lock")
     private void updateGuard(Attachment endpoint) {
         if (endpoint.isCutOff()) {
             endpointGuards.remove(endpoint);
-        } else if (!unknownServicesOf(endpoint).isEmpty()
-                || endpoint.awaitsServices()
-                || awaitsOthers && followsSharedPolicies(endpoint)) {
+        } else if (unknown.closes(endpoint)) {
             endpointGuards.markPending(endpoint);
         } else {
-            endpointGuards.update(endpoint, policiesOf(servicesOf(endpoint)));
+            endpointGuards.update(endpoint, sources.ofBackend(servicesOf(endpoint)));
         }
     }
 
-    /** Returns the services of an adopted backend that have neither been declared, nor have a policy from any source. */
-    @GuardedBy("lock")
-    private List<String> unknownServicesOf(Attachment endpoint) {
-        List<String> awaited = adopted.awaitedBy(endpoint, servicesOf(endpoint));
-        if (awaited.isEmpty() || !followsSharedPolicies(endpoint)) {
-            return List.of();
-        }
-        Set<String> ofSwarm = managed.keySet();
-        Set<String> shared = gossiped.services();
-        return awaited.stream()
-                .filter(service -> !ofSwarm.contains(service) && !shared.contains(service))
-                .toList();
+    private Set<String> localServices() {
+        var services = new HashSet<String>();
+        network.endpoints().forEach(endpoint -> services.addAll(servicesOf(endpoint)));
+        return services;
     }
 
-    @GuardedBy("lock")
-    private boolean followsSharedPolicies(Attachment endpoint) {
-        List<String> services = servicesOf(endpoint);
-        return !managed.keySet().containsAll(services) && Collections.disjoint(own.services(), services);
-    }
-
-    @GuardedBy("lock")
-    private Map<String, AccessPolicy> policiesOf(List<String> services) {
-        Map<String, AccessPolicy> policies = withRules(services);
-        // An endpoint admits the union of its services' rules, so a gossiped policy could loosen a managed or own one.
-        Set<String> ofSwarm = managed.keySet();
-        boolean isManaged = policies.entrySet().stream()
-                .anyMatch(entry ->
-                        ofSwarm.contains(entry.getKey()) && !entry.getValue().isAudit());
-        if (isManaged) {
-            policies.keySet().retainAll(ofSwarm);
-        } else if (!Collections.disjoint(own.services(), services)) {
-            policies.keySet().retainAll(own.services());
-        }
-        return policies;
-    }
-
-    @GuardedBy("lock")
-    private Map<String, AccessPolicy> withRules(Collection<String> services) {
-        var policies = new TreeMap<String, AccessPolicy>();
-        services.forEach(service -> policies.put(service, policyOf(service)));
-        policies.values().removeIf(AccessPolicy::isOpen);
-        return policies;
-    }
-
-    @GuardedBy("lock")
-    private AccessPolicy policyOf(String name) {
-        return managed.getOrDefault(name, own.get(name).orElse(gossiped.get(name)));
-    }
-
-    @GuardedBy("lock")
-    private AccessPolicy sharedPolicyOf(String name) {
-        return managed.getOrDefault(name, gossiped.get(name));
-    }
-
-    @GuardedBy("lock")
-    private Map<String, AccessPolicy> sharedPolicies() {
-        var policies = new HashMap<>(managed);
-        gossiped.services().forEach(service -> policies.put(service, sharedPolicyOf(service)));
-        policies.values().removeIf(AccessPolicy::isOpen);
-        return policies;
-    }
-
-    private static List<String> servicesOf(Attachment endpoint) {
+    /** Returns the names of an endpoint's services in lower case. */
+    static List<String> servicesOf(Attachment endpoint) {
         return lowerCase(endpoint.record().services());
     }
 

@@ -40,7 +40,8 @@ public final class PeerQueries {
     public enum Topic {
         FLOWS,
         EXPLAIN,
-        REPLY_PATH
+        REPLY_PATH,
+        POLICY_TURN
     }
 
     /** The node has received the query and will not answer it, as opposed to being busy or silent. */

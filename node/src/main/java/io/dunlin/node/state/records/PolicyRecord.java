@@ -17,6 +17,7 @@ import java.util.Optional;
  * <pre>
  * version (1) │ revision: time (6), writer: length (1), name │ flags (1): 1 audit │ part (1), from 0 │ parts (1)
  * rules: count (2), each: length (1), text
+ * from version 2: history: count (1), each: ID of a revision (8)
  * </pre>
  *
  * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest. Rules
@@ -25,17 +26,23 @@ import java.util.Optional;
  *
  * @param part the index of this part
  * @param parts the number of parts, 1 to {@value #MAX_PARTS}
+ * @param history if a command made the revision, the {@linkplain Revision#id IDs} of those that it descends from, newest
+ *     first and up to {@value #MAX_HISTORY}; 0 stands for none. A record without a history has version 1
  */
-public record PolicyRecord(Revision revision, boolean isAudit, int part, int parts, List<String> rules) {
+public record PolicyRecord(
+        Revision revision, boolean isAudit, int part, int parts, List<String> rules, List<Long> history) {
     public static final String TABLE = "policy";
 
     /** The maximum number of parts, which is enough for the longest policy. */
     public static final int MAX_PARTS = 32;
 
+    public static final int MAX_HISTORY = 32;
+
     /** The space for rules in a row of 16 KiB. The remainder is for the header, and for the fields of later versions. */
     private static final int MAX_RULE_BYTES = 15 * 1024;
 
     private static final int VERSION = 1;
+    private static final int VERSION_WITH_HISTORY = 2;
     private static final int AUDIT = 1;
     private static final int TIME_BYTES = 6;
     private static final long MAX_TIME = (1L << Byte.SIZE * TIME_BYTES) - 1;
@@ -47,6 +54,7 @@ public record PolicyRecord(Revision revision, boolean isAudit, int part, int par
      * @param writer the node on which the change was made
      */
     public record Revision(long time, String writer) implements Comparable<Revision> {
+        private static final int WRITER_BITS = 15;
         private static final Comparator<Revision> ORDER =
                 Comparator.comparingLong(Revision::time).thenComparing(Revision::writer);
 
@@ -57,6 +65,19 @@ public record PolicyRecord(Revision revision, boolean isAudit, int part, int par
             }
         }
 
+        /** Returns a short identifier, which grows with the time. */
+        public long id() {
+            return time << WRITER_BITS | writer.hashCode() & (1 << WRITER_BITS) - 1;
+        }
+
+        RecordWriter write(RecordWriter out) {
+            return out.number(time, TIME_BYTES).string(writer);
+        }
+
+        static Revision read(RecordReader in) {
+            return new Revision(in.number(TIME_BYTES), in.string());
+        }
+
         @Override
         public int compareTo(Revision other) {
             return ORDER.compare(this, other);
@@ -65,10 +86,11 @@ public record PolicyRecord(Revision revision, boolean isAudit, int part, int par
 
     public PolicyRecord {
         rules = List.copyOf(rules);
+        history = List.copyOf(history);
     }
 
     /** Splits a policy into parts that each fit in a row. There is at least one. */
-    public static List<PolicyRecord> split(Revision revision, AccessPolicy policy) {
+    public static List<PolicyRecord> split(Revision revision, AccessPolicy policy, List<Long> history) {
         var groups = new ArrayList<List<String>>(List.of(new ArrayList<>()));
         int bytes = 0;
         for (AccessRule rule : policy.rules()) {
@@ -82,7 +104,7 @@ public record PolicyRecord(Revision revision, boolean isAudit, int part, int par
         }
         var records = new ArrayList<PolicyRecord>();
         for (List<String> group : groups) {
-            records.add(new PolicyRecord(revision, policy.isAudit(), records.size(), groups.size(), group));
+            records.add(new PolicyRecord(revision, policy.isAudit(), records.size(), groups.size(), group, history));
         }
         return records;
     }
@@ -109,15 +131,16 @@ public record PolicyRecord(Revision revision, boolean isAudit, int part, int par
     }
 
     public Bytes encode() {
-        var out = new RecordWriter()
-                .number(VERSION, 1)
-                .number(revision.time(), TIME_BYTES)
-                .string(revision.writer())
+        var out = revision.write(new RecordWriter().number(history.isEmpty() ? VERSION : VERSION_WITH_HISTORY, 1))
                 .number(isAudit ? AUDIT : 0, 1)
                 .number(part, 1)
                 .number(parts, 1)
                 .number(rules.size(), 2);
         rules.forEach(out::string);
+        if (!history.isEmpty()) {
+            out.number(history.size(), 1);
+            history.forEach(id -> out.number(id, Long.BYTES));
+        }
         return out.bytes();
     }
 
@@ -125,7 +148,7 @@ public record PolicyRecord(Revision revision, boolean isAudit, int part, int par
     public static Optional<Revision> revisionOf(Bytes bytes) {
         var in = new RecordReader(bytes);
         long version = in.number(1);
-        var revision = new Revision(in.number(TIME_BYTES), in.string());
+        Revision revision = Revision.read(in);
         return in.isMalformed() || version < VERSION ? Optional.empty() : Optional.of(revision);
     }
 
@@ -133,7 +156,7 @@ public record PolicyRecord(Revision revision, boolean isAudit, int part, int par
     public static Optional<PolicyRecord> decode(Bytes bytes) {
         var in = new RecordReader(bytes);
         long version = in.number(1);
-        var revision = new Revision(in.number(TIME_BYTES), in.string());
+        Revision revision = Revision.read(in);
         boolean isAudit = (in.number(1) & AUDIT) != 0;
         int part = (int) in.number(1);
         int parts = (int) in.number(1);
@@ -145,9 +168,13 @@ public record PolicyRecord(Revision revision, boolean isAudit, int part, int par
         for (int i = 0; i < count && !in.isMalformed(); i++) {
             rules.add(in.string());
         }
-        boolean hasValidLength = version > VERSION || (version == VERSION && in.isAtEnd());
+        var history = new ArrayList<Long>();
+        for (long left = version < VERSION_WITH_HISTORY ? 0 : in.number(1); left > 0; left--) {
+            history.add(in.number(Long.BYTES));
+        }
+        boolean hasValidLength = version > VERSION_WITH_HISTORY || (version >= VERSION && in.isAtEnd());
         return in.isMalformed() || !hasValidLength || !LegalName.isLegal(revision.writer())
                 ? Optional.empty()
-                : Optional.of(new PolicyRecord(revision, isAudit, part, parts, rules));
+                : Optional.of(new PolicyRecord(revision, isAudit, part, parts, rules, history));
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.node.state.services;
 
+import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.Row;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.lb.internal.LegalName;
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>All names of services are in lower case.
  */
 public final class GossipedPolicies {
+    private static final PrintableLog LOG = PrintableLog.of(GossipedPolicies.class);
+
     /** The memory for a network's policies, in bytes. It holds about 100,000 rules. */
     static final long MAX_WEIGHT = 32L << 20;
 
@@ -48,6 +51,10 @@ public final class GossipedPolicies {
     private final Map<String, PolicyRevision> known = new TreeMap<>();
     private final SortedSet<String> malformed = new TreeSet<>();
     private final SortedSet<String> skipped = new TreeSet<>();
+
+    /** A report for each service whose current revision has discarded the change of a command on this node. */
+    private final Map<String, String> overridden = new TreeMap<>();
+
     private long weight;
 
     /** The greatest revision among the removals that are no longer remembered. */
@@ -69,6 +76,11 @@ public final class GossipedPolicies {
     public AccessPolicy get(String service) {
         PolicyRevision current = known.get(service);
         return current == null ? AccessPolicy.OPEN : current.policy();
+    }
+
+    public @Nullable Revision revisionOf(String service) {
+        PolicyRevision current = known.get(service);
+        return current == null ? null : current.revision();
     }
 
     /** Returns the services that have rules, or whose rules were removed. */
@@ -93,12 +105,29 @@ public final class GossipedPolicies {
      * @throws IllegalStateException if the network has too many rules
      */
     public void set(String service, AccessPolicy policy, long nowMillis) {
+        set(service, policy, nowMillis, List.of());
+    }
+
+    /**
+     * Like {@link #set}, for a change that nothing repeats. If a command on another node replaces it without having known
+     * it, that is a {@linkplain #faults fault}.
+     */
+    public void setByCommand(String service, AccessPolicy policy, long nowMillis) {
+        set(service, policy, nowMillis, PolicyRevision.historyAfter(known.get(service)));
+    }
+
+    /** Ends the report of a discarded change. */
+    public void acknowledgeOverride(String service) {
+        overridden.remove(service);
+    }
+
+    private void set(String service, AccessPolicy policy, long nowMillis, List<Long> history) {
         PolicyRevision before = known.get(service);
         // The writer's clock may be behind that of the previous writer.
         long time = before == null
                 ? nowMillis
                 : Math.max(nowMillis, before.revision().time() + 1);
-        var after = PolicyRevision.of(new Revision(time, self), policy);
+        var after = PolicyRevision.of(new Revision(time, self), policy, history);
         if (!fits(service, after)) {
             throw new IllegalStateException("the rules of service \"" + service + "\" exceed the " + (MAX_WEIGHT >> 20)
                     + " MB for a network's policies: remove the rules of unused services");
@@ -184,6 +213,17 @@ public final class GossipedPolicies {
     private void adopt(String service, PolicyRevision after) {
         PolicyRevision before = known.put(service, after);
         weight += after.weight() - (before == null ? 0 : before.weight());
+        overridden.remove(service);
+        if (before != null
+                && before.revision().writer().equals(self)
+                && after.overrides(before)
+                && !after.policy().equals(before.policy())) {
+            String report = "a command on node " + after.revision().writer() + " has replaced the rules of service "
+                    + service + " without knowing the change that was made on this node: check them with"
+                    + " \"overlay-node service inspect\", and set the right ones here";
+            overridden.put(service, report);
+            LOG.warn("node {}: {}", self, report);
+        }
     }
 
     /** Returns whether a removal is too old to keep. Adopting it would make the nodes announce it to each other forever. */
@@ -208,6 +248,7 @@ public final class GossipedPolicies {
         PolicyRevision forgotten = known.remove(service);
         if (forgotten != null) {
             weight -= forgotten.weight();
+            overridden.remove(service);
             announcements.withdraw(service);
             lastForgotten = isForgotten(forgotten.revision()) ? lastForgotten : forgotten.revision();
         }
@@ -220,7 +261,7 @@ public final class GossipedPolicies {
 
     /** Returns what keeps this node from applying the policies as they were written, for the health report. */
     public List<String> faults() {
-        var all = new ArrayList<String>();
+        var all = new ArrayList<>(overridden.values());
         known.forEach((service, current) -> {
             if (current.unknownRules() > 0) {
                 all.add(current.unknownRules() + " rule(s) of service " + service

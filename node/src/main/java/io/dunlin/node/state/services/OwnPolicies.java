@@ -8,6 +8,7 @@ import io.dunlin.node.state.records.PolicyRecord.Revision;
 import io.dunlin.node.state.records.RowKey;
 import io.dunlin.vxlan.wire.Vni;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -42,7 +43,7 @@ public final class OwnPolicies {
 
     public void set(String service, AccessPolicy policy) {
         remove(service);
-        var revision = PolicyRevision.of(new Revision(++changes, self), policy);
+        var revision = PolicyRevision.of(new Revision(++changes, self), policy, List.of());
         policies.put(service, revision);
         for (int part = 0; part < revision.rows().size(); part++) {
             announcer.announce(

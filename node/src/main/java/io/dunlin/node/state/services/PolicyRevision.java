@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,17 +18,33 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rows the encoded parts as their writer made them, so that passing them on loses no field of a later version
  * @param unknownRules the number of rules that this version cannot parse, and that therefore allow nothing
+ * @param history see {@link PolicyRecord#history}
  */
-record PolicyRevision(Revision revision, AccessPolicy policy, List<Bytes> rows, int unknownRules) {
+record PolicyRevision(Revision revision, AccessPolicy policy, List<Bytes> rows, int unknownRules, List<Long> history) {
     PolicyRevision {
         rows = List.copyOf(rows);
     }
 
-    static PolicyRevision of(Revision revision, AccessPolicy policy) {
-        List<Bytes> rows = PolicyRecord.split(revision, policy).stream()
+    static PolicyRevision of(Revision revision, AccessPolicy policy, List<Long> history) {
+        List<Bytes> rows = PolicyRecord.split(revision, policy, history).stream()
                 .map(PolicyRecord::encode)
                 .toList();
-        return new PolicyRevision(revision, policy, rows, 0);
+        return new PolicyRevision(revision, policy, rows, 0, history);
+    }
+
+    /** Returns the history of a command's revision, given the one that it replaces. */
+    static List<Long> historyAfter(@Nullable PolicyRevision base) {
+        return base == null
+                ? List.of(0L)
+                : Stream.concat(Stream.of(base.revision.id()), base.history.stream())
+                        .limit(PolicyRecord.MAX_HISTORY)
+                        .toList();
+    }
+
+    /** Returns whether commands made both revisions, and this one's writer provably did not know the other. */
+    boolean overrides(PolicyRevision other) {
+        long id = other.revision.id();
+        return !other.history.isEmpty() && !history.isEmpty() && !history.contains(id) && history.getLast() < id;
     }
 
     /**
@@ -50,12 +67,10 @@ record PolicyRevision(Revision revision, AccessPolicy policy, List<Bytes> rows, 
             rows.add(row);
             texts.addAll(part.rules());
         } while (rows.size() < first.parts());
-        return texts.size() > AccessPolicy.MAX_RULES
-                ? Optional.empty()
-                : Optional.of(parse(revision, first.isAudit(), texts, rows));
+        return texts.size() > AccessPolicy.MAX_RULES ? Optional.empty() : Optional.of(parse(first, texts, rows));
     }
 
-    private static PolicyRevision parse(Revision revision, boolean isAudit, List<String> texts, List<Bytes> rows) {
+    private static PolicyRevision parse(PolicyRecord first, List<String> texts, List<Bytes> rows) {
         var rules = new ArrayList<AccessRule>();
         int unknown = 0;
         for (String text : texts) {
@@ -66,12 +81,14 @@ record PolicyRevision(Revision revision, AccessPolicy policy, List<Bytes> rows, 
             }
         }
         AccessPolicy policy = texts.isEmpty() ? AccessPolicy.OPEN : AccessPolicy.of(rules);
-        return new PolicyRevision(revision, isAudit ? policy.audit() : policy, rows, unknown);
+        return new PolicyRevision(
+                first.revision(), first.isAudit() ? policy.audit() : policy, rows, unknown, first.history());
     }
 
     /** Returns an estimate of the memory that this revision uses, in bytes. */
     long weight() {
         return 256L * (1 + policy.rules().size())
+                + 32L * history.size()
                 + 3L * rows.stream().mapToInt(Bytes::length).sum();
     }
 }

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #load} reads the file before the node starts.
  *   <li>{@link #restore} gives a network its policies before it has endpoints.
  *   <li>{@link #save} records a change in memory, so it may be called under the node's lock.
- *   <li>A background thread writes the file, and retries until it succeeds.
+ *   <li>A background thread writes the file, and retries until it succeeds. Meanwhile, {@link LossMarkers} tell a later
+ *       run which policies the file lacks.
  * </ol>
  *
  * <p>Leaving a network keeps its policies, because a node also leaves its networks when it shuts down.
@@ -43,11 +44,15 @@ public final class PolicyStore {
     private static final long RETRY_MILLIS = 1000;
 
     private final @Nullable Path file;
+    private final @Nullable LossMarkers markers;
     private final String cluster;
     private final Supervisor supervisor;
 
     /** Serializes writes. It is acquired before this object's monitor, which is never held during I/O. */
     private final Object writeLock = new Object();
+
+    /** The file's content. Guarded by the write lock. */
+    private Map<Network, Map<String, PolicyRevision>> written = Map.of();
 
     // Guarded by this.
     private final SequencedMap<Network, Map<String, PolicyRevision>> networks = new LinkedHashMap<>();
@@ -58,8 +63,9 @@ public final class PolicyStore {
     private boolean isClosed;
     private @Nullable String failure;
 
-    private PolicyStore(@Nullable Path file, String cluster, Supervisor supervisor) {
+    private PolicyStore(@Nullable Path file, String cluster, Supervisor supervisor) throws IOException {
         this.supervisor = supervisor;
+        this.markers = file == null ? null : LossMarkers.load(file);
         this.file = file;
         this.cluster = cluster;
     }
@@ -80,6 +86,7 @@ public final class PolicyStore {
             Optional<byte[]> content = new PrivateFile(file, MAX_FILE_BYTES).read();
             if (content.isPresent()) {
                 store.networks.putAll(PolicyFile.decode(content.get()));
+                store.written = Map.copyOf(store.networks);
             }
             return store;
         } catch (IOException e) {
@@ -123,6 +130,11 @@ public final class PolicyStore {
         policies.restore(stored);
     }
 
+    /** Returns the time of a service's latest revision that could not be stored, in any run, or -1. Lock-free. */
+    public long unstoredTime(String network, String service) {
+        return markers == null ? -1 : markers.timeOf(new Network(cluster, network), service);
+    }
+
     /** Notes that the node has left a network. */
     public synchronized void detached(String network) {
         attached.remove(new Network(cluster, network));
@@ -130,12 +142,13 @@ public final class PolicyStore {
 
     /** Schedules a write of a network's policies. The caller must hold the node's lock. */
     public synchronized void save(String network, GossipedPolicies policies) {
-        if (file == null || isClosed) {
+        if (markers == null || isClosed) {
             return;
         }
         var key = new Network(cluster, network);
         Map<String, PolicyRevision> revisions = policies.revisions();
         if (!networks.containsKey(key)
+                && markers.isEmpty()
                 && revisions.values().stream().allMatch(each -> each.policy().isOpen())) {
             return;
         }
@@ -180,7 +193,7 @@ public final class PolicyStore {
             long target;
             Map<Network, Map<String, PolicyRevision>> snapshot;
             synchronized (this) {
-                if (file == null || isClosed || writtenChanges == changes) {
+                if (file == null || markers == null || isClosed || writtenChanges == changes) {
                     return;
                 }
                 target = changes;
@@ -189,9 +202,11 @@ public final class PolicyStore {
             boolean wasInterrupted = Thread.interrupted(); // A pending interrupt would close the file's channel.
             try {
                 write(file, PolicyFile.encode(snapshot));
+                written = snapshot;
+                markers.clear(snapshot);
                 succeeded(target);
             } catch (IOException | UnsupportedOperationException e) {
-                failed(e);
+                failed(e, mark(markers, snapshot));
             } finally {
                 if (wasInterrupted) {
                     Thread.currentThread().interrupt();
@@ -248,10 +263,19 @@ public final class PolicyStore {
         failure = null;
     }
 
-    private void failed(Exception cause) {
-        String message = "cannot store the access rules in " + file + " (" + cause
-                + "): they are enforced, but a restart would lose their latest changes; make the directory writable,"
-                + " or free disk space";
+    /** Marks the revisions that the file lacks, and returns what a restart would do to them. */
+    private String mark(LossMarkers markers, Map<Network, Map<String, PolicyRevision>> snapshot) {
+        try {
+            markers.mark(snapshot, written);
+            return "after a restart, the changed services would stay closed until another node sends their rules";
+        } catch (IOException | UnsupportedOperationException e) {
+            return "a restart would lose their latest changes (" + e + ")";
+        }
+    }
+
+    private void failed(Exception cause, String afterRestart) {
+        String message = "cannot store the access rules in " + file + " (" + cause + "): they are enforced, but "
+                + afterRestart + "; make the directory writable, or free disk space";
         boolean isFirst;
         synchronized (this) {
             isFirst = failure == null;

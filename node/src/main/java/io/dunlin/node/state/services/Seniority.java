@@ -2,6 +2,8 @@ package io.dunlin.node.state.services;
 
 import io.dunlin.gossip.Row;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -19,6 +21,15 @@ public record Seniority(String self, long generation, Collection<Row> attached, 
     /** Returns whether the row's owner has been running for longer than this node. */
     boolean isSenior(Row row) {
         return row.generation() == generation ? row.owner().compareTo(self) < 0 : row.generation() < generation;
+    }
+
+    /** Returns the live nodes that have been running for longer than this one, the longest-running first. */
+    public List<String> seniors() {
+        return attached.stream()
+                .filter(row -> isSenior(row) && isAlive(row.owner()))
+                .sorted(Comparator.comparingLong(Row::generation).thenComparing(Row::owner))
+                .map(Row::owner)
+                .toList();
     }
 
     /** Counts the live nodes that have been running for longer than this one, up to a limit. */

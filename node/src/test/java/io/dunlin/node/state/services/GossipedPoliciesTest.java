@@ -21,6 +21,9 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the replicas of several nodes on one table, which stands for gossip that has converged. */
 class GossipedPoliciesTest {
@@ -104,6 +107,39 @@ class GossipedPoliciesTest {
         one.set("db", API, 5000);
         two.set("db", WEB, 5000);
         assertThat(learn(one).get("db")).isEqualTo(learn(two).get("db")).isEqualTo(WEB);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 1", "true, 5"})
+    void aCommandThatLosesInAPartitionIsReportedOnItsNode(boolean hadRules, int otherCommands) {
+        if (hadRules) {
+            two.set("db", AccessPolicy.allowFrom("old"), 1);
+            settle();
+        }
+        one.setByCommand("db", API, 10);
+        for (int i = 0; i < otherCommands; i++) {
+            two.setByCommand("db", WEB, 20 + i);
+        }
+        settle();
+        assertThat(one.faults()).singleElement().asString().contains("node n2", "service db");
+        assertThat(two.faults()).isEmpty();
+
+        one.setByCommand("db", API, 30);
+        settle();
+        assertThat(one.faults()).isEmpty();
+        assertThat(two.faults()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, PolicyRecord.MAX_HISTORY, PolicyRecord.MAX_HISTORY + 1})
+    void aCommandThatLaterOnesHaveBuiltOnIsNotReported(int laterCommands) {
+        one.setByCommand("db", API, 10);
+        learn(two);
+        for (int i = 0; i < laterCommands; i++) {
+            two.setByCommand("db", WEB, 20 + i);
+        }
+        assertThat(learn(one).get("db")).isEqualTo(WEB);
+        assertThat(one.faults()).isEmpty();
     }
 
     @Test
@@ -209,7 +245,7 @@ class GossipedPoliciesTest {
     void aPolicyOfSeveralRowsChangesAsAWhole() {
         one.set("db", large("old"), 1);
         assertThat(learn(two).get("db")).isEqualTo(large("old"));
-        List<PolicyRecord> parts = PolicyRecord.split(new Revision(2, "n1"), large("new"));
+        List<PolicyRecord> parts = PolicyRecord.split(new Revision(2, "n1"), large("new"), List.of());
         assertThat(parts).hasSizeGreaterThan(2);
         for (PolicyRecord part : parts) {
             assertThat(learn(two).get("db")).isEqualTo(large("old"));
@@ -224,7 +260,7 @@ class GossipedPoliciesTest {
 
     @Test
     void unknownRulesAllowNothingAndArePassedOnUnchanged() {
-        Bytes future = new PolicyRecord(new Revision(1, "n9"), false, 0, 1, List.of("country=is")).encode();
+        Bytes future = new PolicyRecord(new Revision(1, "n9"), false, 0, 1, List.of("country=is"), List.of()).encode();
         write("n9", "4096/db/0", future);
         assertThat(learn(one).get("db")).hasToString("allow from nobody");
         assertThat(one.faults()).singleElement().asString().contains("service db", "upgrade this node");
@@ -234,7 +270,7 @@ class GossipedPoliciesTest {
     @Test
     void malformedRowsAndOtherNetworksChangeNothing() {
         one.set("db", API, 1);
-        Bytes removal = new PolicyRecord(new Revision(2, "n9"), false, 0, 1, List.of()).encode();
+        Bytes removal = new PolicyRecord(new Revision(2, "n9"), false, 0, 1, List.of(), List.of()).encode();
         write("n9", "40960/db/0", removal);
         write("n9", "4096/DB/0", removal);
         write("n9", "4096/db/0", Bytes.wrap(new byte[] {1, 2}));

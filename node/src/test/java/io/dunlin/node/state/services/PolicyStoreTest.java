@@ -79,6 +79,28 @@ class PolicyStoreTest {
     }
 
     @Test
+    void onlyTheLatestUnwrittenRulesAreMarkedAndOnlyInTheirClusterAndNetwork(@TempDir Path directory)
+            throws IOException {
+        Path file = directory.resolve("policies");
+        policies.set("stored", API, 10);
+        store(file);
+        Files.createDirectories(directory.resolve("policies.new/obstacle"));
+        policies.set("removed", AccessPolicy.OPEN, 20);
+        for (int time : new int[] {30, 40}) {
+            policies.set("db", API, time);
+            store(file);
+        }
+
+        PolicyStore store = PolicyStore.load(file, "blue", Supervisor.standalone());
+        assertThat(store.unstoredTime("backend", "db")).isEqualTo(40);
+        assertThat(store.unstoredTime("frontend", "db")).isNegative();
+        assertThat(PolicyStore.load(file, "green", Supervisor.standalone()).unstoredTime("backend", "db"))
+                .isNegative();
+        assertThat(directory.toFile().list((_, name) -> name.contains(".lost-")))
+                .hasSize(1);
+    }
+
+    @Test
     void aFailedWriteIsReportedAndRetried(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("state/policies");
         PolicyStore store = PolicyStore.load(file, "blue", Supervisor.standalone());
