@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -114,7 +115,7 @@ public final class PolicyTurns {
     /** Returns the node that has granted the turn. */
     private String acquire(String service, long id) throws InterruptedException {
         var skipped = new HashSet<String>();
-        long begin = System.nanoTime();
+        long begin = env.nanoClock().getAsLong();
         while (true) {
             String node = table.seniority().map(Seniority::seniors).orElse(List.of()).stream()
                     .filter(each -> !skipped.contains(each))
@@ -124,16 +125,16 @@ public final class PolicyTurns {
                 if (ask(node, service, id, /* isEnd= */ false).get().equals(GRANTED)) {
                     return node;
                 }
-                Thread.sleep(POLL_INTERVAL);
             } catch (ExecutionException e) {
                 LOG.debug("node {}: no turn for the rules of service {}: {}", env.name(), service, e.toString());
-                boolean isAbsent = e.getCause() instanceof TimeoutException
-                        || e.getCause() instanceof PeerQueries.RefusedException;
-                if (!isAbsent || !skipped.add(node)) {
-                    Thread.sleep(POLL_INTERVAL);
+                if (e.getCause() instanceof TimeoutException || e.getCause() instanceof PeerQueries.RefusedException) {
+                    skipped.add(node);
                 }
             }
-            if (System.nanoTime() - begin > MAX_WAIT.toNanos()) {
+            if (!skipped.contains(node) || node.equals(env.name())) {
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            }
+            if (env.nanoClock().getAsLong() - begin > MAX_WAIT.toNanos()) {
                 throw new IllegalStateException(
                         "the rules of service \"" + service
                                 + "\" have not been changed, because node " + node
