@@ -22,11 +22,11 @@ class EgressNoticeTest {
 
     static Stream<Arguments> notices() {
         return Stream.of(
-                Arguments.of(EgressNotice.NONE, "0109" + DEFINITION),
-                Arguments.of(EgressNotice.OWN_RULES, "0119" + DEFINITION),
+                Arguments.of(EgressNotice.NONE, "0101" + DEFINITION),
+                Arguments.of(EgressNotice.OWN_RULES, "0111" + DEFINITION),
                 Arguments.of(
                         new EgressNotice(false, Map.of("b", 258L)),
-                        "0229" + DEFINITION + "01" + "0162" + "0000000000000102"));
+                        "0221" + DEFINITION + "01" + "0162" + "0000000000000102"));
     }
 
     @ParameterizedTest

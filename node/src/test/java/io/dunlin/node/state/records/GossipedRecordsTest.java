@@ -34,11 +34,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  * records' Javadoc, not from the encoder.
  */
 class GossipedRecordsTest {
-    private static final String NODE = "01" + "12b5" + "02" + "04c0a82701" + "06fd000000000000000000000000000001";
-    private static final String PROBED_NODE = "02" + NODE.substring(2) + "7fcafe01";
-    private static final String ORDINARY_NODE = "03" + "12b5" + "01" + "04c0a82701" + "7fcafe01" + "a1";
+    /** Its flags are those that nodes of 0.8.0 set. */
+    private static final String NODE =
+            "03" + "12b5" + "02" + "04c0a82701" + "06fd000000000000000000000000000001" + "7fcafe01" + "a1";
+
+    private static final String ORDINARY_NODE = "03" + "12b5" + "01" + "04c0a82701" + "7fcafe01" + "00";
     private static final String FREE_PORT_NODE =
-            "03" + "12b5" + "01" + "0400000000" + "7fcafe01" + "a3" + "b3b0" + "01" + "04c0a82701";
+            "03" + "12b5" + "01" + "0400000000" + "7fcafe01" + "02" + "b3b0" + "01" + "04c0a82701";
     private static final String ENDPOINT =
             "01" + "001000" + "02420a000002" + "02" + "040a000002" + "06fd00000a000000000000000000000002";
 
@@ -58,9 +60,7 @@ class GossipedRecordsTest {
     }
 
     private static final NodeRecord NODE_RECORD =
-            new NodeRecord(4789, List.of(IpAddress.parse("192.168.39.1"), IpAddress.parse("fd00::1")), 0, null, null);
-    private static final NodeRecord PROBED_NODE_RECORD =
-            new NodeRecord(4789, NODE_RECORD.vteps(), 0x7fcafe01, null, null);
+            new NodeRecord(4789, List.of(IpAddress.parse("192.168.39.1"), IpAddress.parse("fd00::1")), 0x7fcafe01, null, null);
     private static final NodeRecord FREE_PORT_NODE_RECORD =
             NodeRecord.of(4789, IpAddress.parse("192.168.39.1"), 46_000, 0x7fcafe01);
     private static final EndpointRecord ENDPOINT_RECORD = new EndpointRecord(
@@ -117,7 +117,6 @@ class GossipedRecordsTest {
         assertThat(SERVICE_RECORD.encode()).isEqualTo(bytes(SERVICE));
         assertThat(ServiceRecord.decode(bytes(SERVICE))).contains(SERVICE_RECORD);
         assertThat(NodeRecord.decode(bytes(NODE))).contains(NODE_RECORD);
-        assertThat(NodeRecord.decode(bytes(PROBED_NODE))).contains(PROBED_NODE_RECORD);
         assertThat(ENDPOINT_RECORD.encode()).isEqualTo(bytes(ENDPOINT));
         assertThat(EndpointRecord.decode(bytes(ENDPOINT))).contains(ENDPOINT_RECORD);
     }
@@ -126,10 +125,6 @@ class GossipedRecordsTest {
     void rejectsTruncatedInputAndTrailingBytes() {
         for (int length = 0; length < NODE.length(); length += 2) {
             assertThat(NodeRecord.decode(bytes(NODE.substring(0, length)))).isEmpty();
-        }
-        for (int length = 0; length < PROBED_NODE.length(); length += 2) {
-            assertThat(NodeRecord.decode(bytes(PROBED_NODE.substring(0, length))))
-                    .isEmpty();
         }
         for (int length = 0; length < ENDPOINT.length(); length += 2) {
             assertThat(EndpointRecord.decode(bytes(ENDPOINT.substring(0, length))))
@@ -151,7 +146,7 @@ class GossipedRecordsTest {
         assertThat(EndpointRecord.decode(bytes(CONTAINER + "00"))).isEmpty();
         assertThat(ServiceRecord.decode(bytes(SERVICE + "00"))).isEmpty();
         assertThat(NodeRecord.decode(bytes(NODE + "00"))).isEmpty();
-        assertThat(NodeRecord.decode(bytes(PROBED_NODE + "00"))).isEmpty();
+        assertThat(NodeRecord.decode(bytes("02" + NODE.substring(2)))).isEmpty();
         assertThat(EndpointRecord.decode(bytes(ENDPOINT + "00"))).isEmpty();
     }
 
@@ -178,9 +173,9 @@ class GossipedRecordsTest {
     @Test
     void aNodeRecordSaysHowPathsReachTheNode() {
         String key = "5a".repeat(32);
-        String relay = "04" + "12b5" + "01" + "04c0a82701" + "7fcafe01" + "b5" + key + "05dc" + "01"
+        String relay = "04" + "12b5" + "01" + "04c0a82701" + "7fcafe01" + "14" + key + "05dc" + "01"
                 + "06fd000000000000000000000000000001";
-        String outboundOnly = "04" + "12b5" + "01" + "0400000000" + "7fcafe01" + "ad" + key + "0500" + "00";
+        String outboundOnly = "04" + "12b5" + "01" + "0400000000" + "7fcafe01" + "0c" + key + "0500" + "00";
         var relayRecord = NodeRecord.of(4789, IpAddress.parse("192.168.39.1"), 4789, 0x7fcafe01)
                 .with(new NodeRecord.Paths(bytes(key), false, false, true, 1500, List.of(IpAddress.parse("fd00::1"))));
         var outboundOnlyRecord =
@@ -202,7 +197,7 @@ class GossipedRecordsTest {
     @Test
     void aNodeRecordSaysThatUdpIsBlocked() {
         String key = "5a".repeat(32);
-        String encoded = "04" + "12b5" + "01" + "0400000000" + "7fcafe01" + "ed" + key + "0500" + "00";
+        String encoded = "04" + "12b5" + "01" + "0400000000" + "7fcafe01" + "4c" + key + "0500" + "00";
         var blocked = FREE_PORT_NODE_RECORD.with(new NodeRecord.Paths(bytes(key), true, true, false, 1280, List.of()));
 
         assertThat(blocked.encode()).isEqualTo(bytes(encoded));
@@ -384,13 +379,13 @@ class GossipedRecordsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "00" + "12b5" + "01" + "04c0a82701", // version 0
-                "01" + "0000" + "01" + "04c0a82701", // port 0
-                "01" + "12b5" + "00", // no VTEP
-                "01" + "12b5" + "05" + "0401010101" + "0401010102" + "0401010103" + "0401010104" + "0401010105",
-                "01" + "12b5" + "ff" + "04c0a82701", // count too large
-                "01" + "12b5" + "01" + "05c0a82701", // unknown address family
-                "01" + "12b5" + "01" + "0600000000000000000000ffffc0a82701" // IPv4-mapped IPv6 address
+                "00" + "12b5" + "01" + "04c0a82701" + "7fcafe0100", // version 0
+                "03" + "0000" + "01" + "04c0a82701" + "7fcafe0100", // port 0
+                "03" + "12b5" + "00" + "7fcafe0100", // no VTEP
+                "03" + "12b5" + "05" + "0401010101" + "0401010102" + "0401010103" + "0401010104" + "0401010105" + "7fcafe0100",
+                "03" + "12b5" + "ff" + "04c0a82701" + "7fcafe0100", // count too large
+                "03" + "12b5" + "01" + "05c0a82701" + "7fcafe0100", // unknown address family
+                "03" + "12b5" + "01" + "0600000000000000000000ffffc0a82701" + "7fcafe0100" // IPv4-mapped IPv6 address
             })
     void rejectsInvalidNodes(String hex) {
         assertThat(NodeRecord.decode(bytes(hex))).isEmpty();
