@@ -53,8 +53,6 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <java.release>25</java.release>
-    <!-- The oldest Java that runs a module's classes. -->
-    <java.minimum>21</java.minimum>
     <format>check</format>
     <format.skip>true</format.skip>
     <!-- The duration of these tests depends on the speed of the emulator, so only the profile "emulated" runs them. -->
@@ -422,65 +420,6 @@
 
   <profiles>
     <profile>
-      <!-- Lowers the version of each module's class files to java.minimum, and fails if they use something that this
-           release lacks (docs/adr/0066). -->
-      <id>class-files</id>
-      <activation>
-        <file>
-          <exists>${basedir}/src</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <version>3.2.0</version>
-            <dependencies>
-              <dependency>
-                <groupId>io.dunlin</groupId>
-                <artifactId>dunlin-class-files</artifactId>
-                <version>${project.version}</version>
-              </dependency>
-            </dependencies>
-            <executions>
-              <execution>
-                <id>lower-classes</id>
-                <phase>process-classes</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <taskdef name="lower" classname="io.dunlin.classfiles.LowerTask" />
-                    <lower directory="${project.build.outputDirectory}" release="${java.minimum}" />
-                    <taskdef name="gate" classname="io.dunlin.classfiles.GateTask" />
-                    <gate directory="${project.build.outputDirectory}" source="${java.release}" release="${java.minimum}" classpath="${toString:maven.compile.classpath}" />
-                  </target>
-                </configuration>
-              </execution>
-              <execution>
-                <id>lower-test-classes</id>
-                <phase>process-test-classes</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <!-- If tests are not compiled, their directory may hold outdated classes. -->
-                  <target unless="${maven.test.skip}">
-                    <taskdef name="lower" classname="io.dunlin.classfiles.LowerTask" />
-                    <lower directory="${project.build.testOutputDirectory}" release="${java.minimum}" />
-                    <taskdef name="gate" classname="io.dunlin.classfiles.GateTask" />
-                    <gate directory="${project.build.testOutputDirectory}" source="${java.release}" release="${java.minimum}" classpath="${toString:maven.test.classpath}" />
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
       <!-- Static analysis and the format check. Error Prone makes a compilation four times as slow, so they run only if
            the environment variable CI is set. `.ci/run analysis` runs them without the tests. Error Prone uses javac's
            internal classes, which .mvn/jvm.config opens. -->
@@ -632,31 +571,6 @@
             </plugin>
           </plugins>
         </pluginManagement>
-      </build>
-    </profile>
-    <profile>
-      <!-- Runs the tests on another JDK. They get one carrier, so that a virtual thread that is pinned stops the others.
-               mvn -Dtests.java.home=$(tools/fetch-jdk 21) -pl node -am verify -->
-      <id>other-jdk</id>
-      <activation>
-        <property>
-          <name>tests.java.home</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <jvm>${tests.java.home}/bin/java</jvm>
-              <systemPropertyVariables>
-                <jdk.virtualThreadScheduler.parallelism>1</jdk.virtualThreadScheduler.parallelism>
-                <jdk.virtualThreadScheduler.maxPoolSize>1</jdk.virtualThreadScheduler.maxPoolSize>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
       </build>
     </profile>
     <profile>

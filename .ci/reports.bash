@@ -10,10 +10,10 @@ sources() { # PATTERN...
 
 # Fails unless each class has a report with tests, none of them skipped, so that neither a tag nor a missing program can
 # silently remove a test from CI. The exceptions are a kernel that answers no ping on its own loopback, which is not our
-# failure (docs/adr/0009), a machine without CPU quotas, features that JDK 17 does not have, and those that only the step
+# failure (docs/adr/0009), a machine without CPU quotas, and those that only the step
 # newest-docker can test.
 require_ran() { # REPORT_SUFFIX SOURCES
-    local source class report excuses='kernel answers no IPv4 echo request|JDK 17 has no |no control group for CPU quotas'
+    local source class report excuses='kernel answers no IPv4 echo request|no control group for CPU quotas'
     is_debian_root || return 0
     [ "$1" = newest-docker ] || excuses+="|Docker's CLI needs API"
     [ -n "$2" ] || fail "no test classes were selected"

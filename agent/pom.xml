@@ -49,12 +49,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.dunlin</groupId>
-      <artifactId>dunlin-class-files</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -244,10 +238,17 @@
       </plugin>
       <plugin>
         <!-- Renames the files to the layout that AgentClassLoader reads, which hides them from the application,
-             adds the classes for Java 17, compiles the lambdas of the start to classes, and limits inlining. -->
+             compiles the lambdas of the start to classes, and limits inlining. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.2.0</version>
+        <dependencies>
+          <dependency>
+            <groupId>io.dunlin</groupId>
+            <artifactId>dunlin-class-files</artifactId>
+            <version>${project.version}</version>
+          </dependency>
+        </dependencies>
         <executions>
           <execution>
             <id>hide-contents</id>
@@ -269,8 +270,6 @@
                     <globmapper from="*" to="META-INF/dunlin-agent/*.data" />
                   </firstmatchmapper>
                 </unzip>
-                <taskdef name="java17" classname="io.dunlin.classfiles.Java17Task" />
-                <java17 directory="${contents}" source="${java.release}" unreachable="${project.basedir}/src/main/unreachable-on-17.txt" />
                 <taskdef name="desugar" classname="io.dunlin.classfiles.DesugarTask" />
                 <desugar directory="${contents}" list="${project.basedir}/src/main/resources/start-classes.txt" />
                 <taskdef name="dontinline" classname="io.dunlin.classfiles.DontInlineTask" />

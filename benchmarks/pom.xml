@@ -10,7 +10,6 @@
   <name>Dunlin: benchmarks</name>
   <description>JMH benchmarks of the data path. Not published, as JMH is under the GPL (NOTICE); benchmarks/run runs them</description>
   <properties>
-    <java.minimum>25</java.minimum>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>

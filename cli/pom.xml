@@ -9,9 +9,6 @@
   <artifactId>cli</artifactId>
   <name>Dunlin: overlay-node</name>
   <description>The command line, overlay-node</description>
-  <properties>
-    <java.minimum>25</java.minimum>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -282,6 +279,13 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.2.0</version>
+        <dependencies>
+          <dependency>
+            <groupId>io.dunlin</groupId>
+            <artifactId>dunlin-class-files</artifactId>
+            <version>${project.version}</version>
+          </dependency>
+        </dependencies>
         <executions>
           <execution>
             <!-- picocli is compiled for Java 5, which keeps it out of the class caches (docs/adr/0132). -->

@@ -10,7 +10,6 @@
   <name>Dunlin: examples</name>
   <description>Small programs that embed the library</description>
   <properties>
-    <java.minimum>25</java.minimum>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
   <dependencies>

@@ -32,10 +32,10 @@
       <artifactId>vxlan-core</artifactId>
     </dependency>
     <dependency>
-      <!-- ML-KEM for a JDK that has none, such as 21. It is also a pure Java AES-GCM engine, and the reference that
-           the other engines are tested against. -->
+      <!-- A pure Java AES-GCM engine, and the reference that the other engines are tested against. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.dunlin</groupId>

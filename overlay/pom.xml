@@ -19,8 +19,10 @@
       <artifactId>node</artifactId>
     </dependency>
     <dependency>
+      <!-- Only a program that joins a swarm needs it. -->
       <groupId>io.dunlin</groupId>
       <artifactId>swarm</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.dunlin</groupId>
@@ -47,29 +49,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <!-- Java 17 can load the entry point, which then says that the library needs Java 21. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>lower-entry-point</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <taskdef name="lower" classname="io.dunlin.classfiles.LowerTask" />
-                <lower file="${project.build.outputDirectory}/io/dunlin/overlay/Overlay.class" release="17" />
-                <lower file="${project.build.outputDirectory}/io/dunlin/overlay/Overlay$$Builder.class" release="17" />
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

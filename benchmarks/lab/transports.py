@@ -14,9 +14,7 @@ from jvms import Jvms
 UNDERLAY = {"A": "192.168.39.1", "B": "192.168.39.2"}
 TUNNEL = {"A": "10.81.0.1", "B": "10.81.0.2"}
 PEERS = ("sidecars", "tls", "wireguard-go")
-AGENTS = {  # the cipher engine, and the variable that names a JDK other than the build's
-    "agent": ("OpenSSL", ""), "agent-ipsec-mb": ("ipsec-mb", ""), "agent-jdk": ("JDK", ""),
-    "agent-17": ("OpenSSL", "JAVA17_HOME"), "agent-21": ("OpenSSL", "JAVA21_HOME"), "before": ("OpenSSL", "")}
+AGENTS = {"agent": "OpenSSL", "agent-ipsec-mb": "ipsec-mb", "agent-jdk": "JDK", "before": "OpenSSL"}  # their cipher engines
 IPSEC_MB = ("libIPSec_MB.so.1", "libIPSec_MB.so.2")
 FASTER_LIBRARIES = {"ipsec-mb": (), "OpenSSL": IPSEC_MB, "JDK": (*IPSEC_MB, "libcrypto.so.3", "libcrypto.so.4")}
 
@@ -54,24 +52,20 @@ class Transports(Jvms):
             return java
         status = run(f"{self.jdk}/bin/java", "-XX:TieredStopAtLevel=1", "-jar", self.jar, "status",
                      "--control", str(next(self.directory.glob(f"**/{way}-client.sock"))), check=False)
-        engine = re.search(rf"^\s*cipher\W+({AGENTS[way][0]} [\d.]+)", status, re.MULTILINE)
+        engine = re.search(rf"^\s*cipher\W+({AGENTS[way]} [\d.]+)", status, re.MULTILINE)
         if not engine or "UDP_GRO" not in status:
-            raise RuntimeError(f"{way}: expected the engine {AGENTS[way][0]} and the native socket, but the status is: {status}")
+            raise RuntimeError(f"{way}: expected the engine {AGENTS[way]} and the native socket, but the status is: {status}")
         return f"{java}, {engine[1]}"
 
     def restricted_jdk(self, way: str) -> str:
         """Returns a directory whose bin/java lacks CAP_NET_ADMIN, as in a container, and cannot load a faster engine."""
-        engine, variable = AGENTS[way]
-        jdk = os.environ.get(variable) if variable else self.jdk
-        if not jdk:
-            raise RuntimeError(f"{way} needs {variable}: run tools/fetch-jdk, or leave it out of --ways")
         home = programs.BUILT / "jdks" / way
         java = home / "bin/java"
         java.parent.mkdir(parents=True, exist_ok=True)
-        for library in FASTER_LIBRARIES[engine]:
+        for library in FASTER_LIBRARIES[AGENTS[way]]:
             (home / library).touch()  # The dynamic linker gives up at an empty file.
         java.write_text(f'#!/bin/sh\nexport LD_LIBRARY_PATH={shlex.quote(str(home))}${{LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}}\n'
-                        f'exec setpriv --bounding-set -net_admin {shlex.quote(jdk)}/bin/java "$@"\n')
+                        f'exec setpriv --bounding-set -net_admin {shlex.quote(self.jdk)}/bin/java "$@"\n')
         java.chmod(0o755)
         return str(home)
 

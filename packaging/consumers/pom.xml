@@ -7,8 +7,8 @@
   <version>1</version>
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <maven.compiler.source>21</maven.compiler.source>
-    <maven.compiler.target>21</maven.compiler.target>
+    <maven.compiler.source>25</maven.compiler.source>
+    <maven.compiler.target>25</maven.compiler.target>
   </properties>
   <repositories>
     <repository>
@@ -34,6 +34,10 @@
     <dependency>
       <groupId>io.dunlin</groupId>
       <artifactId>overlay</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>swarm</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

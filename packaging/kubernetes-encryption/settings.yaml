@@ -30,4 +30,4 @@ ownVmOptions: OWN_VM_OPTIONS
 # Java 8, and a JVM that is created through JNI, ignore JDK_JAVA_OPTIONS. This stops the former, and protects the latter.
 guard:
   name: _JAVA_OPTIONS
-  value: "-Ddunlin.strict=needs-Java-17 --add-modules=java.instrument -javaagent:/dunlin/dunlin-agent.jar=kubernetes=strict $(OWN_VM_OPTIONS)"
+  value: "-Ddunlin.strict=needs-Java-25 --add-modules=java.instrument -javaagent:/dunlin/dunlin-agent.jar=kubernetes=strict $(OWN_VM_OPTIONS)"

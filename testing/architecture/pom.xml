@@ -11,7 +11,6 @@
   <name>Dunlin: architecture</name>
   <description>Tests of the rules that span modules: dependencies, published POMs and the security page. Not published</description>
   <properties>
-    <java.minimum>25</java.minimum>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>

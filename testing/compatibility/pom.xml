@@ -11,7 +11,6 @@
   <name>Dunlin: compatibility</name>
   <description>Tests that compare the library, the program and the stored formats with each release. Not published</description>
   <properties>
-    <java.minimum>25</java.minimum>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>

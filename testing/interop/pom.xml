@@ -11,7 +11,6 @@
   <name>Dunlin: interoperation</name>
   <description>Tests that run JVMs with the agent, and third-party programs on the overlay. Not published</description>
   <properties>
-    <java.minimum>25</java.minimum>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <!-- The number of test classes that run at a time. -->

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.Callable;
 
-/** Runs under the agent, and checks an echo from {@code Library} through each of the JDK's TCP APIs. Written in Java 17. */
+/** Runs under the agent, and checks an echo from {@code Library} through each of the JDK's TCP APIs. An outdated Java runs it too. */
 public class Client {
     static final int PORT = 7;
     static final int CONNECTIONS = 3;

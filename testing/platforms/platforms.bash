@@ -55,25 +55,38 @@ check_like-macos() {
     "$here/like-macos" "$jdk" bash script
 }
 
-fetch_jlink() {
-    JAVA17_HOME=${JAVA17_HOME:-$("$home/tools/fetch-jdk" 17 "$cache/jdk-17")}
-    JAVA21_HOME=${JAVA21_HOME:-$("$home/tools/fetch-jdk" 21 "$cache/jdk-21")}
-    export JAVA17_HOME JAVA21_HOME
-}
-
 check_jlink() {
     local modules
     modules=$(sed -n 's/^    jlink --add-modules \([^ ]*\) .*/\1/p' "$home/docs/reference/platforms.md")
-    "$JAVA17_HOME/bin/jlink" "${QUICK[@]/#/-J}" --add-modules "$modules" --output 17
-    "$JAVA21_HOME/bin/jlink" "${QUICK[@]/#/-J}" --add-modules "$modules" --output 21
-    agent '' 17/bin/java
-    library 'store call' 21/bin/java "$NATIVE"
+    "$jdk/bin/jlink" "${QUICK[@]/#/-J}" --add-modules "$modules" --output runtime
+    agent '' runtime/bin/java
+    library 'store call' runtime/bin/java "$NATIVE"
     printed '^uses linux'
 
-    exits 1 17/bin/java --limit-modules java.instrument,jdk.net -javaagent:dunlin-agent.jar=key-file=cluster.key,address=127.0.0.1 -version
-    printed '^dunlin: .*lacks the module jdk.crypto.ec'
-    exits 1 21/bin/java --limit-modules java.logging,jdk.crypto.ec -cp programs.jar Library call
+    exits 1 runtime/bin/java --limit-modules java.logging -cp programs.jar Library call
     printed 'lacks the module jdk.net'
+}
+
+fetch_old-java() {
+    OLD_JAVA=$("$home/tools/fetch-jdk" 17 "$cache/jdk-17")/bin/java
+    RELEASE=$("$home/testing/compatibility/build-release" newest)
+    export OLD_JAVA RELEASE
+}
+
+check_old-java() {
+    local refusal='the agent needs Java 25 or later, but this is Java 17.*upgrade step "Upgrade to Java 25"'
+    exits 2 "$OLD_JAVA" -javaagent:dunlin-agent.jar -version
+    printed "^dunlin: error: $refusal"
+    exits 2 "$OLD_JAVA" -javaagent:dunlin-agent.jar=kubernetes=strict -version
+    printed "^dunlin: error: $refusal"
+    for flag in -Xmx64m -Djava.security.manager; do
+        exits 0 "$OLD_JAVA" $flag -javaagent:dunlin-agent.jar=kubernetes=permissive -version
+        printed "^dunlin: warning: the agent steps aside.*$refusal"
+    done
+
+    # That agent has Bouncy Castle's ML-KEM, and must agree on keys with this build.
+    cp "$RELEASE/dunlin-agent.jar" .
+    agent '' "$OLD_JAVA"
 }
 
 fetch_gvisor() {
@@ -101,15 +114,14 @@ END
     "$cache/gvisor/usr/bin/runsc" --root /run/runsc --ignore-cgroups --network=none run --bundle bundle dunlin </dev/null 2>&1 | cat
 }
 
-# Java 21 cannot list the network interfaces under Debian 12's Wine 8, nor Java 17 under Wine 10.
 fetch_wine() {
     debian trixie wine wine wine64 libwine libz-mingw-w64 libc6 libunwind8
     # This repeats what the package's installation script does.
     local zlib=$cache/wine/usr/lib/x86_64-linux-gnu/wine/x86_64-windows/zlib1.dll
     cp "$cache/wine/usr/x86_64-w64-mingw32/lib/zlib1.dll" "$zlib"
     printf 'Wine builtin DLL' | dd of="$zlib" bs=32 seek=2 conv=sync,notrunc status=none
-    [ -e "$cache/windows-jdk/Library/lib/jvm/bin/java.exe" ] ||
-        micromamba create --quiet --yes --prefix "$cache/windows-jdk" --platform win-64 --override-channels --channel conda-forge openjdk=21
+    [ -e "$cache/windows-jdk-25/Library/lib/jvm/bin/java.exe" ] ||
+        micromamba create --quiet --yes --prefix "$cache/windows-jdk-25" --platform win-64 --override-channels --channel conda-forge openjdk=25
 }
 
 check_wine() {
@@ -119,7 +131,7 @@ check_wine() {
     /usr/lib/wine/wineserver64 -p
     /usr/lib/wine/wine64 winecfg -v win10 >boot 2>&1 </dev/null || { cat boot && exit 1; }
     ln -sfn "$PWD" wine/dosdevices/d: # On this drive, /proc and /etc do not exist.
-    local java=(/usr/lib/wine/wine64 "$cache/windows-jdk/Library/lib/jvm/bin/java.exe" -XX:-PrintWarnings)
+    local java=(/usr/lib/wine/wine64 "$cache/windows-jdk-25/Library/lib/jvm/bin/java.exe" -XX:-PrintWarnings)
     library 'store call' "${java[@]}" "$NATIVE"
     printed '^uses portable.*Windows'
     never_printed resolv.conf
@@ -130,12 +142,9 @@ check_wine() {
 fetch_aarch64() {
     debian trixie qemu-user qemu-user
     DEBIAN_ARCHITECTURE=arm64 debian trixie arm64 openjdk-25-jre-headless libc6 libstdc++6 libgcc-s1 zlib1g libssl3t64 libzstd1
-    DEBIAN_ARCHITECTURE=arm64 debian bookworm arm64-17 openjdk-17-jre-headless
-    local link root
+    local link root=$cache/arm64
     ln -sfn usr/lib "$cache/arm64/lib"
-    for root in "$cache"/arm64{,-17}; do
-        find "$root" -type l -lname '/etc/*' | while read -r link; do ln -sfn "$root$(readlink "$link")" "$link"; done
-    done
+    find "$root" -type l -lname '/etc/*' | while read -r link; do ln -sfn "$root$(readlink "$link")" "$link"; done
     AGENT=$home/$AGENT_JAR "$home/packaging/agent-image" --all-architectures "$cache/agent-image.tar"
 }
 
@@ -162,11 +171,6 @@ check_aarch64() {
     library call "${java[@]}" "$NATIVE"
     printed '^uses linux.* and OpenSSL'
     agent '' "${java[@]}"
-
-    java[-1]=$cache/arm64-17/usr/lib/jvm/java-17-openjdk-arm64/bin/java
-    agent '' "${java[@]}"
-    never_printed portable
-    printed 'engine: OpenSSL'
 }
 
 fetch_old-kernel() {

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>dunlin-class-files</artifactId>
   <name>Dunlin: class file tool</name>
-  <description>The build steps that make class files run on older JDKs. Not published</description>
+  <description>The build steps that shorten the start of the agent and of commands. Not published</description>
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -34,37 +34,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <!-- The tool cannot process itself. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>lower-classes</id>
-            <phase>none</phase>
-          </execution>
-          <execution>
-            <id>lower-test-classes</id>
-            <phase>none</phase>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
-  <profiles>
-    <profile>
-      <!-- The tests of this tool are not lowered, so they need the build's JDK. -->
-      <id>other-jdk</id>
-      <activation>
-        <property>
-          <name>tests.java.home</name>
-        </property>
-      </activation>
-      <properties>
-        <skipTests>true</skipTests>
-      </properties>
-    </profile>
-  </profiles>
 </project>

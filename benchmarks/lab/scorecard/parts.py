@@ -21,8 +21,6 @@ PARTS = [
         "engines": [
             Figure("With ipsec-mb, Gbit/s", "stream", "agent-ipsec-mb", "agent"),
             Figure("With the JDK's cipher", "stream", "agent-jdk", "agent"),
-            Figure("On Java 21", "stream", "agent-21", "agent"),
-            Figure("On Java 17", "stream", "agent-17", "agent"),
         ],
     }),
     Part("start", f"--rounds {ROUNDS} --tuned", 6, {"start": [

@@ -7,6 +7,9 @@ namespaces: []
 # "helm template" and Argo CD cannot read that Secret, so they need this value.
 existingSecret: ""
 
+# Confirms that the JVMs of all labeled pods have Java 25 or later. An upgrade from chart 0.8.0 needs it once.
+confirmJava25: false
+
 # The image from which an init container copies the agent.
 image:
   repository: localhost/dunlin-agent

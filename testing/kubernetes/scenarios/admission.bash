@@ -104,7 +104,7 @@ require_pod 'main.env[] | select(.name == "JDK_JAVA_OPTIONS").value' "$AGENT_OPT
 admit strict '.metadata.annotations["dunlin/options-variable"] = "JAVA_TOOL_OPTIONS"'
 require_pod 'main | variable("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")' "$AGENT_OPTION=strict null null"
 admit strict 'main.env = [{name: "_JAVA_OPTIONS", value: "-Xmx1g"}]'
-require_pod 'main | variable("_JAVA_OPTIONS")' "-Ddunlin.strict=needs-Java-17 --add-modules=java.instrument $AGENT_OPTION=strict -Xmx1g"
+require_pod 'main | variable("_JAVA_OPTIONS")' "-Ddunlin.strict=needs-Java-25 --add-modules=java.instrument $AGENT_OPTION=strict -Xmx1g"
 
 say "probes"
 admit strict 'main += {ports: [{name: "http", containerPort: 8080}], startupProbe: {tcpSocket: {port: 1}},

@@ -34,6 +34,9 @@ create_namespace "$second"
 create_namespace "$separate"
 install_chart
 key=$(key_of "$namespace")
+kubectl delete configmap dunlin-java >/dev/null # Chart 0.8.0 has none.
+require_refusal 'set confirmJava25=true' install_chart
+install_chart --set confirmJava25=true
 require_equal "the key's length" "$(base64 -d <<<"$key" | wc -c)" 32
 install_chart --set "namespaces={$second,$namespace}"
 require_equal "the keys after an upgrade" "$(key_of "$namespace") $(key_of "$second")" "$key $key"

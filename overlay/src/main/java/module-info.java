@@ -3,7 +3,7 @@
 module io.dunlin.overlay {
     requires io.dunlin.nio;
     requires transitive io.dunlin.node;
-    requires io.dunlin.swarm;
+    requires static io.dunlin.swarm;
     requires static transitive org.jspecify;
 
     exports io.dunlin.overlay;

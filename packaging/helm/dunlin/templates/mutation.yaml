@@ -104,7 +104,7 @@ spec:
     # Java 8, and a JVM that is created through JNI, ignore JDK_JAVA_OPTIONS, and would serve everybody. Both read _JAVA_OPTIONS.
     # Java 8 refuses an option there that later versions imply with any agent. The property only explains this in the log.
     - name: guardOption
-      expression: '"-Ddunlin.strict=needs-Java-17 --add-modules=java.instrument " + variables.agentOption'
+      expression: '"-Ddunlin.strict=needs-Java-25 --add-modules=java.instrument " + variables.agentOption'
     - name: withGuard
       expression: >-
         variables.mode != "strict" || variables.optionsVariable != "JDK_JAVA_OPTIONS" ? dyn(variables.withAgent)

@@ -6,7 +6,7 @@
   <version>1</version>
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- Otherwise a second build would shade the jar that Spring Boot has repackaged. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
@@ -14,6 +14,11 @@
     <dependency>
       <groupId>io.dunlin</groupId>
       <artifactId>overlay</artifactId>
+      <version>${dunlin.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>swarm</artifactId>
       <version>${dunlin.version}</version>
     </dependency>
   </dependencies>

@@ -6,7 +6,7 @@
   <version>1</version>
   <description>The libraries that run the driver of ../grpc on Netty 4.1, plain and shaded</description>
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   <dependencyManagement>

@@ -18,9 +18,6 @@ import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.AllPermission;
-import java.security.Permissions;
-import java.security.ProtectionDomain;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
@@ -45,17 +42,9 @@ import org.jspecify.annotations.Nullable;
  * at once, and the latter would include the application.
  */
 public final class AgentClassLoader extends ClassLoader {
-    /** A security manager would check each call of {@link #getParent}. */
-    private static final ClassLoader PLATFORM = getPlatformClassLoader();
-
     private static final String MODULE = "io.dunlin.agent";
     private static final String PREFIX = "META-INF/dunlin-agent/";
     private static final String SUFFIX = ".data";
-
-    /** Where the build puts a second copy of each class that it rewrote for Java 17 (docs/adr/0066). */
-    private static final String JAVA_17_PREFIX = "META-INF/dunlin-agent/17/";
-
-    private static final boolean IS_JAVA_17 = Runtime.version().feature() == 17;
 
     /** The names of the packages, separated by spaces. Finding them among the entries would slow down the start. */
     private static final String PACKAGES = "META-INF/dunlin-agent/packages";
@@ -70,10 +59,9 @@ public final class AgentClassLoader extends ClassLoader {
     private final ZipFile jar;
     private final URL location;
     private final Set<String> packages;
-    private final ProtectionDomain domain = transparentDomain();
 
     private AgentClassLoader(URL location) throws IOException, URISyntaxException {
-        super("dunlin", PLATFORM);
+        super("dunlin", getPlatformClassLoader());
         this.location = location;
         this.jar = new ZipFile(new File(location.toURI()));
         try (InputStream in = jar.getInputStream(Objects.requireNonNull(jar.getEntry(PACKAGES), PACKAGES))) {
@@ -81,16 +69,6 @@ public final class AgentClassLoader extends ClassLoader {
                     .strip()
                     .split(" "));
         }
-    }
-
-    /**
-     * Returns a domain that leaves a security manager's decisions to the callers, as the JDK's own classes do. A socket that is
-     * older than the manager still passes through the agent. The agent never acts with this domain's privileges alone.
-     */
-    private static ProtectionDomain transparentDomain() {
-        var permissions = new Permissions();
-        permissions.add(new AllPermission());
-        return new ProtectionDomain(null, permissions);
     }
 
     /** Loads the agent, runs its launcher, and connects {@link AgentCaller} to the node. */
@@ -153,7 +131,7 @@ public final class AgentClassLoader extends ClassLoader {
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         if (!packages.contains(name.substring(0, Math.max(0, name.lastIndexOf('.'))))) {
-            return PLATFORM.loadClass(name);
+            return getParent().loadClass(name);
         }
         synchronized (getClassLoadingLock(name)) {
             Class<?> loaded = findLoadedClass(name);
@@ -169,7 +147,7 @@ public final class AgentClassLoader extends ClassLoader {
         }
         try (InputStream in = jar.getInputStream(entry)) {
             byte[] bytes = in.readNBytes((int) entry.getSize());
-            return defineClass(name, bytes, 0, bytes.length, domain);
+            return defineClass(name, bytes, 0, bytes.length);
         } catch (IOException e) {
             throw new ClassNotFoundException(name, e);
         }
@@ -219,9 +197,7 @@ public final class AgentClassLoader extends ClassLoader {
     }
 
     private @Nullable ZipEntry entry(String name) {
-        String file = name.concat(SUFFIX);
-        ZipEntry copy = IS_JAVA_17 ? jar.getEntry(JAVA_17_PREFIX.concat(file)) : null;
-        return copy != null ? copy : jar.getEntry(PREFIX.concat(file));
+        return jar.getEntry(PREFIX.concat(name).concat(SUFFIX));
     }
 
     /** Describes the loader's packages as an automatic module, and maps that module to the loader. */

@@ -18,6 +18,7 @@ import java.util.jar.Manifest;
 public final class Premain {
     private static final int FAILED = 1;
     private static final int BAD_INPUT = 2;
+    private static final int OLDEST_JAVA = 25;
 
     private static final File PROC = new File("/proc");
     private static final String AGENT_FLAG = "-javaagent:";
@@ -42,7 +43,7 @@ public final class Premain {
         String options = flag == null ? "" : flag;
         boolean isPermissive = options.startsWith(LABEL + "permissive");
         if (isPermissive && hasSecurityManager()) {
-            stepAside("the JVM has a security manager");
+            stepAside(whyUnsupported());
             return;
         }
         boolean isFromExec = options.startsWith(LABEL) && Exec.hasStartedThis(PROC);
@@ -132,7 +133,7 @@ public final class Premain {
         return false;
     }
 
-    /** A security manager is installed before the agents start, and would refuse almost every call of this class. */
+    /** Only an unsupported Java has a security manager, which would refuse almost every call of this class. */
     @SuppressWarnings("removal")
     private static boolean hasSecurityManager() {
         return System.getSecurityManager() != null;
@@ -142,14 +143,15 @@ public final class Premain {
         String version = System.getProperty("java.specification.version", "unknown");
         return isSupported(version)
                 ? ""
-                : "the agent needs Java 17, or 21 or newer, but this is Java " + version + " ("
-                        + System.getProperty("java.home") + ")";
+                : "the agent needs Java " + OLDEST_JAVA + " or later, but this is Java " + version
+                        + (hasSecurityManager() ? "" : " (" + System.getProperty("java.home") + ")")
+                        + ": upgrade it (upgrade step \"Upgrade to Java 25\")";
     }
 
     private static void requireSupportedJava() {
         String reason = whyUnsupported();
         if (!reason.isEmpty()) {
-            exit(BAD_INPUT, reason + "; in a checkout, tools/fetch-jdk downloads one");
+            exit(BAD_INPUT, reason);
         }
     }
 
@@ -211,8 +213,7 @@ public final class Premain {
 
     private static boolean isSupported(String version) {
         try {
-            int release = Integer.parseInt(version);
-            return release == 17 || release >= 21;
+            return Integer.parseInt(version) >= OLDEST_JAVA;
         } catch (NumberFormatException e) {
             return false; // Java 8 reports its version as "1.8".
         }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
         name = "agent",
         description = {
             "Locate the Java agent, which puts an unchanged JVM program on the overlay.",
-            "The agent needs Java 17 or later, but neither root nor a running node. Its options follow the path of the jar, separated by commas."
+            "The agent needs Java 25 or later, but neither root nor a running node. Its options follow the path of the jar, separated by commas."
         },
         footer = {
             "  overlay-node keys create cluster.key",

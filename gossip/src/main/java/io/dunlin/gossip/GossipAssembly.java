@@ -70,7 +70,6 @@ record GossipAssembly(
         var dispatcher = new ListenerDispatcher(config.name(), listener, thread.callbacks(), failures);
         var messages = new UserMessages(dispatcher::message);
         SecureRandom entropy = ENTROPY.get();
-        // Before Java 23, the generators of RandomGeneratorFactory are services that some class loaders cannot see.
         RandomGenerator random = new SplittableRandom(entropy.nextLong());
         TableLimits limits = config.tables();
         NonBlocking node = listener instanceof NonBlocking own ? own : NonBlocking.NO_NODE;

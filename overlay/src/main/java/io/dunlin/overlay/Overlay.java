@@ -23,6 +23,7 @@ import io.dunlin.node.state.records.BackendAdmission;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.MemberValues;
+import io.dunlin.overlay.input.SwarmArtifact;
 import io.dunlin.overlay.ready.CallbackCheck;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
@@ -31,7 +32,6 @@ import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.RuleMode;
 import io.dunlin.overlay.settings.Secret;
 import io.dunlin.overlay.settings.Wording;
-import io.dunlin.swarm.assembly.SwarmMembership;
 import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -98,18 +98,9 @@ public final class Overlay implements Closeable {
      * Begins the settings of a program.
      *
      * @param name the name under which others reach the program, which must be unique in the cluster
-     * @throws UnsupportedOperationException if the JVM is older than Java 21
      */
     public static Builder named(String name) {
-        // This class and its builder have Java 17's class file version (see pom.xml), so that they can report this.
-        try {
-            return new Builder(MemberValues.hostName("endpoint", name));
-        } catch (UnsupportedClassVersionError e) {
-            throw new UnsupportedOperationException(
-                    "the Dunlin library needs Java 21 or later, but this is Java "
-                            + Runtime.version().feature() + ": upgrade, or use the agent, which runs on Java 17",
-                    e);
-        }
+        return new Builder(MemberValues.hostName("endpoint", name));
     }
 
     /** Returns a factory for sockets that connect through the overlay. They also accept unresolved overlay names. */
@@ -334,7 +325,7 @@ public final class Overlay implements Closeable {
 
         /** Sets a swarm's join token, instead of {@link #tokenFile}. */
         public Builder token(String text) {
-            SwarmMembership.checkToken(text);
+            SwarmArtifact.checkToken(text);
             token = Optional.of(Secret.fixed(() -> text));
             return this;
         }

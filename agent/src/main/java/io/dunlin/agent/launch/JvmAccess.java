@@ -46,9 +46,6 @@ final class JvmAccess {
      * @throws JdkModule.MissingException if the runtime image lacks one
      */
     void loadRequiredModules() {
-        if (Runtime.version().feature() == 17) {
-            var _ = loadModule("jdk.incubator.foreign"); // Without it, the node uses the JDK's sockets and cipher.
-        }
         var _ = loadModule("jdk.net");
         JdkModule.NET.require("the agent");
     }

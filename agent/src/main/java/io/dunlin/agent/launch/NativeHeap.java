@@ -42,7 +42,9 @@ final class NativeHeap {
 
     /** Returns the heap, if this JVM can make native calls. */
     static Optional<NativeHeap> link() {
-        return NativeCalls.unavailableReason().isEmpty() ? Optional.of(new NativeHeap()) : Optional.empty();
+        return NativeCalls.unavailableReason(NativeHeap.class.getModule()).isEmpty()
+                ? Optional.of(new NativeHeap())
+                : Optional.empty();
     }
 
     /** Trims the heap now, and a few more times while the first traffic has the data path compiled. */

@@ -5,7 +5,6 @@ import io.dunlin.agent.options.PodOptions;
 import io.dunlin.agent.patch.IsolatedTls;
 import io.dunlin.agent.patch.JvmPatches;
 import io.dunlin.agent.patch.Overlay;
-import io.dunlin.agent.patch.SandboxPatches;
 import io.dunlin.agent.patch.netty.NettyPatches.NativeUse;
 import io.dunlin.agent.pod.JvmRoster;
 import io.dunlin.agent.pod.PodCandidate;
@@ -129,10 +128,9 @@ final class PodLauncher implements BiFunction<InetSocketAddress, InetSocketAddre
                         }
                     }
                 };
-        var sandbox = new SandboxPatches(() -> membership.withdraw("the program has installed a security manager"));
         JvmPatches patches = threads.submit(
                         "dunlin-patch",
-                        () -> JvmPatches.prepareSockets(instrumentation, nativeUse, new SocketPatches(), sandbox))
+                        () -> JvmPatches.prepareSockets(instrumentation, nativeUse, new SocketPatches()))
                 .get();
         jvm.runBeforeShutdownHooks(() -> onExit("draining", PodMember::drain, AgentThreads.STOP_TIMEOUT));
         jvm.runAfterShutdownHooks(() -> {

@@ -171,7 +171,7 @@ final class PodMembership implements Membership {
     }
 
     /** Stops a member that has started, which frees its port and ends its threads, and then steps aside. */
-    void withdraw(String cause) {
+    private void withdraw(String cause) {
         awaitLoading();
         if (isClaimed.get()) {
             await(outcome);

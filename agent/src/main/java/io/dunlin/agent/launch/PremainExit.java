@@ -51,8 +51,7 @@ final class PremainExit extends Thread {
             new JvmAccess(instrumentation).enableNativeAccess();
             Linker linker = Linker.nativeLinker();
             MethodHandle exit = linker.downcallHandle(
-                    linker.defaultLookup().find("_exit").orElseThrow(),
-                    FunctionDescriptor.ofVoid(ValueLayout.JAVA_INT));
+                    linker.defaultLookup().findOrThrow("_exit"), FunctionDescriptor.ofVoid(ValueLayout.JAVA_INT));
             Patch halt = Patch.before("static java.lang.Shutdown.halt(I)V").using("java.lang.Shutdown.halt0");
             Patcher.apply(instrumentation, new JavaBase(instrumentation), "DunlinExitHooks", List.of(halt))
                     .connect(Map.of(halt, values -> call(exit, (int) values[0])));

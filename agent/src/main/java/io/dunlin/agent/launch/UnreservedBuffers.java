@@ -31,8 +31,7 @@ final class UnreservedBuffers implements IntFunction<ByteBuffer> {
         this.allocate = javaBase.method(type, "allocateMemory", long.class);
         this.fill = javaBase.method(type, "setMemory", long.class, long.class, byte.class);
         this.free = javaBase.method(type, "freeMemory", long.class);
-        Class<?> capacity = Runtime.version().feature() < 21 ? int.class : long.class;
-        this.wrap = javaBase.constructor(javaBase.type("java.nio.DirectByteBuffer"), long.class, capacity);
+        this.wrap = javaBase.constructor(javaBase.type("java.nio.DirectByteBuffer"), long.class, long.class);
         this.cleaner = (Cleaner)
                 JvmAccess.call(javaBase.method(javaBase.type("jdk.internal.ref.CleanerFactory"), "cleaner"), null);
     }

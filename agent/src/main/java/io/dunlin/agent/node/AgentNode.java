@@ -31,6 +31,7 @@ import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.HostName;
 import io.dunlin.overlay.join.Resources;
+import io.dunlin.overlay.join.SwarmCluster;
 import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
@@ -206,8 +207,10 @@ public final class AgentNode {
         Optional<ControlSocket> control = new AgentControl(
                         parts.node(),
                         reload,
-                        parts.membership(),
-                        parts.swarm().map(agent -> new SwarmControl(agent.swarm(), agent::isManager)),
+                        parts.swarm().map(SwarmCluster::membership),
+                        parts.swarm()
+                                .map(SwarmCluster::agent)
+                                .map(agent -> new SwarmControl(agent.swarm(), agent::isManager)),
                         parts.network().spec().name(),
                         () -> Optional.ofNullable(wanted.spec().service())
                                 .map(parts.endpoint().spec()::service)
@@ -238,9 +241,9 @@ public final class AgentNode {
 
     private String place(Member.Attached parts) {
         OverlayNode node = parts.node();
-        if (parts.membership().isPresent()) {
+        if (parts.swarm().isPresent()) {
             return (options.state().isEmpty() ? "temporary node " : "node ") + node.name() + " of swarm "
-                    + parts.membership().get().status().swarmId();
+                    + parts.swarm().get().membership().status().swarmId();
         }
         if (node.gossipAddress().isEmpty()) {
             return "without gossip";

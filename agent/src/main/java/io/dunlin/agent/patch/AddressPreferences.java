@@ -32,8 +32,8 @@ final class AddressPreferences implements LateProperties {
     private static final String ADDRESS = "Ljava/net/InetAddress;";
     private static final String STATIC = "static java.net.InetAddress.";
     private static final String INTERFACE = "java.net.NetworkInterface.";
-    private static final Patch LOOKUP = Patch.after(STATIC + "getAddressesFromNameService(Ljava/lang/String;"
-            + (Runtime.version().feature() < 18 ? ADDRESS : "") + ")[" + ADDRESS);
+    private static final Patch LOOKUP =
+            Patch.after(STATIC + "getAddressesFromNameService(Ljava/lang/String;)[" + ADDRESS);
     private static final Patch WILDCARD = Patch.before(STATIC + "anyLocalAddress()" + ADDRESS);
     private static final Patch LOOPBACK = Patch.before(STATIC + "getLoopbackAddress()" + ADDRESS);
     private static final Patch ENUMERATION = Patch.after(INTERFACE + "getInetAddresses()Ljava/util/Enumeration;");

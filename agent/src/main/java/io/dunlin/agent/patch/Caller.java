@@ -6,7 +6,6 @@ import java.lang.StackWalker.StackFrame;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -25,28 +24,13 @@ public final class Caller {
      * Shows the class of every frame. Hidden frames count, because a method reference such as {@code SocketChannel::open}
      * has no other frame.
      */
-    public static final StackWalker WALKER = StackWalker.getInstance(walkerOptions(), 12);
+    public static final StackWalker WALKER = StackWalker.getInstance(
+            EnumSet.of(Option.RETAIN_CLASS_REFERENCE, Option.SHOW_HIDDEN_FRAMES, Option.DROP_METHOD_INFO), 12);
 
-    /** These packages act for their caller. Java 17 generates the classes of reflection in class loaders of their own. */
-    private static final List<String> INTERMEDIARIES =
-            List.of("io.dunlin.nio.", "io.dunlin.agent.sockets.", "jdk.internal.reflect.");
-
-    private static volatile boolean isSuspended;
+    /** These packages act for their caller. */
+    private static final List<String> INTERMEDIARIES = List.of("io.dunlin.nio.", "io.dunlin.agent.sockets.");
 
     private Caller() {}
-
-    /** Attributes every further call to the application, because a security manager would forbid looking at the stack. */
-    static void suspend() {
-        isSuspended = true;
-    }
-
-    private static Set<Option> walkerOptions() {
-        Set<Option> options = EnumSet.of(Option.RETAIN_CLASS_REFERENCE, Option.SHOW_HIDDEN_FRAMES);
-        if (Runtime.version().feature() >= 22) {
-            options.add(Option.valueOf("DROP_METHOD_INFO")); // This makes a walk cheaper.
-        }
-        return options;
-    }
 
     /**
      * Returns whether the patched method was called, directly or through the JDK, by code in the agent's class loader.
@@ -54,22 +38,17 @@ public final class Caller {
      * counts too, because it works only with the JDK's own selector provider. Only a hook may call this.
      */
     public static boolean isAgent() {
-        return !isSuspended && WALKER.walk(stack -> isAgent(stack, Patcher::isHookClass, List.of()));
+        return WALKER.walk(stack -> isAgent(stack, Patcher::isHookClass, List.of()));
     }
 
     /** Like {@link #isAgent()}, for an object of the agent that the JDK calls on behalf of someone else. */
     public static boolean isAgentBehindJdk() {
-        return !isSuspended && WALKER.walk(stack -> isAgent(stack, type -> type.getClassLoader() == null, List.of()));
-    }
-
-    /** Returns whether a security manager has ended the agent, which forbids {@link #WALKER} and reflection. */
-    public static boolean isSandboxed() {
-        return isSuspended;
+        return WALKER.walk(stack -> isAgent(stack, type -> type.getClassLoader() == null, List.of()));
     }
 
     /** Like {@link #isAgent()}, but attributes a call from the agent's channels and sockets to their user. */
     static boolean isNode() {
-        return !isSuspended && WALKER.walk(stack -> isAgent(stack, Patcher::isHookClass, INTERMEDIARIES));
+        return WALKER.walk(stack -> isAgent(stack, Patcher::isHookClass, INTERMEDIARIES));
     }
 
     /** Ignores the frames up to the first one of the entry class, through which the JDK called the agent. */

@@ -3,7 +3,6 @@ package io.dunlin.agent.patch;
 import io.dunlin.agent.patch.bytecode.Hook;
 import io.dunlin.agent.patch.bytecode.Patch;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,10 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class FirstSocket {
     private final Supplier<Map<Patch, Hook>> activation;
 
-    /** A monitor would pin the carriers of virtual threads, which the node's start may need on Java 21. */
-    private final ReentrantLock lock = new ReentrantLock();
-
-    /** Guarded by the lock. */
+    /** Guarded by this object's monitor. */
     private @Nullable Map<Patch, Hook> hooks;
 
     /**
@@ -32,7 +28,7 @@ final class FirstSocket {
     /** Returns the hook that stands in for a patch until then. */
     Hook hookFor(Patch patch) {
         return values -> {
-            if (lock.isHeldByCurrentThread() || Caller.isAgent()) {
+            if (Thread.holdsLock(this) || Caller.isAgent()) {
                 return null;
             }
             Hook real = activate().get(patch);
@@ -40,15 +36,10 @@ final class FirstSocket {
         };
     }
 
-    private Map<Patch, Hook> activate() {
-        lock.lock();
-        try {
-            if (hooks == null) {
-                hooks = activation.get();
-            }
-            return hooks;
-        } finally {
-            lock.unlock();
+    private synchronized Map<Patch, Hook> activate() {
+        if (hooks == null) {
+            hooks = activation.get();
         }
+        return hooks;
     }
 }

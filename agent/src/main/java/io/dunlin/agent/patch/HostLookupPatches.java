@@ -8,6 +8,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.net.spi.InetAddressResolver;
 import java.util.List;
 import java.util.Map;
 
@@ -16,17 +17,13 @@ import java.util.Map;
  *
  * <p>The first lookup in a JVM fixes two things for good: the resolver provider, which is searched for with the calling
  * thread's context class loader, and the cache's lifetimes, which many programs set at the start of {@code main}. The
- * node may look up its seeds before that, so it must use neither the provider nor the cache. JDK 17 has no providers.
+ * node may look up its seeds before that, so it must use neither the provider nor the cache.
  */
 final class HostLookupPatches implements PatchGroup {
-    private static final int JDK = Runtime.version().feature();
     private static final String TYPE = "java.net.InetAddress.";
 
-    /** After the name come a preferred address (JDK 17), whether to ask the security manager (until 23), and {@code useCache}. */
-    private static final String CACHE_PARAMETERS = JDK < 18 ? "Ljava/net/InetAddress;ZZ" : JDK < 24 ? "ZZ" : "Z";
-
-    private static final Patch CACHE = Patch.before("static " + TYPE + "getAllByName0(Ljava/lang/String;"
-                    + CACHE_PARAMETERS + ")[Ljava/net/InetAddress;")
+    private static final Patch CACHE = Patch.before(
+                    "static " + TYPE + "getAllByName0(Ljava/lang/String;Z)[Ljava/net/InetAddress;")
             .using(TYPE + "cache")
             .calledBy(TYPE + "getAllByName", TYPE + "getLocalHost");
     private static final Patch RESOLVER = Patch.before(
@@ -38,15 +35,8 @@ final class HostLookupPatches implements PatchGroup {
 
     @Override
     public List<Patch> prepare(JavaBase javaBase) {
-        if (JDK < 18) {
-            Method uncached =
-                    javaBase.method(InetAddress.class, "getAddressesFromNameService", String.class, InetAddress.class);
-            hooks = Map.of(CACHE, values -> Caller.isAgent() ? lookUp(uncached, values[0], values[1]) : null);
-            return List.of(CACHE);
-        }
         Method uncached = javaBase.method(InetAddress.class, "getAddressesFromNameService", String.class);
-        Field builtIn = javaBase.field(
-                InetAddress.class, "BUILTIN_RESOLVER", javaBase.type("java.net.spi.InetAddressResolver"));
+        Field builtIn = javaBase.field(InetAddress.class, "BUILTIN_RESOLVER", InetAddressResolver.class);
         hooks = Map.of(
                 CACHE, values -> Caller.isAgent() ? lookUp(uncached, values[0]) : null,
                 RESOLVER, values -> Caller.isAgent() ? read(builtIn) : null);
@@ -63,14 +53,14 @@ final class HostLookupPatches implements PatchGroup {
         return Map.of();
     }
 
-    private static Object lookUp(Method uncached, Object... arguments) throws UnknownHostException {
+    private static Object lookUp(Method uncached, Object name) throws UnknownHostException {
         try {
-            return uncached.invoke(null, arguments);
+            return uncached.invoke(null, name);
         } catch (InvocationTargetException | IllegalAccessException e) {
             if (e.getCause() instanceof UnknownHostException unknown) {
                 throw unknown;
             }
-            throw new IllegalStateException("cannot look up " + arguments[0], e);
+            throw new IllegalStateException("cannot look up " + name, e);
         }
     }
 

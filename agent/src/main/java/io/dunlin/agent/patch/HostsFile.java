@@ -6,6 +6,7 @@ import io.dunlin.agent.patch.bytecode.Patch;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
+import java.net.spi.InetAddressResolver;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,21 +19,19 @@ import org.jspecify.annotations.Nullable;
 final class HostsFile implements LateProperties {
     static final String PROPERTY = "jdk.net.hosts.file";
 
-    private static final String KIND = Runtime.version().feature() < 18 ? "NameService" : "Resolver";
-
     private final Constructor<?> newResolver;
     private volatile @Nullable Object resolver;
 
     HostsFile(JavaBase javaBase) {
-        Class<?> type = javaBase.type("java.net.InetAddress$HostsFile" + KIND);
+        Class<?> type = javaBase.type("java.net.InetAddress$HostsFileResolver");
         newResolver = javaBase.constructor(type, String.class);
         Map<Patch, Hook> hooks = new HashMap<>();
-        for (Method declared : type.getInterfaces()[0].getMethods()) {
+        for (Method declared : InetAddressResolver.class.getMethods()) {
             Method lookup = javaBase.method(type, declared.getName(), declared.getParameterTypes());
             String descriptor = MethodType.methodType(lookup.getReturnType(), lookup.getParameterTypes())
                     .toMethodDescriptorString();
             hooks.put(
-                    Patch.before("java.net.InetAddress$Platform" + KIND + "." + lookup.getName() + descriptor),
+                    Patch.before("java.net.InetAddress$PlatformResolver." + lookup.getName() + descriptor),
                     values -> resolver == null || Caller.isNode()
                             ? null
                             : LateProperties.invoke(lookup, resolver, Arrays.copyOfRange(values, 1, values.length)));

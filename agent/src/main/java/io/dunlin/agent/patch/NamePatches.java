@@ -25,17 +25,15 @@ import org.jspecify.annotations.Nullable;
  * names keep the JDK's cache settings and the application's own resolver provider.
  */
 final class NamePatches implements PatchGroup {
-    private static final int JDK = Runtime.version().feature();
     private static final String TYPE = "java.net.InetAddress.";
     private static final String STATIC = "static " + TYPE;
     private static final Patch FORWARD = Patch.before(
                     STATIC + "getAllByName(Ljava/lang/String;)[Ljava/net/InetAddress;")
             .calledBy(TYPE + "getByName");
 
-    /** Until JDK 24 disabled the security manager, a second parameter said whether to ask it. */
-    private static final Patch REVERSE = Patch.before(STATIC + "getHostFromNameService(Ljava/net/InetAddress;"
-                    + (JDK < 24 ? "Z" : "") + ")Ljava/lang/String;")
-            .using(JDK < 18 ? TYPE + "nameService" : TYPE + "resolver")
+    private static final Patch REVERSE = Patch.before(
+                    STATIC + "getHostFromNameService(Ljava/net/InetAddress;)Ljava/lang/String;")
+            .using(TYPE + "resolver")
             .calledBy(TYPE + "getHostName", TYPE + "getCanonicalHostName");
 
     private static final Patch LOCAL_HOST = Patch.before(STATIC + "getLocalHost()Ljava/net/InetAddress;");

@@ -10,7 +10,6 @@ import java.security.Security;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * cannot be applied, a warning says that it came too late.
  */
 final class PropertyPatches implements PatchGroup {
-    private static final int JDK = Runtime.version().feature();
     private static final Set<String> READ_BY_FIRST_LOOKUP =
             Set.of(AddressPreferences.IPV4_STACK, AddressPreferences.IPV6_ADDRESSES, HostsFile.PROPERTY);
     private static final Set<String> READ_BY_EVERY_NODE = Set.of(
@@ -30,6 +28,7 @@ final class PropertyPatches implements PatchGroup {
             "java.security.properties",
             "java.util.Arrays.useLegacyMergeSort",
             "jdk.includeInExceptions",
+            "jdk.lang.Process.launchMechanism",
             "crypto.policy",
             SeedSource.SECURITY_PROPERTY,
             "jdk.crypto.disabledAlgorithms",
@@ -55,9 +54,8 @@ final class PropertyPatches implements PatchGroup {
 
     private volatile boolean hasApplicationLookedUp;
 
-    // This object's monitor guards the following fields.
+    /** Guarded by this object's monitor. */
     private final Map<Class<?>, LateProperties> installed = new HashMap<>();
-    private Locale formatLocale = JDK < 21 ? Locale.getDefault(Locale.Category.FORMAT) : Locale.ROOT;
 
     PropertyPatches(JavaBase javaBase) {
         this.javaBase = javaBase;
@@ -127,22 +125,11 @@ final class PropertyPatches implements PatchGroup {
         return READ_BY_EVERY_NODE.contains(name)
                 || name.startsWith(CommonPoolSize.PREFIX)
                 || name.startsWith("security.provider.")
-                || isFormatLocale(name)
-                || (READ_BY_FIRST_LOOKUP.contains(name) && !hasApplicationLookedUp)
-                || (JDK >= 25 && name.equals("jdk.lang.Process.launchMechanism"));
-    }
-
-    /** Later JDKs read these properties before {@code main} even without the agent. */
-    private static boolean isFormatLocale(String name) {
-        return JDK < 21 && name.startsWith("user.") && name.endsWith(".format");
+                || (READ_BY_FIRST_LOOKUP.contains(name) && !hasApplicationLookedUp);
     }
 
     private synchronized boolean tryToApply(String name, String value) {
         try {
-            if (isFormatLocale(name)) {
-                readFormatLocale();
-                return true;
-            }
             LateProperties late = fixed.contains(name) ? null : handlerOf(name);
             return late != null && late.apply(name, value);
         } catch (ReflectiveOperationException
@@ -162,18 +149,8 @@ final class PropertyPatches implements PatchGroup {
             case HostsFile.PROPERTY -> installed.computeIfAbsent(HostsFile.class, _ -> new HostsFile(javaBase));
             case SeedSource.SYSTEM_PROPERTY, SeedSource.SECURITY_PROPERTY ->
                 installed.computeIfAbsent(SeedSource.class, _ -> new SeedSource(javaBase));
-            case CommonPoolSize.PROPERTY ->
-                installed.computeIfAbsent(CommonPoolSize.class, _ -> new CommonPoolSize(javaBase));
+            case CommonPoolSize.PROPERTY -> installed.computeIfAbsent(CommonPoolSize.class, _ -> new CommonPoolSize());
             default -> null;
         };
-    }
-
-    /** Derives the locale from the properties again, unless the application has set one. */
-    private void readFormatLocale() throws ReflectiveOperationException {
-        if (formatLocale.equals(Locale.getDefault(Locale.Category.FORMAT))) {
-            formatLocale = (Locale) javaBase.method(Locale.class, "initDefault", Locale.Category.class)
-                    .invoke(null, Locale.Category.FORMAT);
-            Locale.setDefault(Locale.Category.FORMAT, formatLocale);
-        }
     }
 }

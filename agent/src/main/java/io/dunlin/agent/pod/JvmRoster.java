@@ -84,7 +84,7 @@ public final class JvmRoster {
         }
     }
 
-    /** Enters this JVM, or replaces its entry. It needs no permission of a security manager. */
+    /** Enters this JVM, or replaces its entry. */
     public synchronized void enter(Role role, String detail) {
         if (file == null) {
             return;

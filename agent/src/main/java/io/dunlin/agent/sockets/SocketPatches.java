@@ -11,7 +11,6 @@ import io.dunlin.agent.patch.bytecode.Patch;
 import io.dunlin.agent.patch.bytecode.UnsupportedJdkException;
 import io.dunlin.nio.OverlaySelectorProvider;
 import io.dunlin.nio.datagram.DatagramSockets;
-import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
@@ -34,12 +33,10 @@ import org.jspecify.annotations.Nullable;
  * sets a factory gets the sockets of that factory.
  */
 public final class SocketPatches implements PatchGroup {
-    private static final int JDK = Runtime.version().feature();
-    private static final String FACTORY = JDK < 21 ? "setImpl" : "createImpl";
     private static final Patch CREATE_SOCKET = Patch.after(
                     "static java.net.SocketImpl.createPlatformSocketImpl(Z)Ljava/net/SocketImpl;")
             .using("sun.nio.ch.NioSocketImpl.<init>")
-            .calledBy("java.net.Socket.<init>", "java.net.Socket." + FACTORY, "java.net.ServerSocket." + FACTORY);
+            .calledBy("java.net.Socket.<init>", "java.net.Socket.createImpl", "java.net.ServerSocket.createImpl");
     private static final Patch CREATE_ACCEPTED_SOCKET = Patch.afterCall(
                     "java.net.ServerSocket.platformImplAccept()Ljava/net/SocketImpl;",
                     "java.net.SocketImpl.createPlatformSocketImpl")
@@ -60,11 +57,6 @@ public final class SocketPatches implements PatchGroup {
 
     @Override
     public List<Patch> prepare(JavaBase javaBase) {
-        if (JDK < 18) {
-            rejectLegacy(javaBase, SocketImpl.class, "USE_PLAINSOCKETIMPL", "jdk.net.usePlainSocketImpl");
-            rejectLegacy(
-                    javaBase, DatagramSocket.class, "USE_PLAINDATAGRAMSOCKET", "jdk.net.usePlainDatagramSocketImpl");
-        }
         platform = new PlatformSockets(javaBase);
         if (!DatagramSockets.canBeDelegates()) {
             throw new UnsupportedJdkException("the delegate of java.net.DatagramSocket cannot be replaced", null);
@@ -76,21 +68,6 @@ public final class SocketPatches implements PatchGroup {
                 DEFAULT_SELECTOR,
                 SELECT_PROXY,
                 SELECT_SOCKS_PROXY);
-    }
-
-    /**
-     * JDK 17 can still use its old socket implementations, which would bypass the patches. Reading the JDK's field also
-     * fixes its value, so that setting the property in {@code main} has no effect.
-     */
-    private static void rejectLegacy(JavaBase javaBase, Class<?> owner, String field, String property) {
-        try {
-            if (javaBase.field(owner, field, boolean.class).getBoolean(null)) {
-                throw new BadInput("the property " + property + " selects sockets that would bypass the overlay:"
-                        + " remove it from the command line and from conf/net.properties");
-            }
-        } catch (IllegalAccessException e) {
-            throw new UnsupportedJdkException("field " + field + " cannot be read", e);
-        }
     }
 
     @Override
@@ -123,9 +100,7 @@ public final class SocketPatches implements PatchGroup {
         /** A client socket looks for its caller only when it is about to use the overlay, which spares the host's. */
         @Nullable
         SocketImpl createSocket(boolean isServer, SocketImpl jdkSocket) {
-            return Caller.isSandboxed() || (isServer && Caller.isAgent())
-                    ? null
-                    : platform.newRoutedSocket(router, jdkSocket, isServer);
+            return isServer && Caller.isAgent() ? null : platform.newRoutedSocket(router, jdkSocket, isServer);
         }
 
         /**
@@ -144,7 +119,7 @@ public final class SocketPatches implements PatchGroup {
         /** Replaces the JDK's new delegate. The JDK then sets the initial options and binds it. */
         @Nullable
         DatagramSocket createDatagramSocket(DatagramSocket jdkSocket) throws IOException {
-            if (Caller.isSandboxed() || Caller.isAgent()) {
+            if (Caller.isAgent()) {
                 return null;
             }
             jdkSocket.close();
@@ -157,9 +132,7 @@ public final class SocketPatches implements PatchGroup {
             if (selector == null || selector.getClass().getName().equals("sun.net.spi.DefaultProxySelector")) {
                 return null;
             }
-            return !Caller.isSandboxed() && OverlayBypass.isAskedByJdkClient()
-                    ? new OverlayBypass(selector, router)
-                    : null;
+            return OverlayBypass.isAskedByJdkClient() ? new OverlayBypass(selector, router) : null;
         }
 
         /** Overrides the system properties and the system's proxy settings. */

@@ -12,7 +12,7 @@ public enum Terminal {
     ANSI;
 
     /** Returns the kind of this process's terminal. Both standard input and standard output must be attached to it. */
-    @SuppressWarnings("SystemConsoleNull") // Unlike JDK 22 to 24, JDK 25 returns null if there is no terminal.
+    @SuppressWarnings("SystemConsoleNull") // The JDK returns null if there is no terminal.
     public static Terminal detect() {
         Console console = System.console();
         if (console == null || !console.isTerminal()) {

@@ -16,6 +16,7 @@ import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.node.settings.Settings;
 import io.dunlin.overlay.attach.Member;
 import io.dunlin.overlay.input.BadInput;
+import io.dunlin.overlay.join.SwarmCluster;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinRefusedException;
 import io.dunlin.overlay.settings.JoinSettings;
@@ -165,7 +166,7 @@ public final class TemporaryNode implements ForwardingNode {
 
     /** Returns a human-readable message with the node's name and addresses. */
     public String joinMessage() {
-        return (attached.membership().isEmpty() ? "joined the cluster as node " : "joined the swarm as temporary node ")
+        return (attached.swarm().isEmpty() ? "joined the cluster as node " : "joined the swarm as temporary node ")
                 + node.name() + ", with "
                 + attached.endpoint().spec().addresses().stream()
                         .map(IpAddress::toString)
@@ -208,7 +209,8 @@ public final class TemporaryNode implements ForwardingNode {
     private void watchPaths(Consumer<String> errors) throws IOException, InterruptedException {
         var reported = new HashSet<String>();
         while (!closed.await(TimeUnit.SECONDS.toNanos(PATH_POLL_SECONDS))) {
-            Optional<SwarmMembership> removed = attached.membership().filter(SwarmMembership::isRemoved);
+            Optional<SwarmMembership> removed =
+                    attached.swarm().map(SwarmCluster::membership).filter(SwarmMembership::isRemoved);
             if (removed.isPresent()) {
                 throw new IOException(removed.get().status().error());
             }

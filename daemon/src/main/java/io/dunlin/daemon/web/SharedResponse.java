@@ -3,7 +3,6 @@ package io.dunlin.daemon.web;
 import io.dunlin.common.http.HttpResponse;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Reuses a response for a while, so that the load on other nodes does not grow with the number of viewers. Thread-safe. */
@@ -16,9 +15,7 @@ final class SharedResponse {
 
     private final Source source;
 
-    /** Guards the fields below. A monitor would pin the carrier thread on Java 21 while the source waits. */
-    private final ReentrantLock lock = new ReentrantLock();
-
+    // This object's monitor guards the following fields.
     private @Nullable Fresh current;
     private long createdNanos;
 
@@ -26,17 +23,12 @@ final class SharedResponse {
         this.source = source;
     }
 
-    HttpResponse get() throws IOException {
-        lock.lock();
-        try {
-            if (current == null
-                    || System.nanoTime() - createdNanos > current.lifetime().toNanos()) {
-                current = source.get();
-                createdNanos = System.nanoTime();
-            }
-            return current.response();
-        } finally {
-            lock.unlock();
+    synchronized HttpResponse get() throws IOException {
+        if (current == null
+                || System.nanoTime() - createdNanos > current.lifetime().toNanos()) {
+            current = source.get();
+            createdNanos = System.nanoTime();
         }
+        return current.response();
     }
 }

@@ -4,6 +4,7 @@ import io.dunlin.common.text.Excerpt;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 
 /**
  * A host and port, written as {@code 10.0.0.1:7946}, {@code [fd00::1]:7946} or {@code seed.example:7946}. The host is a
@@ -65,12 +66,20 @@ public record HostPort(String host, int port) {
      */
     private static boolean isIpv6(String text) {
         return text.contains(":")
-                && AddressLiteral.parse(text.replaceFirst("%[\\w.-]+$", "")).isPresent();
+                && literal(text.replaceFirst("%[\\w.-]+$", "")).isPresent();
+    }
+
+    private static Optional<InetAddress> literal(String text) {
+        try {
+            return Optional.of(InetAddress.ofLiteral(text));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
     }
 
     /** Returns this host and port as a socket address. A host name is left unresolved. */
     public InetSocketAddress address() {
-        return AddressLiteral.parse(host)
+        return literal(host)
                 .map(address -> new InetSocketAddress(address, port))
                 .orElseGet(() -> InetSocketAddress.createUnresolved(host, port));
     }

@@ -7,6 +7,6 @@ public final class TestAddresses {
     private TestAddresses() {}
 
     public static InetAddress literal(String text) {
-        return AddressLiteral.parse(text).orElseThrow();
+        return InetAddress.ofLiteral(text);
     }
 }

@@ -26,9 +26,6 @@ final class IpsecMb implements AeadEngine {
 
     /** Returns the engine, or the reason why it is unavailable. */
     static AeadEngines.Probe probe() {
-        if (Runtime.version().feature() == 17) { // Its calls pass arguments on the stack, which is slow there.
-            return missing("needs Java 21");
-        }
         NativeLibrary library = load();
         if (library == null) {
             return missing("cannot find " + String.join(" or ", FILES) + " (Debian: libipsec-mb2 or libipsec-mb1)");

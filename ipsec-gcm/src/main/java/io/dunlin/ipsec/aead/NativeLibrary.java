@@ -21,7 +21,7 @@ final class NativeLibrary {
      * The linker option that skips the JVM's thread state transition around a native call. Use it only for non-blocking
      * functions that take at most a microsecond.
      */
-    private static final Linker.Option CRITICAL = critical();
+    private static final Linker.Option CRITICAL = Linker.Option.critical(false);
 
     /**
      * The signature for any function with at most six integer or pointer parameters. The JVM generates about a dozen
@@ -46,20 +46,6 @@ final class NativeLibrary {
             return new NativeLibrary(SymbolLookup.libraryLookup(file, Arena.global()));
         } catch (IllegalArgumentException e) {
             return null;
-        }
-    }
-
-    /** Java 21 has this option under another name. Neither form lets a function access the Java heap. */
-    private static Linker.Option critical() {
-        try {
-            return (Linker.Option)
-                    (Runtime.version().feature() == 21
-                            ? Linker.Option.class.getMethod("isTrivial").invoke(null)
-                            : Linker.Option.class
-                                    .getMethod("critical", boolean.class)
-                                    .invoke(null, false));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Java " + Runtime.version() + " has no critical downcalls", e);
         }
     }
 

@@ -28,7 +28,7 @@ final class OpensslCalls {
 
     private OpensslCalls() {}
 
-    /** Java 17 compiles a native call only if its target is a constant, so both key lengths must share the function. */
+    /** A native call is fastest if its target is a constant, so both key lengths share the function. */
     private static MethodHandle linkCommon(int number) {
         if (AES_128.function(number) != AES_256.function(number)) {
             throw new NoSuchElementException("OpenSSL's provider has no common function " + number + " for AES-GCM");

@@ -44,16 +44,9 @@ public final class HybridKem {
     // The JDK imports a public key as a SubjectPublicKeyInfo, which is this DER header and the raw key.
     private static final String X25519_HEADER = "302a300506032b656e032100";
 
-    private final MlKem mlKem;
     private final SecureRandom random;
 
-    /** Throws an {@link IllegalStateException} if neither the JDK nor Bouncy Castle provides ML-KEM. */
     public HybridKem(SecureRandom random) {
-        this(MlKem.available(random), random);
-    }
-
-    HybridKem(MlKem mlKem, SecureRandom random) {
-        this.mlKem = mlKem;
         this.random = random;
     }
 
@@ -107,7 +100,7 @@ public final class HybridKem {
     /** Generates the initiator's keys. */
     public Initiator initiate() {
         try {
-            return new Initiator(mlKem.generate(random), generateX25519());
+            return new Initiator(MlKem.generate(random), generateX25519());
         } catch (GeneralSecurityException e) {
             throw unavailable(e);
         }
@@ -125,7 +118,7 @@ public final class HybridKem {
             byte[] classical = agree(own.getPrivate(), initiatorShare);
             try {
                 MlKem.Encapsulated encapsulated =
-                        mlKem.encapsulate(Arrays.copyOf(initiatorShare, ENCAPSULATION_KEY_LENGTH), random);
+                        MlKem.encapsulate(Arrays.copyOf(initiatorShare, ENCAPSULATION_KEY_LENGTH), random);
                 return new Response(
                         concat(encapsulated.ciphertext(), raw(own.getPublic(), X25519_LENGTH)),
                         combine(encapsulated.secret(), classical));

@@ -1,61 +1,63 @@
 package io.dunlin.ipsec.exchange;
 
-import io.dunlin.common.crypto.BouncyCastleFips;
+import io.dunlin.ipsec.secret.KeyProviders;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.spec.NamedParameterSpec;
+import javax.crypto.KEM;
+import javax.security.auth.DestroyFailedException;
 
-/**
- * ML-KEM-768 (FIPS 203) on raw keys and ciphertexts, which are the same in every implementation. Thread-safe. The
- * caller must wipe each secret.
- */
-interface MlKem {
-    int ENCAPSULATION_KEY_LENGTH = 1184;
-    int CIPHERTEXT_LENGTH = 1088;
-    int FIRST_JAVA_WITH_ML_KEM = 24;
+/** ML-KEM-768 (FIPS 203) on raw keys and ciphertexts. Thread-safe. The caller must wipe each secret. */
+final class MlKem {
+    static final int ENCAPSULATION_KEY_LENGTH = 1184;
+    static final int CIPHERTEXT_LENGTH = 1088;
 
-    /** The key pair of one exchange. */
-    interface Keys {
-        byte[] encapsulationKey();
+    private static final String ALGORITHM = "ML-KEM";
 
-        byte[] decapsulate(byte[] ciphertext) throws GeneralSecurityException;
-
-        /** Wipes the private key if the implementation can. Otherwise, it is left to the garbage collector. */
-        void wipe();
-    }
+    /** The JDK imports a public key as a SubjectPublicKeyInfo, which is this DER header and the raw key. */
+    private static final String HEADER = "308204b2300b0609608648016503040402038204a100";
 
     @SuppressWarnings("ArrayRecordComponent") // The arrays are handed over, and never compared.
     record Encapsulated(byte[] ciphertext, byte[] secret) {}
 
-    Keys generate(SecureRandom random) throws GeneralSecurityException;
+    private MlKem() {}
 
-    Encapsulated encapsulate(byte[] encapsulationKey, SecureRandom random) throws GeneralSecurityException;
+    static Keys generate(SecureRandom random) throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(ALGORITHM, KeyProviders.of(ALGORITHM));
+        generator.initialize(new NamedParameterSpec("ML-KEM-768"), random);
+        return new Keys(generator.generateKeyPair());
+    }
 
-    /**
-     * Returns the JDK's implementation, or Bouncy Castle's before Java 24. A provider that an application has registered
-     * does not change the choice, because the agent cannot use the KEM API on Java 17.
-     *
-     * @throws IllegalStateException if neither is available
-     */
-    static MlKem available(SecureRandom random) {
-        if (Runtime.version().feature() >= FIRST_JAVA_WITH_ML_KEM) {
-            return new JdkMlKem();
+    static Encapsulated encapsulate(byte[] encapsulationKey, SecureRandom random) throws GeneralSecurityException {
+        PublicKey key = HybridKem.publicKey(ALGORITHM, HEADER, encapsulationKey);
+        KEM.Encapsulated result = KEM.getInstance(ALGORITHM, KeyProviders.of(ALGORITHM))
+                .newEncapsulator(key, random)
+                .encapsulate();
+        return new Encapsulated(result.encapsulation(), result.key().getEncoded());
+    }
+
+    /** The key pair of one exchange. */
+    record Keys(KeyPair pair) {
+        byte[] encapsulationKey() {
+            return HybridKem.raw(pair.getPublic(), ENCAPSULATION_KEY_LENGTH);
         }
-        try {
-            Class.forName("org.bouncycastle.crypto.kems.MLKEMExtractor", false, MlKem.class.getClassLoader());
-            var bouncyCastle = new BouncyCastleMlKem();
-            if (BouncyCastleFips.isPresent()) {
-                bouncyCastle.generate(random).wipe(); // A conflict must not wait for the first exchange.
+
+        byte[] decapsulate(byte[] ciphertext) throws GeneralSecurityException {
+            return KEM.getInstance(ALGORITHM, KeyProviders.of(ALGORITHM))
+                    .newDecapsulator(pair.getPrivate())
+                    .decapsulate(ciphertext)
+                    .getEncoded();
+        }
+
+        void wipe() {
+            try {
+                pair.getPrivate().destroy();
+            } catch (DestroyFailedException e) {
+                // Another provider's key may not support this.
             }
-            return bouncyCastle;
-        } catch (SecurityException | LinkageError e) {
-            BouncyCastleFips.requireUnmixed(e);
-            throw e;
-        } catch (ClassNotFoundException e) {
-            String remedy = BouncyCastleFips.isPresent()
-                    ? "use Java 25 or later, because Bouncy Castle's bcprov-jdk18on cannot be mixed with its bc-fips"
-                    : "add org.bouncycastle:bcprov-jdk18on 1.84 or later, or use Java 25 or later";
-            throw new IllegalStateException(
-                    "encryption needs ML-KEM, which Java " + Runtime.version().feature() + " lacks: " + remedy, e);
         }
     }
 }

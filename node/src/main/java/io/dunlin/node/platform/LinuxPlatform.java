@@ -7,12 +7,14 @@ import io.dunlin.node.NetworkSpec;
 import io.dunlin.vxlan.VxlanEncap;
 import io.dunlin.vxlan.internal.EspRoom;
 import io.dunlin.vxlan.io.PacketDevice;
+import io.dunlin.vxlan.io.internal.Poller;
 import io.dunlin.vxlan.io.linux.LinuxException;
 import io.dunlin.vxlan.io.linux.LinuxUdpSocket;
 import io.dunlin.vxlan.io.linux.TunBuilder;
 import io.dunlin.vxlan.io.linux.TunDevice;
 import io.dunlin.vxlan.io.linux.internal.DeviceConfiguration;
 import io.dunlin.vxlan.io.linux.internal.EchoSocket;
+import io.dunlin.vxlan.io.linux.internal.EpollPoller;
 import io.dunlin.vxlan.io.linux.internal.HostLink;
 import io.dunlin.vxlan.io.linux.internal.LeftoverTuns;
 import io.dunlin.vxlan.io.linux.internal.Link;
@@ -35,7 +37,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** The Linux platform, with TUN devices, batched socket calls and epoll. */
-final class LinuxPlatform extends NativeUnderlayPlatform {
+final class LinuxPlatform extends PortablePlatform {
     private static final PrintableLog LOG = PrintableLog.of(LinuxPlatform.class);
     private static final int MAX_WORKERS = 4;
 
@@ -46,6 +48,26 @@ final class LinuxPlatform extends NativeUnderlayPlatform {
     private static final int MAX_ROUTE_BYTES = 256 << 10;
 
     private static final int MAX_ROUTES = 2048;
+
+    LinuxPlatform() {
+        super("");
+    }
+
+    @Override
+    public Poller openPoller() throws IOException {
+        return EpollPoller.open();
+    }
+
+    @Override
+    public List<LinuxUdpSocket> openSockets(IpAddress address, int port, int workers, boolean offloads)
+            throws IOException {
+        return LinuxUdpSocket.openSharing(address, port, LinuxUdpSocket.DEFAULT_SOURCE_PORTS, offloads, workers);
+    }
+
+    @Override
+    public int pathMtu(IpAddress localAddress, IpAddress peer) throws IOException {
+        return LinuxUdpSocket.pathMtu(localAddress, peer);
+    }
 
     @Override
     public int workers() {

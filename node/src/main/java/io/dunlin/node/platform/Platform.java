@@ -1,7 +1,5 @@
 package io.dunlin.node.platform;
 
-import io.dunlin.common.host.JdkModule;
-import io.dunlin.common.host.NativeCalls;
 import io.dunlin.gossip.Gossip;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.GossipListener;
@@ -41,26 +39,18 @@ public interface Platform {
      * @throws IOException if that platform is not available on this machine
      */
     static Platform choose(NodeConfig config) throws IOException {
-        GossipConfig gossip = config.gossip();
-        if (gossip != null && gossip.keyRing() != null) {
-            JdkModule.ELLIPTIC_CURVES.require("the key exchange");
-        }
-        String unavailableReason = NativeCalls.unavailableReason().orElse("");
+        String unavailableReason = Linux.unavailableReason().orElse("");
         return switch (config.socket()) {
             case PORTABLE -> new PortablePlatform("as configured");
-            case AUTO -> unavailableReason.isEmpty() ? linux() : new PortablePlatform(unavailableReason);
+            case AUTO -> unavailableReason.isEmpty() ? new LinuxPlatform() : new PortablePlatform(unavailableReason);
             case LINUX -> {
                 if (!unavailableReason.isEmpty()) {
                     throw new IOException(
                             "node \"" + config.name() + "\": the Linux socket is not available: " + unavailableReason);
                 }
-                yield linux();
+                yield new LinuxPlatform();
             }
         };
-    }
-
-    private static Platform linux() {
-        return Linux.isAvailable() ? new LinuxPlatform() : new NativeUnderlayPlatform();
     }
 
     /**

@@ -40,10 +40,7 @@ public final class NodeLock {
     @GuardedBy("this")
     private int changeDepth;
 
-    /**
-     * The threads to unpark at the next change. {@code Object.wait} would pin a carrier on Java 21, and a latch loses its
-     * timeout if the heap is full.
-     */
+    /** The threads to unpark at the next change. A latch would lose its timeout if the heap is full. */
     @GuardedBy("this")
     private final Set<Thread> waiters = new HashSet<>();
 

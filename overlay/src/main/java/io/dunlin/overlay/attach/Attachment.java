@@ -11,9 +11,9 @@ import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.state.records.BackendAdmission;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.overlay.join.SwarmCluster;
 import io.dunlin.overlay.settings.JoinRefusedException;
 import io.dunlin.overlay.settings.Progress;
-import io.dunlin.swarm.assembly.SwarmJoin;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.Closeable;
 import java.io.IOException;
@@ -77,7 +77,7 @@ final class Attachment implements Closeable {
                 if (isGuest && e instanceof IllegalStateException) {
                     throw new BadInput(e);
                 }
-                if (e.getCause() instanceof IOException cause && SwarmJoin.isRejection(cause)) {
+                if (hasManagers && SwarmCluster.isRejection(e)) {
                     throw new JoinRefusedException(OneLine.of(e), e); // The node has been removed since it joined.
                 }
                 progress.retryAfter(OneLine.of(e));

@@ -25,6 +25,7 @@ import io.dunlin.overlay.join.Cluster;
 import io.dunlin.overlay.join.PeerConfirmation;
 import io.dunlin.overlay.join.PeerSync;
 import io.dunlin.overlay.join.Resources;
+import io.dunlin.overlay.join.SwarmCluster;
 import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinRefusedException;
@@ -33,9 +34,6 @@ import io.dunlin.overlay.settings.NetworkSettings;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.RuleMode;
 import io.dunlin.overlay.settings.Wording;
-import io.dunlin.swarm.assembly.SwarmAgent;
-import io.dunlin.swarm.assembly.SwarmMembership;
-import io.dunlin.swarm.overlay.PlaintextNetworkException;
 import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -114,15 +112,9 @@ public final class Member implements Closeable {
     /**
      * The running parts of a member.
      *
-     * @param membership the node's membership in a swarm, if it has one
-     * @param swarm applies that swarm's services to the node
+     * @param swarm the swarm that the node has joined, if any
      */
-    public record Attached(
-            OverlayNode node,
-            OverlayNetwork network,
-            Endpoint endpoint,
-            Optional<SwarmMembership> membership,
-            Optional<SwarmAgent> swarm) {}
+    public record Attached(OverlayNode node, OverlayNetwork network, Endpoint endpoint, Optional<SwarmCluster> swarm) {}
 
     public Member(JoinSettings settings, EndpointSettings wanted, Progress progress) {
         this.settings = settings;
@@ -196,14 +188,14 @@ public final class Member implements Closeable {
         NetworkReconciler reconciler = open(networks, node, setup, name, cluster.hasManagers());
         OverlayNetwork network = reconciler.find(name).orElseThrow();
         checkNetwork(node, network, setup);
-        Optional<SwarmAgent> swarm = cluster.follow(node, reconciler);
-        if (swarm.isPresent()) {
-            resources.add(swarm.get()::close);
+        Optional<SwarmCluster> swarm = Optional.empty();
+        Map<String, String> labels = settings.isGuest() ? Map.of() : wanted.labels();
+        if (cluster instanceof SwarmCluster joined) {
+            joined.follow(node, reconciler);
+            swarm = Optional.of(joined);
+            labels = settings.isGuest() ? joined.scopeLabels() : labels;
         }
 
-        Map<String, String> labels = settings.isGuest()
-                ? cluster.membership().map(SwarmMembership::scopeLabels).orElse(Map.of())
-                : wanted.labels();
         var started = new Attachment(
                 network,
                 EndpointOptions.DEFAULT.labels(labels),
@@ -217,14 +209,14 @@ public final class Member implements Closeable {
         attachment = started;
         readiness.start(
                 node, SocketStack.of(endpoint.socketHost()), started.backend().orElse(null));
-        return new Attached(node, network, endpoint, cluster.membership(), swarm);
+        return new Attached(node, network, endpoint, swarm);
     }
 
     /** Takes the last step on this thread. */
     public void awaitPeers(Attached attached) throws IOException, InterruptedException {
         var peers = new PeerSync(attached.node(), settings, progress);
         peers.awaitPeers(
-                attached.network().spec().isEncrypted(), attached.membership().isPresent());
+                attached.network().spec().isEncrypted(), attached.swarm().isPresent());
         for (Problem problem : attached.node().health().problems()) {
             if (problem.kind().equals(Problem.FATAL)) {
                 throw new IOException(problem.subject() + ": " + problem.detail());
@@ -282,14 +274,14 @@ public final class Member implements Closeable {
         var loop = new ReconcileLoop(node.supervisor());
         resources.add(loop::close);
         NetworkSettings own = settings.network();
-        // A swarm then refuses a plaintext network, but not one that awaits the end of a rolling upgrade.
+        // A swarm then refuses a plaintext network.
         NetworkSpec spec = hasManagers && !own.isPlaintext() ? own.spec(name).encrypted() : own.spec(name);
         try {
             return networks.open(node, setup, DesiredNetwork.empty(Origin.file(""), spec, own.options()), loop);
         } catch (IllegalStateException | IllegalArgumentException e) {
             boolean isKnownAsPlaintext = node.pools().networks().stream()
                     .anyMatch(each -> each.name().equalsIgnoreCase(name) && !each.isEncrypted());
-            boolean isPlaintext = e.getCause() instanceof PlaintextNetworkException
+            boolean isPlaintext = (hasManagers && SwarmCluster.isPlaintextRefusal(e))
                     || (isKnownAsPlaintext
                             && !own.isPlaintext()
                             && settings.file().isEmpty()

@@ -4,7 +4,6 @@ import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.text.Utf8Text;
 import io.dunlin.node.syntax.files.SecretAccess;
 import io.dunlin.node.syntax.files.SecretFileReader;
-import io.dunlin.swarm.assembly.SwarmMembership;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -82,7 +81,7 @@ public final class JoinTokenText {
     public static String readValid(Path file) {
         String token = read(file);
         return BadInput.validated("token file " + file + ": ", () -> {
-            SwarmMembership.checkToken(token);
+            SwarmArtifact.checkToken(token);
             return token;
         });
     }

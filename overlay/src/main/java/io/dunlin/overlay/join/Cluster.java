@@ -3,19 +3,16 @@ package io.dunlin.overlay.join;
 import io.dunlin.common.host.JdkModule;
 import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.node.OverlayNode;
-import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.settings.Settings;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
+import io.dunlin.overlay.input.SwarmArtifact;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.Progress;
-import io.dunlin.swarm.assembly.SwarmAgent;
-import io.dunlin.swarm.assembly.SwarmMembership;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /** What a program's node joins: a cluster that has only gossip, or a swarm. The methods are called in this order. */
 public sealed interface Cluster permits GossipCluster, SwarmCluster {
@@ -28,12 +25,15 @@ public sealed interface Cluster permits GossipCluster, SwarmCluster {
     static Cluster of(JoinSettings settings, Progress progress, Resources resources) throws IOException {
         JdkModule.NET.require("an overlay");
         boolean isSwarm = settings.token().isPresent();
+        if (isSwarm) {
+            SwarmArtifact.require("a join token");
+        }
         if (settings.state().isPresent()) {
             Path state = settings.state().get();
             if (Files.exists(state) && !Files.isDirectory(state)) {
                 throw new BadInput("state " + state + " is not a directory");
             }
-            isSwarm = isSwarm || SwarmMembership.exists(state);
+            isSwarm = isSwarm || SwarmArtifact.hasMembership(state);
             if (!isSwarm) {
                 try {
                     PrivateFiles.claimDirectory(state);
@@ -67,10 +67,4 @@ public sealed interface Cluster permits GossipCluster, SwarmCluster {
      * @throws BadInput if the network cannot be chosen, or the node's token does not allow the endpoint in it
      */
     String awaitNetwork(OverlayNode node, EndpointSettings endpoint) throws IOException, InterruptedException;
-
-    /** Starts to apply the cluster's services to the node's open networks, unless gossip does that. */
-    Optional<SwarmAgent> follow(OverlayNode node, NetworkReconciler networks);
-
-    /** Returns the node's swarm membership, or empty without a swarm. */
-    Optional<SwarmMembership> membership();
 }

@@ -11,7 +11,6 @@ import io.dunlin.node.OverlayNode;
 import io.dunlin.node.PoolsConfig;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.platform.DefaultPools;
-import io.dunlin.node.reconcile.NetworkReconciler;
 import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.node.settings.Settings;
 import io.dunlin.overlay.input.BadInput;
@@ -22,8 +21,6 @@ import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;
 import io.dunlin.overlay.settings.JoinSettings;
 import io.dunlin.overlay.settings.Progress;
-import io.dunlin.swarm.assembly.SwarmAgent;
-import io.dunlin.swarm.assembly.SwarmMembership;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -254,15 +251,5 @@ final class GossipCluster implements Cluster {
 
     private static List<String> names(OverlayNode node) {
         return node.pools().networks().stream().map(PoolsStatus.Network::name).toList();
-    }
-
-    @Override
-    public Optional<SwarmAgent> follow(OverlayNode node, NetworkReconciler networks) {
-        return Optional.empty();
-    }
-
-    @Override
-    public Optional<SwarmMembership> membership() {
-        return Optional.empty();
     }
 }

@@ -23,12 +23,14 @@ import io.dunlin.swarm.SwarmConfig;
 import io.dunlin.swarm.assembly.SwarmAgent;
 import io.dunlin.swarm.assembly.SwarmJoin;
 import io.dunlin.swarm.assembly.SwarmMembership;
+import io.dunlin.swarm.overlay.PlaintextNetworkException;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * A swarm, which the node joins as a worker that runs no tasks and publishes no ports. With a state directory, it stays a
  * member when it exits. Without one, it is a temporary node.
  */
-final class SwarmCluster implements Cluster {
+public final class SwarmCluster implements Cluster {
     private static final PrintableLog LOG = PrintableLog.of(SwarmCluster.class);
     private static final String CREATE_NETWORK =
             "create one on a manager with \"overlay-node network create --attachable NAME\"";
@@ -52,6 +54,7 @@ final class SwarmCluster implements Cluster {
     private final Resources resources;
 
     private volatile @Nullable SwarmMembership membership;
+    private volatile @Nullable SwarmAgent agent;
     private Optional<FollowedToken> token = Optional.empty(); // confined to the starting thread
     private int rejections; // confined to the starting thread
 
@@ -205,7 +208,8 @@ final class SwarmCluster implements Cluster {
                 .toString();
     }
 
-    private SwarmMembership member() {
+    /** Returns the node's membership, once {@link #find} has returned. */
+    public SwarmMembership membership() {
         return Objects.requireNonNull(membership, "the swarm has not been found yet");
     }
 
@@ -216,7 +220,7 @@ final class SwarmCluster implements Cluster {
         if (settings.state().isPresent()) {
             options = options.policyFile(settings.state().get().resolve(config.name() + ".policies"));
         }
-        return member().startNode(config, options, String.valueOf(options.reachedAt(config)));
+        return membership().startNode(config, options, String.valueOf(options.reachedAt(config)));
     }
 
     @Override
@@ -235,15 +239,15 @@ final class SwarmCluster implements Cluster {
                 : onlyAttachableNetwork();
         String service = endpoint.spec().service();
         Optional<String> refusal =
-                member().scopeRefusal(network, service == null ? List.of() : List.of(service), endpoint.labels());
+                membership().scopeRefusal(network, service == null ? List.of() : List.of(service), endpoint.labels());
         if (refusal.isPresent()) {
             throw new BadInput(refusal.get());
         }
         if (settings.isGuest()) {
             network = requireAttachable(network);
         }
-        while (!member().hasNetwork(network)) {
-            String error = member().status().error();
+        while (!membership().hasNetwork(network)) {
+            String error = membership().status().error();
             progress.retryAfter(
                     error.isEmpty()
                             ? "the swarm has no network \"" + network
@@ -259,7 +263,7 @@ final class SwarmCluster implements Cluster {
     private List<String> attachableNetworks() throws IOException, InterruptedException {
         while (true) {
             try {
-                return member().attachableNetworks();
+                return membership().attachableNetworks();
             } catch (IOException e) {
                 retryAfter(e);
             }
@@ -284,7 +288,7 @@ final class SwarmCluster implements Cluster {
         return attachable.stream()
                 .filter(network::equalsIgnoreCase)
                 .findFirst()
-                .orElseThrow(() -> new BadInput((member().hasNetwork(network)
+                .orElseThrow(() -> new BadInput((membership().hasNetwork(network)
                                 ? "network " + network + " is not attachable, so only the swarm's tasks can use it: "
                                 : "the swarm has no network \"" + network + "\": ")
                         + (attachable.isEmpty()
@@ -292,14 +296,30 @@ final class SwarmCluster implements Cluster {
                                 : "expected one of " + String.join(", ", attachable))));
     }
 
-    @Override
-    public Optional<SwarmAgent> follow(OverlayNode node, NetworkReconciler networks) {
-        return Optional.of(member().startAgent(
-                        node, networks, new SwarmAgent.Settings(List.of(), false, DefaultListener.of(node.name()))));
+    /** Starts to apply the swarm's services to the node's open networks. */
+    public void follow(OverlayNode node, NetworkReconciler networks) throws IOException {
+        agent = membership()
+                .startAgent(node, networks, new SwarmAgent.Settings(List.of(), false, DefaultListener.of(node.name())));
+        resources.add(agent()::close);
     }
 
-    @Override
-    public Optional<SwarmMembership> membership() {
-        return Optional.of(member());
+    /** Returns what applies the swarm's services to the node, once {@link #follow} has been called. */
+    public SwarmAgent agent() {
+        return Objects.requireNonNull(agent, "the swarm is not followed yet");
+    }
+
+    /** Returns the labels that the node's token grants. */
+    public Map<String, String> scopeLabels() {
+        return membership().scopeLabels();
+    }
+
+    /** Returns whether a call has failed because the managers have rejected this node. */
+    public static boolean isRejection(Exception failure) {
+        return failure.getCause() instanceof IOException cause && SwarmJoin.isRejection(cause);
+    }
+
+    /** Returns whether a network was refused because the swarm has marked it as plaintext. */
+    public static boolean isPlaintextRefusal(Exception failure) {
+        return failure.getCause() instanceof PlaintextNetworkException;
     }
 }

@@ -107,11 +107,7 @@ class ThreadsArchitectureTest {
             "CommonPoolSize",
             "the pool is the JDK's common pool",
             "PremainExit",
-            "the thread is a shutdown hook",
-            "ThreadBuilder",
-            "the class stands in for the JDK's on Java 17",
-            "Threads",
-            "the class stands in for the JDK's on Java 17");
+            "the thread is a shutdown hook");
 
     private static Set<String> classesThat(Predicate<JavaAccess<?>> access) {
         var names = new TreeSet<String>();

@@ -1,8 +1,8 @@
 package io.dunlin.classfiles;
 
-import static io.dunlin.classfiles.Java17Task.HIDDEN;
-import static io.dunlin.classfiles.Java17Task.OURS;
-import static io.dunlin.classfiles.Java17Task.SUFFIX;
+import static io.dunlin.classfiles.AgentLayout.HIDDEN;
+import static io.dunlin.classfiles.AgentLayout.OURS;
+import static io.dunlin.classfiles.AgentLayout.SUFFIX;
 
 import java.io.File;
 import java.io.IOException;
@@ -21,9 +21,6 @@ import org.objectweb.asm.tree.ClassNode;
  * Compiles lambdas to ordinary classes in the unpacked contents of the agent's jar. The JVM would otherwise generate a
  * class for each while the application waits for the agent (docs/adr/0072). Only the classes that a start needs are
  * rewritten, which keeps the jar small.
- *
- * <p>It runs after the {@link Java17Task}, whose findings therefore name the code as it was written. That task's copies
- * stay as they are. They do not depend on this step, because a class changes only for the sake of its own lambdas.
  */
 public final class DesugarTask {
     private Path directory = Path.of("");

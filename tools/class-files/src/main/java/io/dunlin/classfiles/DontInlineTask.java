@@ -1,6 +1,6 @@
 package io.dunlin.classfiles;
 
-import static io.dunlin.classfiles.Java17Task.SUFFIX;
+import static io.dunlin.classfiles.AgentLayout.SUFFIX;
 
 import java.io.File;
 import java.io.IOException;
@@ -51,7 +51,7 @@ public final class DontInlineTask {
         }
         for (Path file : files) {
             var reader = new ClassReader(Files.readAllBytes(file));
-            if (reader.getClassName().startsWith(Java17Task.OURS)) {
+            if (reader.getClassName().startsWith(AgentLayout.OURS)) {
                 rewrite(file, reader, selected);
             }
         }

@@ -89,7 +89,7 @@ final class LambdaGroup {
         var type = new ClassWriter(ClassWriter.COMPUTE_MAXS);
         String[] interfaces = {implemented.getInternalName()};
         type.visit(
-                Opcodes.V17, ACC_FINAL | ACC_SUPER | ACC_SYNTHETIC, name(), null, OBJECT.getInternalName(), interfaces);
+                Opcodes.V25, ACC_FINAL | ACC_SUPER | ACC_SYNTHETIC, name(), null, OBJECT.getInternalName(), interfaces);
         Set<List<Type>> shapes = new LinkedHashSet<>();
         Map<String, Type> fields = new LinkedHashMap<>(Map.of(ID, Type.INT_TYPE));
         for (Lambda lambda : lambdas) {

@@ -99,7 +99,7 @@ final class Lambdas {
                 || type.interfaces.stream().anyMatch(this::isInitializedWithImplementations);
     }
 
-    /** Lets the group call a private target. Only the host changes, because Java 17 may load other copies of the rest. */
+    /** Lets the group call a private target. No class but the host changes. */
     private Lambda accessible(Lambda lambda, ClassNode host) {
         Handle target = lambda.target();
         ClassNode owner = classes.get(target.getOwner());

@@ -81,7 +81,7 @@ class DontInlineTaskTest {
     }
 
     private static Path pad(Path directory) throws IOException {
-        Path file = Fixtures.copy(Stage.class, directory, Java17Task.SUFFIX);
+        Path file = Fixtures.copy(Stage.class, directory, AgentLayout.SUFFIX);
         var lines = List.of("-Xmx1g", "-XX:CompileCommand=dontinline," + Stage.class.getName() + "::send*");
         var task = new DontInlineTask();
         task.setDirectory(directory.toFile());

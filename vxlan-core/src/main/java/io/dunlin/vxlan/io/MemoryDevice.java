@@ -1,6 +1,6 @@
 package io.dunlin.vxlan.io;
 
-import io.dunlin.common.threads.BargingLock;
+import io.dunlin.common.threads.RetryingLock;
 import io.dunlin.vxlan.io.internal.TrafficCount;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
@@ -38,7 +38,7 @@ public final class MemoryDevice implements PacketDevice {
 
     private final Object readLock = new Object();
     private volatile Signal worker = () -> {};
-    private final ReentrantLock waitLock = BargingLock.ifNeeded();
+    private final ReentrantLock waitLock = new RetryingLock();
     private final Condition arrived = waitLock.newCondition();
     /** The number of readers that are waiting or about to wait. Written while holding {@link #waitLock}. */
     private volatile int waitingReaders;

@@ -24,8 +24,7 @@ public final class Memory {
     private static final boolean IS_NETWORK_ORDER = ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN;
 
     /** Without native access, {@link AddressSpace} would print a warning. */
-    private static final boolean USES_ADDRESSES =
-            Runtime.version().feature() >= 25 && Memory.class.getModule().isNativeAccessEnabled();
+    private static final boolean USES_ADDRESSES = Memory.class.getModule().isNativeAccessEnabled();
 
     private final MemorySegment segment;
     // Use one buffer in host byte order and swap bytes explicitly. A second, big-endian buffer would double the number

@@ -2,7 +2,6 @@ package io.dunlin.nio.datagram;
 
 import static java.net.StandardSocketOptions.SO_RCVBUF;
 
-import io.dunlin.common.threads.BargingLock;
 import io.dunlin.nio.select.Readiness;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -99,10 +98,6 @@ final class DatagramSocketAdaptor extends MulticastSocketMethods {
 
     @Override
     public void receive(DatagramPacket packet) throws IOException {
-        if (BargingLock.MONITORS_PIN) {
-            receiveInto(packet); // The sockets of such a JDK do not hold the packet's monitor while they wait either.
-            return;
-        }
         synchronized (packet) {
             receiveInto(packet);
         }

@@ -10,9 +10,8 @@ import java.nio.channels.SelectableChannel;
  * Blocks the operations of a channel, and ends them when the thread is interrupted or the channel is closed. An
  * interrupted thread closes the channel itself. Thread-safe.
  *
- * <p>Channels must not use their own {@code begin} and {@code end} methods instead. On Java 17 and 21, those make the
- * interrupting thread close the channel while it holds the interrupt lock of the blocked thread, which needs that lock
- * to enter or leave a JDK selector. Closing waits for the selector, so the two threads would deadlock.
+ * <p>Channels must not use their own {@code begin} and {@code end} methods instead. Those let the interrupting
+ * thread close the channel, and closing waits for a selector that the blocked thread may hold.
  */
 public final class BlockingRules {
     private final SelectableChannel channel;

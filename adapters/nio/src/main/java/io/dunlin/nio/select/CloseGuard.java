@@ -37,7 +37,7 @@ final class CloseGuard extends AbstractSelector {
     /** Removes the guarded key from the channel, and then the guard key. Idempotent. */
     void removeKeys() {
         if (!guarded.channel().isRegistered()) {
-            return; // Java 21 throws a NullPointerException if the channel has never had a key.
+            return;
         }
         deregister(guarded);
         AbstractSelectionKey key = guardKey;

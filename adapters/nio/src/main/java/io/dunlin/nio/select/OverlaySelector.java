@@ -307,7 +307,7 @@ public final class OverlaySelector extends AbstractSelector {
         key.stop();
         selectedKeys.remove(key);
         keys.remove(key);
-        if (key.channel().isRegistered()) { // Java 21 throws a NullPointerException if the registration has failed.
+        if (key.channel().isRegistered()) { // The registration may have failed.
             deregister(key);
         }
     }

@@ -270,9 +270,7 @@ final class ChannelScenario implements SelectorOperations.Model, AutoCloseable {
         String operation = " connect to " + (isUnresolved ? "a name" : target == null ? "nobody" : target.name());
         end.hasTriedToConnect |= !isUnresolved;
         boolean wasUnconnected = !channel.isConnected() && !channel.isConnectionPending();
-        // In these cases, the adaptor of Java 21 stays open, or throws AlreadyConnectedException.
-        boolean adaptorsDiffer = Transcript.IS_OLDER_JDK && (isUnresolved || channel.isConnected());
-        boolean hasStarted = dice.oneIn(4) && channel.isOpen() && !adaptorsDiffer
+        boolean hasStarted = dice.oneIn(4) && channel.isOpen()
                 ? transcript.run(
                         end.name + " adaptor" + operation,
                         () -> channel.socket().connect(remote, LONG_MILLIS))

@@ -14,9 +14,6 @@ import org.jspecify.annotations.Nullable;
  * from the expected ones, because a scenario that went on could wait for something that never happens.
  */
 final class Transcript {
-    /** The overlay's channels behave like those of Java 25 on every JDK, and a few of those details are recent. */
-    static final boolean IS_OLDER_JDK = Runtime.version().feature() < 25;
-
     private static final int CONTEXT_LINES = 40;
     private static final long POLL_NANOS = 50_000;
 
@@ -48,22 +45,11 @@ final class Transcript {
             outcome = " throws " + e.getClass().getSimpleName();
         }
         String line = operation + outcome;
-        if (lines.size() < expected.size() && isQuirkOfOlderJdk(operation, expected.get(lines.size()), line)) {
-            line = expected.get(lines.size());
-        }
         if (lines.size() < expected.size() && !line.equals(expected.get(lines.size()))) {
             throw new AssertionError("expected: " + expected.get(lines.size()) + "\nbut was:  " + line, lastException);
         }
         lines.add(line);
         return lastException == null;
-    }
-
-    /** Java 21 reports some calls on a channel that was already closed as if another thread had closed it meanwhile. */
-    private static boolean isQuirkOfOlderJdk(String operation, String ofJdk, String ofOverlay) {
-        return IS_OLDER_JDK
-                && !operation.endsWith(" thread")
-                && ofJdk.equals(operation + " throws AsynchronousCloseException")
-                && ofOverlay.equals(operation + " throws ClosedChannelException");
     }
 
     boolean run(String operation, Action code) {

@@ -7,9 +7,9 @@ import java.util.List;
  * word {@code static} if it has no receiver: {@code static java.net.InetAddress.getLocalHost()Ljava/net/InetAddress;}. It
  * cannot be a constructor, native or abstract.
  *
- * <p>A signature identifies a public method, whose purpose is specified. It does not identify a private one: {@code
- * InetAddress.getAllByName0(String, boolean)} reads the cache in JDK 25, but in JDK 21 it is an overload that most lookups
- * bypass. A patch therefore also states which members its method {@linkplain #using uses}, and which methods it is {@linkplain
+ * <p>A signature identifies a public method, whose purpose is specified. It does not identify a private one,
+ * whose work a later JDK may move to another overload.
+ * A patch therefore also states which members its method {@linkplain #using uses}, and which methods it is {@linkplain
  * #calledBy called by}. Both are written without a descriptor, as in {@code java.net.InetAddress.cache}.
  *
  * @param method the method that is changed

@@ -10,7 +10,7 @@ public final class UnsupportedJdkException extends RuntimeException {
     public UnsupportedJdkException(String problem, @Nullable Throwable cause) {
         super(
                 "the agent does not support JDK " + Runtime.version() + " (" + System.getProperty("java.vendor") + "): "
-                        + problem + "; use JDK 17, 21, 25 or 26, or a newer version of the agent",
+                        + problem + "; use JDK 25 or 26, or a newer version of the agent",
                 cause);
     }
 }

@@ -81,7 +81,7 @@ class PatcherTest {
     private static void assertRefused(ThrowingCallable action, String problem) {
         assertThatExceptionOfType(UnsupportedJdkException.class)
                 .isThrownBy(action)
-                .withMessageContainingAll("JDK " + Runtime.version(), problem, "use JDK 17, 21, 25 or 26");
+                .withMessageContainingAll("JDK " + Runtime.version(), problem, "use JDK 25 or 26");
     }
 
     private static Instrumentation simulate(Jvm jvm) {

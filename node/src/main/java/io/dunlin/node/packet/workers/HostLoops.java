@@ -8,7 +8,6 @@ import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.node.settings.Settings;
 import io.dunlin.tcp.sockets.internal.SocketStack;
-import io.dunlin.vxlan.io.linux.internal.Linux;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +61,7 @@ public final class HostLoops implements AutoCloseable {
      */
     public synchronized EventLoop forTcpPorts(String ingress) throws IOException {
         DataPath path = Devices.pathOf(ingress, dataPaths.all());
-        if (!canServeTcp(path)) {
+        if (!path.isNative()) {
             return hostSockets();
         }
         WorkerLoop loop = workerLoops.get(path);
@@ -75,14 +74,9 @@ public final class HostLoops implements AutoCloseable {
 
     /** Starts a loop of the same kind as {@link #forTcpPorts} on a thread of its own. The caller must close it. */
     public EventLoop startForWarmUp() throws IOException {
-        return canServeTcp(dataPaths.all().getFirst())
+        return dataPaths.all().getFirst().isNative()
                 ? WorkerLoop.standalone("warm-up", env.nanoClock(), env.errors())
                 : HostSockets.start("warm-up", HostSockets.NamespaceRunner.CURRENT, env.nanoClock(), env.errors());
-    }
-
-    /** Java 17 has a native UDP socket, but could lose the error that a TCP socket reports only once. */
-    private static boolean canServeTcp(DataPath path) {
-        return path.isNative() && Linux.isAvailable();
     }
 
     /**

@@ -112,7 +112,6 @@ public final class SwarmMembership implements Closeable {
     }
 
     SwarmMembership(Settings settings, Opener opener) throws IOException {
-        JdkModule.ELLIPTIC_CURVES.require("a swarm");
         JdkModule.LOGGING.require("a swarm");
         this.settings = settings;
         Host system = SystemHost.get().routes(SystemHost::search);

@@ -14,7 +14,7 @@ public final class BouncyCastleFips {
     private BouncyCastleFips() {}
 
     /** Returns whether {@code bc-fips} is on the class path. */
-    public static boolean isPresent() {
+    private static boolean isPresent() {
         return find("crypto/fips/FipsStatus") != null;
     }
 
@@ -32,7 +32,7 @@ public final class BouncyCastleFips {
         if (isPresent() && hasRegularJar) {
             throw new IllegalStateException(
                     "the class path has both Bouncy Castle's bc-fips and its regular jars, which cannot be mixed: exclude"
-                            + " bcprov-jdk18on, bcpkix-jdk18on and bcutil-jdk18on, use Java 25 or later, and add bcpkix-fips for a swarm",
+                            + " bcprov-jdk18on, bcpkix-jdk18on and bcutil-jdk18on, and add bcpkix-fips for a swarm",
                     failure);
         }
     }

@@ -7,7 +7,9 @@ import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
-/** HKDF with SHA-256 (RFC 5869), which the JDK has only since Java 25. Thread-safe. */
+/**
+ * HKDF with SHA-256 (RFC 5869). Unlike {@code javax.crypto.KDF}, it leaves no copy of a key on the heap. Thread-safe.
+ */
 public final class Hkdf {
     private static final String HMAC = Sha256.HMAC;
     private static final int HASH_LENGTH = 32;

@@ -8,9 +8,8 @@ import org.jspecify.annotations.Nullable;
 public final class NativeCalls {
     private NativeCalls() {}
 
-    /** Returns why the native UDP socket and poller cannot be used, or empty if they can. */
-    public static Optional<String> unavailableReason() {
-        Module module = NativeCalls.class.getModule();
+    /** Returns why a module cannot make the calls, or empty if it can. Each module has its own native access. */
+    public static Optional<String> unavailableReason(Module module) {
         return unavailableReason(
                 System.getProperty("os.name"),
                 System.getProperty("os.arch"),
@@ -31,10 +30,8 @@ public final class NativeCalls {
 
     /** Returns the explanation and the remedy for a module that has no native access. */
     public static String describeMissingAccess(@Nullable String module) {
-        return Runtime.version().feature() == 17 // Only the agent runs there.
-                ? "native calls on Java 17 need Linux and the module jdk.incubator.foreign (log=debug shows the cause)"
-                : "native access is not enabled: start java with --enable-native-access="
-                        + Objects.requireNonNullElse(module, "ALL-UNNAMED");
+        return "native access is not enabled: start java with --enable-native-access="
+                + Objects.requireNonNullElse(module, "ALL-UNNAMED");
     }
 
     /** Returns whether the architecture is x86-64, whose structure layouts differ from those of newer architectures. */

@@ -6,10 +6,10 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * A lock for which a platform thread never waits long while it is free. A {@link ReentrantLock} wakes only the first
  * thread of its queue, which may be a virtual thread without a carrier. A platform thread therefore leaves the queue
- * regularly, and tries again. Virtual threads queue as usual, which costs much less than the polling of {@link BargingLock}.
+ * regularly, and tries again. Virtual threads queue as usual.
  */
 @SuppressWarnings("serial") // It is never serialized.
-final class RetryingLock extends ReentrantLock {
+public final class RetryingLock extends ReentrantLock {
     private static final long RETRY_MILLIS = 5;
 
     /** A few microseconds. The lock is usually held for less, and parking would cost more. */

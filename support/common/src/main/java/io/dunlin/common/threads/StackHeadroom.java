@@ -65,7 +65,7 @@ public final class StackHeadroom {
     private static byte[] classFile() throws IOException {
         var bytes = new ByteArrayOutputStream();
         var out = new DataOutputStream(bytes);
-        writeShorts(out, 0xcafe, 0xbabe, 0, 61, 8); // The magic number, Java 17, and the constants 1 to 7.
+        writeShorts(out, 0xcafe, 0xbabe, 0, 69, 8); // The magic number, Java 25, and the constants 1 to 7.
         String name = StackHeadroom.class.getName().replace('.', '/') + "Frame";
         for (String text : List.of(name, "java/lang/Object", "enter", "(I)I", "Code")) {
             out.writeByte(1); // CONSTANT_Utf8

@@ -2,13 +2,12 @@ package io.dunlin.common.crypto;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.junit.jupiter.api.condition.JRE.JAVA_25;
 
-import java.security.spec.AlgorithmParameterSpec;
 import java.util.HexFormat;
 import java.util.Random;
+import javax.crypto.KDF;
+import javax.crypto.spec.HKDFParameterSpec;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 
 class HkdfTest {
     private static final byte[] NONE = {};
@@ -27,7 +26,6 @@ class HkdfTest {
     }
 
     @Test
-    @EnabledForJreRange(min = JAVA_25, disabledReason = "this JDK has no HKDF")
     void computesTheSameKeysAsTheJdk() throws Exception {
         var random = new Random(5869);
         for (int i = 0; i < 300; i++) {
@@ -48,21 +46,12 @@ class HkdfTest {
                 .withMessage("invalid key length of 8161 bytes: expected 1 to 8160");
     }
 
-    /** Uses reflection, because this class also runs on Java 21. */
     private static byte[] byJdk(byte[] salt, byte[] info, int length, byte[]... inputs) throws Exception {
-        Object builder = Class.forName("javax.crypto.spec.HKDFParameterSpec")
-                .getMethod("ofExtract")
-                .invoke(null);
-        builder.getClass().getMethod("addSalt", byte[].class).invoke(builder, (Object) salt);
+        var builder = HKDFParameterSpec.ofExtract().addSalt(salt);
         for (byte[] input : inputs) {
-            builder.getClass().getMethod("addIKM", byte[].class).invoke(builder, (Object) input);
+            builder.addIKM(input);
         }
-        Object parameters = builder.getClass()
-                .getMethod("thenExpand", byte[].class, int.class)
-                .invoke(builder, info, length);
-        Class<?> kdf = Class.forName("javax.crypto.KDF");
-        return (byte[]) kdf.getMethod("deriveData", AlgorithmParameterSpec.class)
-                .invoke(kdf.getMethod("getInstance", String.class).invoke(null, "HKDF-SHA256"), parameters);
+        return KDF.getInstance("HKDF-SHA256").deriveData(builder.thenExpand(info, length));
     }
 
     private static byte[] range(int first, int length) {

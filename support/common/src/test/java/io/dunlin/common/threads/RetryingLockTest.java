@@ -2,13 +2,14 @@ package io.dunlin.common.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dunlin.shortages.Carriers;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class RetryingLockTest {
+    private static final int CARRIERS = Runtime.getRuntime().availableProcessors();
+
     private final RetryingLock lock = new RetryingLock();
     private volatile boolean isComputing = true;
 
@@ -50,8 +51,8 @@ class RetryingLockTest {
     }
 
     private void occupyCarriers() throws InterruptedException {
-        var running = new CountDownLatch(Carriers.COUNT);
-        for (int i = 0; i < Carriers.COUNT; i++) {
+        var running = new CountDownLatch(CARRIERS);
+        for (int i = 0; i < CARRIERS; i++) {
             Thread.startVirtualThread(() -> {
                 running.countDown();
                 while (isComputing) {

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs the programs of {@code README.md} and {@code docs/library/getting-started.md}, and
  * compares their standard output with the pages. If the test runs as root, the programs run as the user "nobody".
- * They run on the JDK that the system property {@code examples.java.home} names, or else on the test's own.
  */
 @Tag("slow")
 class ExampleProgramsTest {
@@ -114,7 +113,7 @@ class ExampleProgramsTest {
         if (System.getProperty("user.name").equals("root")) {
             all.addAll(OrdinaryUser.prefix());
         }
-        Path java = Path.of(System.getProperty("examples.java.home", System.getProperty("java.home")), "bin", "java");
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         assertThat(java).isExecutable();
         String path = java.getParent() + File.pathSeparator + System.getenv("PATH");
         all.addAll(List.of("env", "--chdir=" + checkout(), "PATH=" + path, "sh", "-c", command));

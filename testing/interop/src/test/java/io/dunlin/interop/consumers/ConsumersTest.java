@@ -145,14 +145,11 @@ class ConsumersTest {
         Host host = lab.loopbackHost();
         var arguments =
                 new ArrayList<>(List.of(host.address(), lab.loopbackHost().address()));
-        // Only Java 21 takes ML-KEM from Bouncy Castle, so Java 25 supports versions that lack it.
-        boolean lacksMlKem = classPath.stream().anyMatch(jar -> jar.endsWith("bcprov-jdk18on-1.78.1.jar"));
         try (var linkage = new Linkage(classPath)) {
             for (Part part : parts) {
                 arguments.add(part.name().toLowerCase(Locale.ROOT));
                 for (String module : part.modules) {
                     assertThat(linkage.missing(repository.jar(module)))
-                            .filteredOn(member -> !(lacksMlKem && member.contains("MLKEM")))
                             .as("needed by " + module)
                             .isEmpty();
                 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the library from repackaged jars. It prefers {@code JAVA21_HOME}, because Java 21 needs more of Bouncy Castle. */
+/** Runs the library from repackaged jars. */
 @Tag("slow")
 class RepackagedTest {
     private static final Path PROJECT = Path.of("consumers/repackaged").toAbsolutePath();
@@ -68,7 +68,7 @@ class RepackagedTest {
     }
 
     private void run(String jar, String main) {
-        String home = System.getenv().getOrDefault("JAVA21_HOME", System.getProperty("java.home"));
+        String home = System.getProperty("java.home");
         List<String> command = List.of(
                 "env",
                 "--chdir=" + directory,

@@ -1,6 +1,6 @@
 package io.dunlin.interop.contracts;
 
-import static io.dunlin.interop.lab.Java17.literal;
+import static java.net.InetAddress.ofLiteral;
 
 import io.dunlin.interop.contracts.Subject.Source;
 import java.io.ByteArrayOutputStream;
@@ -40,7 +40,7 @@ final class Arguments {
     private static final String UNKNOWN_HOST = "[unknown";
 
     /** An address that no host has (RFC 5737). */
-    private static final InetAddress FOREIGN = literal("192.0.2.1");
+    private static final InetAddress FOREIGN = ofLiteral("192.0.2.1");
 
     /** Too large for a port or an offset, and long enough for a timeout in milliseconds. */
     private static final int LARGE = 65_536;
@@ -202,7 +202,8 @@ final class Arguments {
         }
         return method.startsWith("create")
                 ? orNull(own, named("foreign", f -> FOREIGN))
-                : orNull(own, group, named("wildcard", f -> literal("0.0.0.0")), named("IPv6", f -> literal("::1")));
+                : orNull(
+                        own, group, named("wildcard", f -> ofLiteral("0.0.0.0")), named("IPv6", f -> ofLiteral("::1")));
     }
 
     /** A null or empty host name stands for loopback, so it is used only if the peer is there. */

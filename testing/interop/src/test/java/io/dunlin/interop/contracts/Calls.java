@@ -1,6 +1,6 @@
 package io.dunlin.interop.contracts;
 
-import static io.dunlin.interop.lab.Java17.literal;
+import static java.net.InetAddress.ofLiteral;
 import static java.util.stream.Collectors.joining;
 
 import io.dunlin.interop.contracts.Arguments.Argument;
@@ -57,7 +57,7 @@ final class Calls {
         var subjects = new ArrayList<>(Subjects.sockets());
         subjects.add(Subjects.datagramSocket());
         subjects.addAll(Subjects.channels());
-        InetAddress address = arguments[1].equals("own") ? InetAddress.getLocalHost() : literal(arguments[1]);
+        InetAddress address = arguments[1].equals("own") ? InetAddress.getLocalHost() : ofLiteral(arguments[1]);
         Files.write(
                 Path.of(arguments[0]),
                 record(subjects, Network.ofJvm(address)).entrySet().stream()
@@ -131,37 +131,30 @@ final class Calls {
         return cause == null ? "nothing" : cause.getClass().getSimpleName();
     }
 
-    @SuppressWarnings("IfChainToSwitch") // This class is also compiled for Java 17.
     private static String describe(@Nullable Object result, String call, Fixture fixture) throws IOException {
-        if (result == null) {
-            return "null";
-        } else if (result instanceof Boolean || result instanceof Number) {
-            return value(result, call);
-        } else if (result instanceof byte[] bytes) {
-            return bytes.length + " bytes";
-        } else if (result instanceof InetAddress address) {
-            return address(address, fixture);
-        } else if (result instanceof InetSocketAddress address) {
-            return address(address.getAddress(), fixture) + (address.getPort() == 0 ? "" : " and a port");
-        } else if (result instanceof NetworkInterface device) {
-            return device.getName();
-        } else if (result instanceof Set<?> set) {
-            return set.stream()
-                    .map(member -> member instanceof SocketOption<?> option ? option.name() : "a key")
-                    .sorted()
-                    .toList()
-                    .toString();
-        } else if (result instanceof InputStream || result instanceof OutputStream) {
-            return "a stream";
-        } else if (result instanceof Closeable resource) {
-            return "an object" + state(fixture.own(resource));
-        } else if (result instanceof AsynchronousChannelGroup group) {
-            fixture.own(group::shutdownNow);
-            return "a group";
-        } else if (result instanceof Pipe pipe) {
-            return "a pipe" + state(fixture.own(pipe.source())) + state(fixture.own(pipe.sink()));
-        }
-        return "an object";
+        return switch (result) {
+            case null -> "null";
+            case Boolean _, Number _ -> value(result, call);
+            case byte[] bytes -> bytes.length + " bytes";
+            case InetAddress address -> address(address, fixture);
+            case InetSocketAddress address ->
+                address(address.getAddress(), fixture) + (address.getPort() == 0 ? "" : " and a port");
+            case NetworkInterface device -> device.getName();
+            case Set<?> set ->
+                set.stream()
+                        .map(member -> member instanceof SocketOption<?> option ? option.name() : "a key")
+                        .sorted()
+                        .toList()
+                        .toString();
+            case InputStream _, OutputStream _ -> "a stream";
+            case Closeable resource -> "an object" + state(fixture.own(resource));
+            case AsynchronousChannelGroup group -> {
+                fixture.own(group::shutdownNow);
+                yield "a group";
+            }
+            case Pipe pipe -> "a pipe" + state(fixture.own(pipe.source())) + state(fixture.own(pipe.sink()));
+            default -> "an object";
+        };
     }
 
     private static String value(Object result, String call) {
@@ -194,20 +187,17 @@ final class Calls {
         return argument instanceof DatagramPacket packet ? ", length " + packet.getLength() : "";
     }
 
-    @SuppressWarnings("IfChainToSwitch") // This class is also compiled for Java 17.
     private static String state(Object object) throws IOException {
-        if (object instanceof Socket socket) {
-            return state(!socket.isClosed(), socket.isBound(), socket.isConnected());
-        } else if (object instanceof ServerSocket socket) {
-            return state(!socket.isClosed(), socket.isBound(), false);
-        } else if (object instanceof DatagramSocket socket) {
-            return state(!socket.isClosed(), socket.isBound(), socket.isConnected());
-        } else if (object instanceof NetworkChannel channel) {
-            return state(channel.isOpen(), channel.isOpen() && channel.getLocalAddress() != null, false);
-        } else if (object instanceof Channel channel) {
-            return state(channel.isOpen(), false, false);
-        }
-        return object instanceof Selector selector ? state(selector.isOpen(), false, false) : "";
+        return switch (object) {
+            case Socket socket -> state(!socket.isClosed(), socket.isBound(), socket.isConnected());
+            case ServerSocket socket -> state(!socket.isClosed(), socket.isBound(), false);
+            case DatagramSocket socket -> state(!socket.isClosed(), socket.isBound(), socket.isConnected());
+            case NetworkChannel channel ->
+                state(channel.isOpen(), channel.isOpen() && channel.getLocalAddress() != null, false);
+            case Channel channel -> state(channel.isOpen(), false, false);
+            case Selector selector -> state(selector.isOpen(), false, false);
+            default -> "";
+        };
     }
 
     private static String state(boolean isOpen, boolean isBound, boolean isConnected) {

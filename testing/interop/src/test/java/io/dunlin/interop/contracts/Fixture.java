@@ -1,6 +1,6 @@
 package io.dunlin.interop.contracts;
 
-import static io.dunlin.interop.lab.Java17.literal;
+import static java.net.InetAddress.ofLiteral;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * blocks, and no result depends on timing.
  */
 final class Fixture implements Closeable {
-    static final InetAddress GROUP = literal("239.1.2.3");
+    static final InetAddress GROUP = ofLiteral("239.1.2.3");
     static final int MESSAGE_BYTES = 8;
 
     final Network network;

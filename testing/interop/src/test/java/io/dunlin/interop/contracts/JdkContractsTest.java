@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Host;
-import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.nio.HostAccess;
@@ -74,16 +73,6 @@ class JdkContractsTest {
             "ServerSocketFactory .* createServerSocket\\(peer's port.*",
             "throws BindException",
             "an object; open, bound");
-
-    /** Later JDKs have corrected these results, and the agent gives the corrected ones on every JDK. */
-    private static final List<Pattern> CORRECTED_BY_JDK_25 = List.of(
-            accepted(".*\\[closed.*", "throws AsynchronousCloseException.*", "throws ClosedChannelException.*"),
-            // JDK 17 checks the packet before the state of the socket.
-            accepted(
-                    ".*(send|receive)\\(DatagramPacket (null|unaddressed).*",
-                    "throws (NullPointer|IllegalArgument)Exception.*",
-                    "throws (Socket|IllegalBlockingMode)Exception.*"),
-            accepted("SocketChannel\\.socket.* connect\\(.*", "throws .*", "throws (Socket|UnknownHost)Exception.*"));
 
     @RegisterExtension
     final Lab lab = new Lab();
@@ -174,9 +163,6 @@ class JdkContractsTest {
                 .toList();
         var unexplained = new ArrayList<>(differences);
         List.of(accepted).forEach(pattern -> unexplained.removeIf(pattern.asMatchPredicate()));
-        if (Jdk.TESTED.feature() < 25) {
-            CORRECTED_BY_JDK_25.forEach(pattern -> unexplained.removeIf(pattern.asMatchPredicate()));
-        }
         assertThat(unexplained).as("differences from the JDK").isEmpty();
         assertThat(accepted)
                 .as("accepted differences that do not occur")

@@ -299,7 +299,7 @@ final class Subjects {
                 })
                 .state("terminated", "new", (g, f) -> {
                     g.shutdown();
-                    ignore(g.awaitTermination(1, TimeUnit.DAYS));
+                    var _ = g.awaitTermination(1, TimeUnit.DAYS);
                 });
     }
 
@@ -327,7 +327,7 @@ final class Subjects {
                 .state("reading", "new", (c, f) -> {
                     c.connect(f.peer()).get();
                     f.accept();
-                    ignore(c.read(ByteBuffer.allocate(1)));
+                    var _ = c.read(ByteBuffer.allocate(1));
                 })
                 .state("input shut down", "connected", (c, f) -> c.shutdownInput())
                 .state("output shut down", "connected", (c, f) -> c.shutdownOutput())
@@ -343,12 +343,9 @@ final class Subjects {
                         "new",
                         (c, f) -> f.connectTo(c.bind(f.anyPort()).getLocalAddress()))
                 .state("accepting", "new", (c, f) -> {
-                    ignore(c.bind(null).accept());
+                    var _ = c.bind(null).accept();
                 })
                 .state("closed", "with a client", (c, f) -> c.close())
                 .state("closed when new", "new", (c, f) -> c.close());
     }
-
-    /** Stands in for {@code var _ =}, because this class is also compiled for Java 17. */
-    private static void ignore(Object unused) {}
 }

@@ -1,6 +1,5 @@
 package io.dunlin.interop.firewall;
 
-import static io.dunlin.interop.lab.Java17.startDaemon;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
@@ -196,7 +195,7 @@ public final class EchoPeer {
     }
 
     private static void inBackground(Callable<?> task) {
-        startDaemon(() -> {
+        Thread.ofPlatform().daemon().start(() -> {
             try {
                 task.call();
             } catch (Exception e) {

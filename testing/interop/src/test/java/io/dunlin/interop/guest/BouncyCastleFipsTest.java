@@ -1,15 +1,12 @@
 package io.dunlin.interop.guest;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dunlin.interop.lab.Host;
-import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.interop.lab.MavenProject;
 import java.io.File;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +17,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class BouncyCastleFipsTest {
     private static final String CONFLICT = "has both Bouncy Castle's bc-fips and its regular jars";
 
-    /** The application is launched from source, so that it also runs on Java 21. */
     private static final String APPLICATION = """
             import io.dunlin.node.NodeConfig;
             import io.dunlin.overlay.Overlay;
@@ -71,7 +67,7 @@ class BouncyCastleFipsTest {
      *
      * @param regularJars the prefixes of the regular jars that follow the FIPS jars on the class path
      */
-    private String run(Jdk jdk, boolean hasFipsPkix, String... regularJars) {
+    private String run(boolean hasFipsPkix, String... regularJars) {
         Stream<Path> fips = MavenProject.classPath("programs/bc-fips").stream()
                 .filter(jar -> hasFipsPkix || startsWith(jar, "bc-fips"));
         Stream<Path> library = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
@@ -84,7 +80,6 @@ class BouncyCastleFipsTest {
                         source,
                         host.address(),
                         lab.loopbackHost().address())
-                .on(jdk)
                 .options("--enable-native-access=ALL-UNNAMED")
                 .run();
     }
@@ -93,28 +88,14 @@ class BouncyCastleFipsTest {
         return Stream.of(prefixes).anyMatch(String.valueOf(jar.getFileName())::startsWith);
     }
 
-    private static Jdk java21() {
-        String home = System.getenv("JAVA21_HOME");
-        assumeTrue(home != null, "needs JAVA21_HOME");
-        return Jdk.at(Objects.requireNonNull(home));
-    }
-
     @Test
     void theLibraryAndASwarmWorkWithOnlyTheFipsJars() {
-        assertThat(run(Jdk.BUILD, true)).contains("called with JDK", "joined");
+        assertThat(run(true)).contains("called with JDK", "joined");
     }
 
     @Test
     void aSwarmNamesTheConflictWithTheRegularJars() {
-        assertThat(run(Jdk.BUILD, false, "bcprov", "bcpkix", "bcutil")).contains("called with JDK", CONFLICT);
-        assertThat(run(Jdk.BUILD, false, "bcpkix", "bcutil")).contains(CONFLICT);
-    }
-
-    @Test
-    void java21NamesTheConflictAndDoesNotAskForTheRegularJar() {
-        assertThat(run(java21(), false, "bcprov", "bcpkix", "bcutil"))
-                .contains(CONFLICT)
-                .doesNotContain("called");
-        assertThat(run(java21(), true)).contains("lacks: use Java 25 or later, because");
+        assertThat(run(false, "bcprov", "bcpkix", "bcutil")).contains("called with JDK", CONFLICT);
+        assertThat(run(false, "bcpkix", "bcutil")).contains(CONFLICT);
     }
 }

@@ -76,12 +76,7 @@ public final class Host {
         try {
             Path classes = Path.of(
                     main.getProtectionDomain().getCodeSource().getLocation().toURI());
-            return new Jvm(
-                    lab,
-                    this,
-                    jdk -> List.of(jdk.isOlderThanBuild() ? OlderClasses.of(lab, main, jdk.feature()) : classes),
-                    main.getName(),
-                    List.of(arguments));
+            return java(List.of(classes), main.getName(), arguments);
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
         }
@@ -89,7 +84,7 @@ public final class Host {
 
     /** Prepares a JVM with the given class path, such as that of a {@link MavenProject}. */
     public Jvm java(List<Path> classPath, String main, String... arguments) {
-        return new Jvm(lab, this, _ -> classPath, main, List.of(arguments));
+        return new Jvm(lab, this, classPath, main, List.of(arguments));
     }
 
     /** Prepares an {@code overlay-node} command. A node with TUN workloads needs {@link Jvm#asRoot}. */
@@ -103,9 +98,7 @@ public final class Host {
                 .map(entry -> Path.of(entry).toAbsolutePath())
                 .filter(Files::exists)
                 .toList();
-        return java(classPath, main.getName(), arguments)
-                .on(Jdk.TESTED.isOlderThanBuild() ? Jdk.BUILD : Jdk.TESTED)
-                .options("--enable-native-access=ALL-UNNAMED");
+        return java(classPath, main.getName(), arguments).options("--enable-native-access=ALL-UNNAMED");
     }
 
     boolean isNamespace() {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /**
  * An installed JDK.
  *
- * @param feature its feature release, such as 21
+ * @param feature its feature release, such as 25
  */
 public record Jdk(Path home, int feature) {
     /** The JDK that runs the tests. */
@@ -25,11 +25,6 @@ public record Jdk(Path home, int feature) {
         } catch (IOException e) {
             throw new UncheckedIOException(home + " is not a JDK", e);
         }
-    }
-
-    /** Returns whether this JDK is too old for the classes of the tests and of {@code overlay-node}. */
-    boolean isOlderThanBuild() {
-        return feature < BUILD.feature;
     }
 
     public String tool(String name) {

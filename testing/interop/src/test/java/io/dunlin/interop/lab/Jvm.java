@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +24,7 @@ public final class Jvm {
 
     private final Lab lab;
     private final Host host;
-    private final Function<Jdk, List<Path>> classPath;
+    private final List<Path> classPath;
     private final String main;
     private final List<String> arguments;
     private final List<String> options =
@@ -37,7 +36,7 @@ public final class Jvm {
     private String label;
     private boolean ordinaryUser;
 
-    Jvm(Lab lab, Host host, Function<Jdk, List<Path>> classPath, String main, List<String> arguments) {
+    Jvm(Lab lab, Host host, List<Path> classPath, String main, List<String> arguments) {
         this.lab = lab;
         this.host = host;
         this.classPath = classPath;
@@ -110,7 +109,7 @@ public final class Jvm {
             command.add("-javaagent:" + readable(AGENT_JAR) + (agentOptions.isEmpty() ? "" : "=" + agentOptions));
         }
         command.add("-cp");
-        command.add(Stream.concat(classPath.apply(jdk).stream(), libraries.stream())
+        command.add(Stream.concat(classPath.stream(), libraries.stream())
                 .map(this::readable)
                 .collect(joining(File.pathSeparator)));
         command.add(main);

@@ -28,8 +28,8 @@ class AgentJarTest {
             assertThat(jar.stream().map(ZipEntry::getName).filter(name -> name.endsWith(".class")))
                     .hasSizeLessThan(6);
             assertThat(jar.stream().map(ZipEntry::getName))
-                    .noneMatch(name ->
-                            name.matches("META-INF/dunlin-agent/(17/)?io/(netty|dunlin/(engine|docker|runners))/.*"));
+                    .noneMatch(
+                            name -> name.matches("META-INF/dunlin-agent/io/(netty|dunlin/(engine|docker|runners))/.*"));
             byte[] premain = jar.getInputStream(jar.getEntry("io/dunlin/agent/Premain.class"))
                     .readAllBytes();
             assertThat(premain[7]).as("the class file version of Java 8").isEqualTo((byte) 52);

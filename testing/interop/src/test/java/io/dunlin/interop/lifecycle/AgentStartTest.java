@@ -1,10 +1,8 @@
 package io.dunlin.interop.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dunlin.interop.lab.Host;
-import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Lab;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +29,6 @@ class AgentStartTest {
     @Test
     @Tag("slow")
     void theClassesOfAStartAreListedAndTheirLambdasAreCompiled() throws IOException {
-        assumeTrue(Jdk.TESTED.feature() >= 25, "older JDKs load other classes");
         List<String> loaded = classesBeforeMain();
         List<String> needed =
                 loaded.stream().filter(name -> !name.contains("/")).toList();

@@ -1,6 +1,5 @@
 package io.dunlin.interop.lifecycle;
 
-import static io.dunlin.interop.lab.Java17.startDaemon;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
@@ -24,7 +23,7 @@ public final class Feed {
 
     public static void main(String[] hosts) throws IOException {
         var server = new ServerSocket(PORT, 50, InetAddress.getLocalHost());
-        startDaemon(() -> accept(server));
+        Thread.ofPlatform().daemon().start(() -> accept(server));
         for (String host : hosts) {
             follow(host, new Socket(host, PORT));
         }
@@ -50,7 +49,7 @@ public final class Feed {
     private static void follow(String peer, Socket socket) {
         sockets.add(socket);
         System.out.println(peer + " is connected");
-        startDaemon(() -> {
+        Thread.ofPlatform().daemon().start(() -> {
             try (socket) {
                 var lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {

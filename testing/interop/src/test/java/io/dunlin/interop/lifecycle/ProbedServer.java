@@ -33,22 +33,20 @@ public final class ProbedServer {
         }
     }
 
-    private static void occupySharedThreads() throws ReflectiveOperationException {
+    private static void occupySharedThreads() {
         for (int i = 0; i < Math.max(2, ForkJoinPool.getCommonPoolParallelism()); i++) {
             ForkJoinPool.commonPool().execute(() -> LockSupport.parkNanos(Long.MAX_VALUE));
         }
-        if (Runtime.version().feature() >= 21) {
-            System.setProperty("jdk.virtualThreadScheduler.parallelism", "1");
-            System.setProperty("jdk.virtualThreadScheduler.maxPoolSize", "1"); // Printing would add a carrier.
-            Runnable spin = () -> {
-                System.out.println("a carrier is busy");
-                while (!Thread.interrupted()) {
-                    Thread.onSpinWait();
-                }
-            };
-            for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
-                Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, spin);
+        System.setProperty("jdk.virtualThreadScheduler.parallelism", "1");
+        System.setProperty("jdk.virtualThreadScheduler.maxPoolSize", "1"); // Printing would add a carrier.
+        Runnable spin = () -> {
+            System.out.println("a carrier is busy");
+            while (!Thread.interrupted()) {
+                Thread.onSpinWait();
             }
+        };
+        for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+            Thread.startVirtualThread(spin);
         }
     }
 }

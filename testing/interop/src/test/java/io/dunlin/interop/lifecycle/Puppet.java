@@ -1,8 +1,6 @@
 package io.dunlin.interop.lifecycle;
 
-import static io.dunlin.interop.lab.Java17.hasNativeAccess;
-import static io.dunlin.interop.lab.Java17.literal;
-import static io.dunlin.interop.lab.Java17.startDaemon;
+import static java.net.InetAddress.ofLiteral;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
@@ -69,7 +67,7 @@ public final class Puppet {
             case "listen" -> listen(new ServerSocket(PORT, 50, InetAddress.getLocalHost()));
             case "listen-everywhere" -> listen(new ServerSocket(PORT));
             case "resolve" -> InetAddress.getByName(host).getHostAddress();
-            case "reverse" -> literal(host).getCanonicalHostName();
+            case "reverse" -> ofLiteral(host).getCanonicalHostName();
             case "call" -> call(host, TIMEOUT_MILLIS);
             case "await" -> await(host, 1);
             case "await-two" -> await(host, 2);
@@ -112,7 +110,7 @@ public final class Puppet {
 
     /** Greets each client with this JVM's name, and reports how much the client sends, if anything. */
     private static String listen(ServerSocket server) {
-        startDaemon(() -> {
+        Thread.ofPlatform().daemon().start(() -> {
             while (!server.isClosed()) {
                 try (Socket client = server.accept()) {
                     client.getOutputStream().write((InetAddress.getLocalHost().getHostName() + "\n").getBytes(UTF_8));
@@ -182,7 +180,7 @@ public final class Puppet {
         try (var server = new ServerSocket(0, 1, InetAddress.getLocalHost())) {
             var socket = new Socket(host, server.getLocalPort());
             openSockets.add(server.accept());
-            startDaemon(() -> {
+            Thread.ofPlatform().daemon().start(() -> {
                 try {
                     System.out.println("woke up with " + socket.getInputStream().read());
                 } catch (IOException e) {
@@ -197,7 +195,7 @@ public final class Puppet {
         System.setProperty("java.util.logging.manager", OwnLogManager.class.getName());
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         return "logging=" + LogManager.getLogManager().getClass().getSimpleName()
-                + " native=" + hasNativeAccess(Puppet.class.getModule())
+                + " native=" + Puppet.class.getModule().isNativeAccessEnabled()
                 + " open=" + Object.class.getModule().isOpen("java.lang", Puppet.class.getModule())
                 + " slf4j=" + loader.getResource("org/slf4j/Logger.class")
                 + " threads=" + Thread.activeCount();

@@ -2,7 +2,6 @@ package io.dunlin.interop.patch;
 
 import static io.dunlin.interop.patch.Report.show;
 
-import io.dunlin.interop.lab.Java17;
 import java.io.FileDescriptor;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +35,8 @@ import jdk.nio.Channels.SelectableChannelCloser;
 
 /** Exercises the JDK's code that treats its own channels differently from those of other providers. */
 public final class ChannelsProbe {
-    private static final ExecutorService THREADS = Executors.newCachedThreadPool(Java17::newDaemon);
+    private static final ExecutorService THREADS =
+            Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
 
     private ChannelsProbe() {}
 

@@ -2,7 +2,6 @@ package io.dunlin.interop.patch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
@@ -73,7 +72,6 @@ class JdkPatchesTest {
 
     @Test
     void theApplicationKeepsItsResolverProvider() {
-        assumeTrue(Jdk.TESTED.feature() >= 18, "JDK 17 has no resolver providers");
         String output = lab.loopbackHost()
                 .java(ResolverProbe.class)
                 .agent("name=web,network=backend")
@@ -120,7 +118,6 @@ class JdkPatchesTest {
 
     @Test
     void aProgramOnTheModulePathThatConsistsOfJdkCodeIsOnTheOverlay() {
-        assumeTrue(Jdk.TESTED.feature() >= 18, "JDK 17 has no such program");
         Host host = lab.loopbackHost();
         Jvm server = host.java(List.of(), "--module=jdk.httpserver", "--bind-address", "web", "--port", "8000");
 
@@ -163,6 +160,6 @@ class JdkPatchesTest {
                 .asString()
                 .startsWith("dunlin: error: the agent does not support JDK " + Jdk.TESTED.feature())
                 .contains(problem)
-                .contains("use JDK 17, 21, 25 or 26");
+                .contains("use JDK 25 or 26");
     }
 }

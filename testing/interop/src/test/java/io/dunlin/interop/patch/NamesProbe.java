@@ -1,7 +1,7 @@
 package io.dunlin.interop.patch;
 
-import static io.dunlin.interop.lab.Java17.literal;
 import static io.dunlin.interop.patch.Report.show;
+import static java.net.InetAddress.ofLiteral;
 
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -51,7 +51,7 @@ public final class NamesProbe {
         show("host name", () -> InetAddress.getByName("printer"));
         Files.writeString(hosts, "127.0.0.8 printer\n" + unused.getHostAddress() + " impostor\n");
         show("host name, uncached", () -> InetAddress.getByName("printer"));
-        show("host reverse", () -> literal("127.0.0.8").getHostName());
+        show("host reverse", () -> ofLiteral("127.0.0.8").getHostName());
         show("unused address has no name", () -> unused.getHostName().equals(unused.getHostAddress()));
 
         show(

@@ -1,7 +1,7 @@
 package io.dunlin.interop.patch;
 
-import static io.dunlin.interop.lab.Java17.literal;
 import static io.dunlin.interop.patch.Report.show;
+import static java.net.InetAddress.ofLiteral;
 
 import java.net.InetAddress;
 import java.net.URI;
@@ -35,7 +35,7 @@ public final class ResolverProbe extends InetAddressResolverProvider {
         return new InetAddressResolver() {
             @Override
             public Stream<InetAddress> lookupByName(String name, LookupPolicy policy) {
-                return Stream.of(literal("127.0.0.9"));
+                return Stream.of(ofLiteral("127.0.0.9"));
             }
 
             @Override

@@ -3,11 +3,9 @@ package io.dunlin.interop.pods;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
-import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
 import io.dunlin.interop.lab.MavenProject;
@@ -466,36 +464,6 @@ class PodNamespaceTest {
                                 .start(),
                         "epoll"))
                 .isEqualTo("available: true");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aSecurityManagerEndsTheAgentBeforeOrAfterTheFirstSocket(boolean isMember) throws IOException {
-        String older = System.getenv("JAVA21_HOME");
-        Jdk jdk = Jdk.TESTED.feature() < 24 || older == null ? Jdk.TESTED : Jdk.at(older);
-        assumeTrue(jdk.feature() < 24, "needs JAVA21_HOME, because later JDKs have no security manager");
-        prepare("permissive");
-        web.write(
-                "policy",
-                "grant { permission java.net.SocketPermission \"*\", \"listen,accept,connect,resolve\";"
-                        + " permission java.util.PropertyPermission \"*\", \"read\"; };");
-        String[] options = {
-            "-Djava.security.manager=allow",
-            "-Djava.security.policy=" + web.directory().resolve("policy")
-        };
-        Child program = member(web, "permissive").on(jdk).options(options).start();
-        if (isMember) {
-            var _ = ask(program, "listen channel 0.0.0.0:8081");
-        }
-
-        assertThat(ask(program, "sandbox")).isEqualTo("installed");
-
-        assertThat(ask(program, "listen socket 0.0.0.0:8080")).isEqualTo("listening");
-        assertThat(ask(program, "call channel " + WEB + ":8080 /")).endsWith("unknown at " + WEB);
-        assertThat(diagnose(web, 1, "status --check")).contains("has installed a security manager");
-        Child strict = member(web, "strict").on(jdk).options(options).start();
-        strict.send("sandbox");
-        assertThat(strict.awaitExit()).isEqualTo(1);
     }
 
     @Test

@@ -93,7 +93,6 @@ public final class PodProgram {
                         .map(NetworkInterface::getName)
                         .sorted()
                         .toList();
-            case "sandbox" -> sandbox();
             case "epoll" -> epoll();
             case "fail-loops" -> PodFaults.failLoops();
             case "accepted" -> ACCEPTED.get();
@@ -138,15 +137,6 @@ public final class PodProgram {
             }
             default -> throw new IllegalArgumentException(words[0]);
         };
-    }
-
-    /** Installs a security manager with the policy that the command line names. */
-    private static String sandbox() throws ReflectiveOperationException {
-        Class<?> type = Class.forName("java.lang.SecurityManager");
-        System.class
-                .getMethod("setSecurityManager", type)
-                .invoke(null, type.getConstructor().newInstance());
-        return "installed";
     }
 
     /** Says whether Netty's epoll claims to be available, after using it regardless. */

@@ -25,19 +25,7 @@ class RecipesNamespaceTest {
     private static final String PROJECT = "consumers/recipes";
     private static final String NATIVE_ACCESS = "--enable-native-access=ALL-UNNAMED";
     private static final List<String> MODULES = List.of(
-            "common",
-            "vxlan-core",
-            "gossip",
-            "links",
-            "ipam",
-            "ipsec-gcm",
-            "lb",
-            "tcp",
-            "node",
-            "cluster",
-            "swarm",
-            "nio",
-            "overlay");
+            "common", "vxlan-core", "gossip", "links", "ipam", "ipsec-gcm", "lb", "tcp", "node", "nio", "overlay");
 
     @RegisterExtension
     final Lab lab = new Lab();

@@ -1,11 +1,11 @@
 package io.dunlin.interop.sockets;
 
-import static io.dunlin.interop.lab.Java17.literal;
 import static io.dunlin.interop.sockets.Steps.LONG_MILLIS;
 import static io.dunlin.interop.sockets.Steps.disturbed;
 import static io.dunlin.interop.sockets.Steps.greeting;
 import static io.dunlin.interop.sockets.Steps.outcome;
 import static io.dunlin.interop.sockets.Steps.step;
+import static java.net.InetAddress.ofLiteral;
 import static java.net.StandardSocketOptions.IP_MULTICAST_TTL;
 import static java.net.StandardSocketOptions.IP_TOS;
 import static java.net.StandardSocketOptions.SO_RCVBUF;
@@ -90,7 +90,7 @@ public final class HostScenarios {
             step("refused", () -> new Socket(LOOPBACK, socket.getLocalPort()));
             step("port in use", () -> new ServerSocket(socket.getLocalPort(), 1, LOOPBACK));
         }
-        step("foreign address", () -> new ServerSocket(0, 1, literal("203.0.113.9")));
+        step("foreign address", () -> new ServerSocket(0, 1, ofLiteral("203.0.113.9")));
         step("unresolved", () -> {
             new Socket().connect(InetSocketAddress.createUnresolved("service.invalid", 80));
             return "connected";

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.interop.lab.Child;
 import io.dunlin.interop.lab.Host;
-import io.dunlin.interop.lab.Jdk;
 import io.dunlin.interop.lab.Jvm;
 import io.dunlin.interop.lab.Lab;
 import java.io.IOException;
@@ -39,8 +38,7 @@ class HostSocketsTest {
                 .as("the scenarios reach the interesting cases")
                 .contains(
                         "listener of an earlier agent: early",
-                        // Since JDK 24, a failed connect closes the socket.
-                        "backlog on 0.0.0.0: 3 Connect timed out, closed " + (Jdk.TESTED.feature() >= 24),
+                        "backlog on 0.0.0.0: 3 Connect timed out, closed true",
                         "interrupted platform accept on 0.0.0.0: 0, interrupted true",
                         "a dropped listener is closed on 0.0.0.0: yes",
                         "socksProxyHost: SOCKS to service.invalid:80",

@@ -1,7 +1,7 @@
 package io.dunlin.interop.sockets;
 
-import static io.dunlin.interop.lab.Java17.literal;
 import static io.dunlin.interop.sockets.Steps.step;
+import static java.net.InetAddress.ofLiteral;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -23,8 +23,8 @@ import java.util.Objects;
 /** Under the agent, answers multicasts and broadcasts ({@code responder}), or sends them ({@code seeker HOST_INTERFACE}). */
 @SuppressWarnings("deprecation")
 final class MulticastPeer {
-    private static final InetAddress GROUP = literal("239.1.2.3");
-    private static final InetAddress IPV6_GROUP = literal("ff02::1:206");
+    private static final InetAddress GROUP = ofLiteral("239.1.2.3");
+    private static final InetAddress IPV6_GROUP = ofLiteral("ff02::1:206");
     private static final int SOCKET_PORT = 7100;
     private static final int CHANNEL_PORT = 7101;
     private static final int RESEND_MILLIS = 100;
@@ -79,7 +79,7 @@ final class MulticastPeer {
         step("group", () -> ask(new DatagramSocket(), GROUP, SOCKET_PORT));
         step("IPv6 group", () -> ask(new DatagramSocket(), IPV6_GROUP, SOCKET_PORT));
         step("subnet broadcast", () -> ask(new DatagramSocket(), broadcast, SOCKET_PORT));
-        step("limited broadcast", () -> ask(new DatagramSocket(), literal("255.255.255.255"), SOCKET_PORT));
+        step("limited broadcast", () -> ask(new DatagramSocket(), ofLiteral("255.255.255.255"), SOCKET_PORT));
 
         var socket = new MulticastSocket();
         socket.setInterface(InetAddress.getLocalHost());

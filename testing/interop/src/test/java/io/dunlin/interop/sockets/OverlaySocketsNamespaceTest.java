@@ -66,7 +66,7 @@ class OverlaySocketsNamespaceTest {
         assertThat(Steps.in(client.awaitSuccess()))
                 .containsExactlyElementsOf(EXPECTED.replace("SERVER", serverAddress)
                         .replace("CLIENT", clientAddress)
-                        .replace("INTERRUPTED", Jdk.TESTED.feature() < 21 ? Steps.NO_VIRTUAL_THREADS : INTERRUPTED)
+                        .replace("INTERRUPTED", INTERRUPTED)
                         .lines()
                         .toList());
         decoy.closeInput();

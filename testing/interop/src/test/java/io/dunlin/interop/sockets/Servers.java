@@ -1,7 +1,5 @@
 package io.dunlin.interop.sockets;
 
-import static io.dunlin.interop.lab.Java17.startDaemon;
-
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -25,7 +23,7 @@ final class Servers {
     }
 
     private static void repeat(Turn turn) {
-        startDaemon(() -> {
+        Thread.ofPlatform().daemon().start(() -> {
             try {
                 while (true) {
                     turn.run();

@@ -1,7 +1,5 @@
 package io.dunlin.interop.sockets;
 
-import static io.dunlin.interop.lab.Java17.startDaemon;
-import static io.dunlin.interop.lab.Java17.startVirtual;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -18,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class Steps {
     /** The timeout for events that must happen. It only keeps a failing test from hanging. */
     static final int LONG_MILLIS = 60_000;
-
-    static final String NO_VIRTUAL_THREADS = "no virtual threads";
 
     private static final String PREFIX = "> ";
     private static final long POLL_NANOS = 100_000;
@@ -53,15 +49,13 @@ final class Steps {
     }
 
     /**
-     * Starts a blocking call on a new thread, disturbs it, and returns its outcome and the interrupt status. Does nothing if
-     * the thread must be virtual and the JDK has no such threads.
+     * Starts a blocking call on a new thread, disturbs it, and returns its outcome and the interrupt status.
      */
     static String disturbed(boolean isVirtual, Callable<?> call, Disturbance disturbance) throws Exception {
-        if (isVirtual && Runtime.version().feature() < 21) {
-            return NO_VIRTUAL_THREADS;
-        }
         var task = new FutureTask<>(() -> outcome(call) + ", interrupted " + Thread.interrupted());
-        Thread thread = isVirtual ? startVirtual(task) : startDaemon(task);
+        Thread thread = isVirtual
+                ? Thread.startVirtualThread(task)
+                : Thread.ofPlatform().daemon().start(task);
         while (thread.isAlive() && !isBlocked(thread, isVirtual)) {
             LockSupport.parkNanos(POLL_NANOS);
         }

@@ -10,7 +10,6 @@ import io.dunlin.vxlan.io.Traffic;
 import io.dunlin.vxlan.io.internal.KernelRelease;
 import io.dunlin.vxlan.io.internal.TrafficCount;
 import io.dunlin.vxlan.io.linux.internal.AbandonedTuns;
-import io.dunlin.vxlan.io.linux.internal.CValues;
 import io.dunlin.vxlan.io.linux.internal.CallState;
 import io.dunlin.vxlan.io.linux.internal.Errno;
 import io.dunlin.vxlan.io.linux.internal.FileCalls;
@@ -256,7 +255,7 @@ public final class TunDevice implements PacketDevice {
         try (var arena = Arena.ofConfined()) {
             boolean headers = requested != Offloads.NONE && hasVnetHeaders(state, descriptor);
             var request = arena.allocate(IFREQ_SIZE, 8);
-            request.copyFrom(CValues.ofString(arena, createAs));
+            request.copyFrom(arena.allocateFrom(createAs));
             request.set(JAVA_SHORT, IFREQ_FLAGS, (short) (kind.flags() | flags | (headers ? IFF_VNET_HDR : 0)));
             LinuxException.check(FileCalls.ioctl(state, descriptor, TUNSETIFF, request), "TUNSETIFF", createAs);
             // Before Linux commit ffdf678dd166, any user could attach to a device without an owner (tun_not_capable).
@@ -270,7 +269,7 @@ public final class TunDevice implements PacketDevice {
                     enabled != Offloads.NONE && KernelRelease.here().isAtLeast(6, 3);
             var writer = new TunWriter(headers, link, supportsBigTcp);
             return new TunDevice(
-                    descriptor, CValues.string(request), name, namespace, kind, headers, link, enabled, writer);
+                    descriptor, request.getString(0), name, namespace, kind, headers, link, enabled, writer);
         } catch (Throwable t) { // No descriptor may leak.
             FileCalls.close(descriptor);
             throw t;
@@ -348,7 +347,7 @@ public final class TunDevice implements PacketDevice {
             var request = arena.allocate(IFREQ_SIZE, 8);
             LinuxException.check(
                     FileCalls.ioctl(new CallState(), descriptor, TUNGETIFF, request), "TUNGETIFF", this.toString());
-            return CValues.string(request);
+            return request.getString(0);
         }
     }
 

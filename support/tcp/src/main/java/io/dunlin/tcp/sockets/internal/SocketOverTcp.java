@@ -175,7 +175,7 @@ final class SocketOverTcp extends SocketImpl {
         try {
             connect(remote, deadline(timeoutMillis));
         } catch (IOException e) {
-            close(); // Before Java 24, Socket leaves this to its implementation, and the attempt would continue.
+            close(); // The attempt must not continue.
             throw e;
         }
     }

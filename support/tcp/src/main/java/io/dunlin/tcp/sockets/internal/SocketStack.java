@@ -1,6 +1,6 @@
 package io.dunlin.tcp.sockets.internal;
 
-import io.dunlin.common.threads.BargingLock;
+import io.dunlin.common.threads.RetryingLock;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.SctpRelay;
@@ -130,7 +130,7 @@ public final class SocketStack extends SocketHost {
         udp.chargeTo(node.budget());
         sctp.chargeTo(node.budget());
         this.input = new PacketInput(this, tcp, udp, sctp, node.fragments());
-        ReentrantLock mutex = BargingLock.ifNeeded();
+        ReentrantLock mutex = new RetryingLock();
         this.timer = new TimerThread("dunlin-sockets-" + name, this, mutex);
         this.lock = new StackLock(this, this.device, timer, mutex);
         this.cleaner = new SocketCleaner(supervisor, "dunlin-cleaner-" + name);

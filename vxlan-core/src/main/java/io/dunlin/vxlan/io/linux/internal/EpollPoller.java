@@ -1,6 +1,7 @@
 package io.dunlin.vxlan.io.linux.internal;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.internal.Poller;
@@ -72,7 +73,7 @@ public final class EpollPoller implements Poller {
     // The garbage collector frees this memory, so close() cannot free it while the kernel is writing events.
     private final Arena arena = Arena.ofAuto();
     private final MemorySegment events = arena.allocate((long) MAX_EVENTS * EpollCalls.EVENT_SIZE, 8);
-    private final MemorySegment one = CValues.ofLong(arena, 1);
+    private final MemorySegment one = arena.allocateFrom(JAVA_LONG, 1);
     private final int wakeUp;
     private int epoll;
 

@@ -32,7 +32,7 @@ public final class FileCalls {
 
     public static int open(CallState state, String path, int flags) {
         try (var arena = Arena.ofConfined()) {
-            return OPEN.call(state, CValues.ofString(arena, path).address(), flags, 0);
+            return OPEN.call(state, arena.allocateFrom(path).address(), flags, 0);
         }
     }
 

@@ -27,10 +27,6 @@ public final class Linux {
      * is available.
      */
     public static Optional<String> unavailableReason() {
-        // The agent also runs on Java 17, where only the calls of the UDP socket and the poller are safe
-        // (docs/adr/0066).
-        return Runtime.version().feature() < 21
-                ? Optional.of("these system calls need Java 21 or newer")
-                : NativeCalls.unavailableReason();
+        return NativeCalls.unavailableReason(Linux.class.getModule());
     }
 }

@@ -56,15 +56,15 @@ public final class MountNamespace {
         var state = new CallState();
         int namespace = check(FileCalls.open(state, path, FileCalls.O_RDONLY | FileCalls.O_CLOEXEC), "open", path);
         try (var arena = Arena.ofShared()) {
-            long from = CValues.ofString(arena, source.toString()).address();
+            long from = arena.allocateFrom(source.toString()).address();
             int flags = OPEN_TREE_CLONE | FileCalls.O_CLOEXEC;
             int tree = check(
                     LibcFunction.SystemCall.call(state, OPEN_TREE, AT_FDCWD, from, flags, 0, 0),
                     "open_tree",
                     source.toString());
             try {
-                long to = CValues.ofString(arena, target).address();
-                long empty = CValues.ofString(arena, "").address();
+                long to = arena.allocateFrom(target).address();
+                long empty = arena.allocateFrom("").address();
                 // The thread cannot return to the JVM's root directory, so it is not used for anything else.
                 LastCall last = CompletableFuture.supplyAsync(
                                 new Rebinding(namespace, tree, to, empty, isReadOnly, new LastCall())::run,

@@ -126,7 +126,7 @@ public final class SocketCalls {
     public static int getsockopt(CallState state, int socket, int level, int option, int index) {
         try (var arena = Arena.ofConfined()) {
             var value = arena.allocate((index + 1L) * Integer.BYTES, Integer.BYTES);
-            var length = CValues.ofInt(arena, (int) value.byteSize());
+            var length = arena.allocateFrom(JAVA_INT, (int) value.byteSize());
             int result = GETSOCKOPT.call(state, socket, level, option, value.address(), length.address());
             return result < 0 ? result : value.get(JAVA_INT, (long) index * Integer.BYTES);
         }
@@ -135,7 +135,7 @@ public final class SocketCalls {
     /** Reads an option into {@code value}, which must have exactly the option's size, and may hold arguments. */
     public static int getsockopt(CallState state, int socket, int level, int option, MemorySegment value) {
         try (var arena = Arena.ofConfined()) {
-            var length = CValues.ofInt(arena, (int) value.byteSize());
+            var length = arena.allocateFrom(JAVA_INT, (int) value.byteSize());
             return GETSOCKOPT.call(state, socket, level, option, value.address(), length.address());
         }
     }
@@ -143,14 +143,14 @@ public final class SocketCalls {
     /** Stores the socket's local address in {@code address}. */
     public static int getsockname(CallState state, int socket, MemorySegment address) {
         try (var arena = Arena.ofConfined()) {
-            var length = CValues.ofInt(arena, (int) address.byteSize());
+            var length = arena.allocateFrom(JAVA_INT, (int) address.byteSize());
             return GETSOCKNAME.call(state, socket, address.address(), length.address());
         }
     }
 
     public static int setsockopt(CallState state, int socket, int level, int option, int value) {
         try (var arena = Arena.ofConfined()) {
-            var memory = CValues.ofInt(arena, value);
+            var memory = arena.allocateFrom(JAVA_INT, value);
             return SETSOCKOPT.call(state, socket, level, option, memory.address(), JAVA_INT.byteSize());
         }
     }

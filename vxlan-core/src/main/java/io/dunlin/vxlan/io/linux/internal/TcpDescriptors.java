@@ -131,7 +131,7 @@ public final class TcpDescriptors implements StreamSockets {
             check(bind(state, socket, name.segment(), Sockaddr.length(family)), "bind", from.toString());
             encodeName(family, target, to.getPort());
             int result = SocketCalls.connect(state, socket, name.segment(), Sockaddr.length(family));
-            if (result != -Errno.EINPROGRESS && result != -Errno.EALREADY) { // Java 17 repeats a failed call.
+            if (result != -Errno.EINPROGRESS) {
                 check(result, "connect", Sockaddr.text(to));
             }
             return socket;
