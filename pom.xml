@@ -19,7 +19,7 @@
     <module>packaging/bom</module>
     <module>tools/class-files</module>
     <module>testing/shortages</module>
-    <module>support/common</module>
+    <module>common</module>
     <module>vxlan-core</module>
     <module>gossip</module>
     <module>support/links</module>
@@ -35,9 +35,9 @@
     <module>adapters/nio</module>
     <module>orchestration/swarm</module>
     <module>overlay</module>
-    <module>adapters/docker</module>
+    <module>orchestration/docker</module>
     <module>orchestration/runners</module>
-    <module>adapters/engine-api</module>
+    <module>orchestration/engine-api</module>
     <module>adapters/kubernetes</module>
     <module>daemon</module>
     <module>agent</module>

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 
-/** Locates the clients of the Engine API: Debian's Docker CLI, and those that {@code adapters/docker/fetch-clients} unpacks. */
+/** Locates the clients of the Engine API: Debian's Docker CLI, and those that {@code orchestration/docker/fetch-clients} unpacks. */
 final class EngineApiClients {
     /** The Engine API socket of a node on a {@link DockerHost}. */
     static final String NODE_SOCKET = "/run/dunlin/engine/docker.sock";
@@ -31,7 +31,7 @@ final class EngineApiClients {
                 Files.isDirectory(Path.of("/usr/lib/python3/dist-packages/docker")), "python3-docker is not installed");
         Assumptions.assumeTrue(
                 Files.isDirectory(NODE_MODULES.resolve("dockerode")),
-                "dockerode is missing: run adapters/docker/fetch-clients");
+                "dockerode is missing: run orchestration/docker/fetch-clients");
     }
 
     /** Skips the test, with the reason, unless this machine can run a {@link DockerHost} and has the given clients. */
@@ -40,7 +40,7 @@ final class EngineApiClients {
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         for (Path client : clients) {
             Assumptions.assumeTrue(
-                    Files.isExecutable(client), () -> client + " is missing: run adapters/docker/fetch-clients");
+                    Files.isExecutable(client), () -> client + " is missing: run orchestration/docker/fetch-clients");
         }
     }
 }

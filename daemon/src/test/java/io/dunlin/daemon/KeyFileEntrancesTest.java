@@ -3,6 +3,7 @@ package io.dunlin.daemon;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dunlin.common.threads.Resources;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.request.NodeRequests.Reload;
 import io.dunlin.gossip.wire.KeyRing;
@@ -10,7 +11,6 @@ import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
 import io.dunlin.overlay.Overlay;
-import io.dunlin.overlay.join.Resources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package io.dunlin.daemon.lifecycle;
 
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Resources;
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.RouteTable;
 import io.dunlin.daemon.api.reply.ReloadReply;
@@ -16,7 +17,6 @@ import io.dunlin.node.Problem;
 import io.dunlin.node.reconcile.RejectedStateException;
 import io.dunlin.node.reconcile.loops.ReconcileLoop;
 import io.dunlin.overlay.input.BadInput;
-import io.dunlin.overlay.join.Resources;
 import io.dunlin.swarm.overlay.FailureLog;
 import java.io.Closeable;
 import java.io.IOException;

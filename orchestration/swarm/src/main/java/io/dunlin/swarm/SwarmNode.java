@@ -1,5 +1,6 @@
 package io.dunlin.swarm;
 
+import io.dunlin.common.threads.Resources;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
@@ -10,12 +11,10 @@ import io.dunlin.swarm.assembly.EmbeddedNode;
 import io.dunlin.swarm.assembly.NodeExtension;
 import io.dunlin.swarm.assembly.SwarmBackup;
 import io.dunlin.swarm.assembly.SwarmMembership;
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -165,7 +164,7 @@ public final class SwarmNode implements AutoCloseable {
     /** Starts a swarm node with the given membership. On failure, closes all resources, including the membership. */
     private static SwarmNode start(SwarmConfig config, SwarmMembership membership, Preparation preparation)
             throws IOException {
-        var started = new ArrayDeque<Closeable>(List.of(membership));
+        var started = new Resources(membership);
         try {
             preparation.run(membership);
             membership.activate();
@@ -177,27 +176,22 @@ public final class SwarmNode implements AutoCloseable {
                             ? config.options()
                             : config.options().policyFile(config.directory().resolve(own.name() + ".policies"));
             OverlayNode overlay = membership.startNode(own, options, config.advertisedAddress());
-            started.push(overlay::close);
+            started.add(overlay::close);
             for (TaskRunner runner : config.agent().runners()) {
                 if (runner instanceof NodeExtension extension && !config.isTemporary()) {
                     extension.prepare(overlay, config.directory());
                 }
             }
             var node = new EmbeddedNode(membership, overlay, membership::startAgent, config.agent());
-            started.push(config.isLiveRestore() ? node::closeWithoutStoppingTasks : node);
+            started.add(config.isLiveRestore() ? node::closeWithoutStoppingTasks : node);
             if (!config.isTemporary()) {
                 node.startExtensions(config.directory());
             }
             return new SwarmNode(node, membership, config.isLiveRestore());
         } catch (IOException | RuntimeException e) {
-            for (Closeable each : started) {
-                try {
-                    each.close();
-                } catch (IOException second) {
-                    e.addSuppressed(second);
-                }
+            try (started) {
+                throw e;
             }
-            throw e;
         }
     }
 

@@ -2,6 +2,7 @@ package io.dunlin.overlay.attach;
 
 import io.dunlin.common.log.DefaultListener;
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Resources;
 import io.dunlin.ipam.AddressPlan;
 import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Subnet;
@@ -24,7 +25,6 @@ import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.join.Cluster;
 import io.dunlin.overlay.join.PeerConfirmation;
 import io.dunlin.overlay.join.PeerSync;
-import io.dunlin.overlay.join.Resources;
 import io.dunlin.overlay.join.SwarmCluster;
 import io.dunlin.overlay.settings.ConfiguredNode;
 import io.dunlin.overlay.settings.EndpointSettings;

@@ -2,6 +2,7 @@ package io.dunlin.overlay.join;
 
 import io.dunlin.common.host.JdkModule;
 import io.dunlin.common.host.PrivateFiles;
+import io.dunlin.common.threads.Resources;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.settings.Settings;
 import io.dunlin.overlay.input.BadInput;

@@ -1,6 +1,7 @@
 package io.dunlin.overlay.join;
 
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Resources;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.transport.HostPort;

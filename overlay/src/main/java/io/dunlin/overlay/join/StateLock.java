@@ -2,6 +2,7 @@ package io.dunlin.overlay.join;
 
 import io.dunlin.common.host.LockFile;
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Resources;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.overlay.settings.Progress;
 import java.io.IOException;

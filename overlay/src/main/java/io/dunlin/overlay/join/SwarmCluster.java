@@ -2,6 +2,7 @@ package io.dunlin.overlay.join;
 
 import io.dunlin.common.log.DefaultListener;
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Resources;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;

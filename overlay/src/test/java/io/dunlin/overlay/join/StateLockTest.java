@@ -3,6 +3,7 @@ package io.dunlin.overlay.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.common.threads.Resources;
 import io.dunlin.overlay.settings.Progress;
 import io.dunlin.overlay.settings.Wording;
 import java.io.IOException;

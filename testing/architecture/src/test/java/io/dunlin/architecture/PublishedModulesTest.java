@@ -6,7 +6,10 @@ import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPath;
@@ -87,6 +90,28 @@ class PublishedModulesTest {
         }
         assertThat(texts(pom(BOM), "dependencyManagement/dependencies/dependency/artifactId"))
                 .containsExactlyInAnyOrderElementsOf(published);
+    }
+
+    @Test
+    void noTwoTopLevelFoldersDependOnEachOther() throws Exception {
+        var modules = new HashMap<String, String>();
+        for (String module : texts(pom("."), "modules/module")) {
+            modules.put(texts(pom(module), "artifactId").getFirst(), module);
+        }
+        var uses = new HashSet<List<String>>();
+        for (String module : modules.values()) {
+            for (String artifact : texts(
+                    pom(module), "dependencies/dependency[groupId='io.dunlin' and not(scope='test')]/artifactId")) {
+                uses.add(List.of(folder(module), folder(Objects.requireNonNull(modules.get(artifact)))));
+            }
+        }
+        uses.removeIf(use -> use.getFirst().equals(use.getLast()));
+
+        assertThat(uses).contains(List.of("node", "support")).noneMatch(use -> uses.contains(use.reversed()));
+    }
+
+    private static String folder(String module) {
+        return Path.of(module).getName(0).toString();
     }
 
     @Test

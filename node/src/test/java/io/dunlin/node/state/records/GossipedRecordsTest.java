@@ -59,8 +59,8 @@ class GossipedRecordsTest {
         return Bytes.wrap(HexFormat.of().parseHex(hex));
     }
 
-    private static final NodeRecord NODE_RECORD =
-            new NodeRecord(4789, List.of(IpAddress.parse("192.168.39.1"), IpAddress.parse("fd00::1")), 0x7fcafe01, null, null);
+    private static final NodeRecord NODE_RECORD = new NodeRecord(
+            4789, List.of(IpAddress.parse("192.168.39.1"), IpAddress.parse("fd00::1")), 0x7fcafe01, null, null);
     private static final NodeRecord FREE_PORT_NODE_RECORD =
             NodeRecord.of(4789, IpAddress.parse("192.168.39.1"), 46_000, 0x7fcafe01);
     private static final EndpointRecord ENDPOINT_RECORD = new EndpointRecord(
@@ -382,7 +382,8 @@ class GossipedRecordsTest {
                 "00" + "12b5" + "01" + "04c0a82701" + "7fcafe0100", // version 0
                 "03" + "0000" + "01" + "04c0a82701" + "7fcafe0100", // port 0
                 "03" + "12b5" + "00" + "7fcafe0100", // no VTEP
-                "03" + "12b5" + "05" + "0401010101" + "0401010102" + "0401010103" + "0401010104" + "0401010105" + "7fcafe0100",
+                "03" + "12b5" + "05" + "0401010101" + "0401010102" + "0401010103" + "0401010104" + "0401010105"
+                        + "7fcafe0100",
                 "03" + "12b5" + "ff" + "04c0a82701" + "7fcafe0100", // count too large
                 "03" + "12b5" + "01" + "05c0a82701" + "7fcafe0100", // unknown address family
                 "03" + "12b5" + "01" + "0600000000000000000000ffffc0a82701" + "7fcafe0100" // IPv4-mapped IPv6 address

@@ -2,6 +2,7 @@ package io.dunlin.swarm.assembly;
 
 import io.dunlin.common.log.DefaultListener;
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Resources;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
 import io.dunlin.node.Problem;
@@ -13,8 +14,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.function.Consumer;
 
 /**
@@ -29,8 +28,7 @@ public final class EmbeddedNode implements Closeable {
     private final NetworkReconciler reconciler;
     private final SwarmAgent agent;
 
-    /** The resources to close, most recently started first. Guarded by {@code this}. */
-    private final Deque<Closeable> resources = new ArrayDeque<>();
+    private final Resources resources;
 
     public interface AgentFactory {
         SwarmAgent start(OverlayNode node, NetworkReconciler reconciler, SwarmAgent.Settings settings);
@@ -49,11 +47,7 @@ public final class EmbeddedNode implements Closeable {
         this.settings = settings;
         this.reconciler = NetworkReconciler.shared(node, reconcileLoop, reconcilerLog);
         this.agent = agents.start(node, reconciler, settings);
-        resources.push(queuedLog);
-        resources.push(membership);
-        resources.push(node::close);
-        resources.push(reconcileLoop::close);
-        resources.push(agent::close);
+        this.resources = new Resources(queuedLog, membership, node::close, reconcileLoop::close, agent::close);
         if (settings.publishesPorts()) {
             node.health()
                     .include(() -> reconcileLoop.waiting().stream()
@@ -66,7 +60,7 @@ public final class EmbeddedNode implements Closeable {
     public synchronized void startExtensions(Path directory) throws IOException {
         for (TaskRunner runner : settings.runners()) {
             if (runner instanceof NodeExtension extension) {
-                resources.push(extension.startOn(node, reconciler, agent.networks(), directory, settings.log()));
+                resources.add(extension.startOn(node, reconciler, agent.networks(), directory, settings.log()));
             }
         }
     }
@@ -108,7 +102,7 @@ public final class EmbeddedNode implements Closeable {
     }
 
     private synchronized void closeAfter(Closeable tasks) throws IOException {
-        if (resources.isEmpty()) {
+        if (resources.isClosed()) {
             return;
         }
         try {
@@ -116,15 +110,7 @@ public final class EmbeddedNode implements Closeable {
         } catch (InterruptedIOException e) {
             LOG.warn(settings.log(), String.valueOf(e.getMessage()));
         } finally {
-            closeResources();
-        }
-    }
-
-    private void closeResources() throws IOException {
-        if (!resources.isEmpty()) {
-            try (Closeable _ = this::closeResources) {
-                resources.pop().close();
-            }
+            resources.close();
         }
     }
 }

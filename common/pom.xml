@@ -5,7 +5,6 @@
     <groupId>io.dunlin</groupId>
     <artifactId>dunlin</artifactId>
     <version>0.9.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>common</artifactId>
   <name>Dunlin: common</name>
