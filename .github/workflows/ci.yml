@@ -39,7 +39,7 @@ jobs:
       - name: Install the programs that the next steps need
         run: |
           apt-get update -qq
-          apt-get install -y -qq bzip2 ca-certificates curl git kmod libatomic1 openjdk-17-jdk-headless
+          apt-get install -y -qq bzip2 ca-certificates curl git kmod libatomic1 default-jdk-headless
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:

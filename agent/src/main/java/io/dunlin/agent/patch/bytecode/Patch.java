@@ -8,9 +8,9 @@ import java.util.List;
  * cannot be a constructor, native or abstract.
  *
  * <p>A signature identifies a public method, whose purpose is specified. It does not identify a private one,
- * whose work a later JDK may move to another overload.
- * A patch therefore also states which members its method {@linkplain #using uses}, and which methods it is {@linkplain
- * #calledBy called by}. Both are written without a descriptor, as in {@code java.net.InetAddress.cache}.
+ * whose work a later JDK may move to another overload. A patch therefore also states which members its method {@linkplain
+ * #using uses}, and which methods it is {@linkplain #calledBy called by}. Both are written without a descriptor, as in
+ * {@code java.net.InetAddress.cache}.
  *
  * @param method the method that is changed
  * @param position where in the method the hook is called
