@@ -28,7 +28,7 @@ public final class ProgramLog {
         for (Handler each : List.of(ROOT.getHandlers())) {
             ROOT.removeHandler(each);
         }
-        var handler = new ConsoleHandler();
+        var handler = new LastingHandler(level.level());
         handler.setLevel(Level.ALL);
         handler.setFormatter(new LineFormatter(format, Journal.isStandardError()));
         ROOT.addHandler(new OncePerMinute(handler));
@@ -36,6 +36,26 @@ public final class ProgramLog {
         DUNLIN.setLevel(level.level());
         boolean isForDebugging = level == LogLevel.DEBUG || level == LogLevel.TRACE;
         MICRORAFT.setLevel(isForDebugging ? level.level() : Level.SEVERE);
+    }
+
+    /**
+     * Keeps logging the library's warnings while the JVM exits. The JDK's shutdown hook removes and closes all handlers, and runs
+     * beside the hook that closes the node, which may have to report lost data.
+     */
+    private static final class LastingHandler extends ConsoleHandler {
+        private final Level threshold;
+
+        LastingHandler(Level configured) {
+            this.threshold = configured.intValue() > Level.WARNING.intValue() ? configured : Level.WARNING;
+        }
+
+        @Override
+        public synchronized void close() {
+            super.close();
+            setLevel(threshold);
+            setFilter(event -> String.valueOf(event.getLoggerName()).startsWith(DUNLIN.getName()));
+            ROOT.addHandler(this);
+        }
     }
 
     private static final class LineFormatter extends Formatter {
