@@ -504,6 +504,7 @@ paths:
                 listen: {type: string, description: "[ADDRESS:]PORT"}
                 to: {type: string, description: "NAME:PORT"}
                 udp: {type: boolean}
+                framed: {type: boolean, description: "With to and without listen: the socket carries the response in frames, each after its length as a big-endian 32-bit number. An empty frame ends a complete response"}
       responses:
         '200': {description: The current state, content: {application/json: {schema: {type: object}}}}
         default: {$ref: '#/components/responses/Refused'}

@@ -2,14 +2,15 @@ package io.dunlin.cli;
 
 import io.dunlin.daemon.errors.ExitCode;
 import io.dunlin.daemon.forward.ForwardingNode;
+import io.dunlin.daemon.forward.ForwardingNode.PrivateSocket;
 import io.dunlin.daemon.forward.ForwardingSpec;
 import io.dunlin.overlay.input.BadInput;
+import java.io.EOFException;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.net.SocketException;
-import java.nio.file.Path;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "  ssh -o ProxyCommand='overlay-node connect %%h:%%p' user@build"
         })
 final class ConnectCommand extends ConsoleCommand implements Callable<Integer> {
-    /** How long to wait for an error message from the node after a connection has closed without data. */
+    /** How long to wait for an error message from the node after a connection has failed. */
     private static final long ERROR_TIMEOUT_SECONDS = 1;
 
     private static final int MAX_EVENTS = 8;
@@ -49,7 +50,7 @@ final class ConnectCommand extends ConsoleCommand implements Callable<Integer> {
      * events report errors.
      */
     private sealed interface Event {
-        record Listening(Path socket) implements Event {}
+        record Listening(PrivateSocket socket) implements Event {}
 
         record Failed(String line) implements Event {}
 
@@ -66,21 +67,21 @@ final class ConnectCommand extends ConsoleCommand implements Callable<Integer> {
         var events = new ArrayBlockingQueue<Event>(MAX_EVENTS);
         try (ForwardingNode node = forwarding.open(this::printNotice)) {
             Thread.ofPlatform().daemon().start(() -> listen(node, events));
-            Path socket = switch (events.take()) {
-                case Event.Listening(Path path) -> path;
+            PrivateSocket socket = switch (events.take()) {
+                case Event.Listening(PrivateSocket listening) -> listening;
                 case Event.Failed(String line) -> throw new IOException(line);
                 case Event.Rejected(BadInput reason) -> throw reason;
             };
-            long received;
+            boolean hasResponded;
             try {
-                received = Pipe.join(
+                hasResponded = Pipe.join(
                         socket, new FileInputStream(FileDescriptor.in), new FileOutputStream(FileDescriptor.out));
-            } catch (SocketException e) {
-                // If the node cannot connect, the input that it has not read turns its close into a reset.
+            } catch (EOFException | SocketException e) {
+                // Input that the node has not read turns its close into a reset.
                 throwReportedError(events);
-                throw e;
+                throw new IOException(target + ": the connection was reset, so the output may be incomplete", e);
             }
-            if (received == 0) {
+            if (!hasResponded) {
                 throwReportedError(events);
             }
         }
@@ -95,11 +96,9 @@ final class ConnectCommand extends ConsoleCommand implements Callable<Integer> {
 
     private void listen(ForwardingNode node, BlockingQueue<Event> events) {
         try {
-            node.forward(
-                    null,
+            node.connect(
                     target,
-                    false,
-                    (path, _) -> events.add(new Event.Listening(Path.of(path))),
+                    socket -> events.add(new Event.Listening(socket)),
                     line -> events.offer(new Event.Failed(line)));
         } catch (BadInput e) {
             events.add(new Event.Rejected(e));

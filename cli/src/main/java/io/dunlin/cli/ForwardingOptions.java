@@ -12,6 +12,7 @@ import io.dunlin.node.LinkOptions;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.HostName;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
@@ -38,13 +39,35 @@ final class ForwardingOptions {
             ControlClient client, @Nullable String network) implements ForwardingNode {
         @Override
         public void forward(
-                @Nullable String listen,
+                String listen,
                 @Nullable String target,
                 boolean isUdp,
                 BiConsumer<String, String> onStart,
                 Consumer<String> onError)
                 throws IOException {
-            client.forward(new ForwardPort(network, listen, target, isUdp), onStart, onError);
+            client.forward(new ForwardPort(network, listen, target, isUdp, false), onStart, onError);
+        }
+
+        @Override
+        public void connect(String target, Consumer<PrivateSocket> onStart, Consumer<String> onError)
+                throws IOException {
+            try {
+                connect(target, true, onStart, onError);
+            } catch (BadInput e) {
+                // A node of 0.8.0 does not know the field, and its refusals have no codes.
+                if (!String.valueOf(e.getMessage()).contains("unknown field \"framed\"")) {
+                    throw e;
+                }
+                connect(target, false, onStart, onError);
+            }
+        }
+
+        private void connect(String target, boolean isFramed, Consumer<PrivateSocket> onStart, Consumer<String> onError)
+                throws IOException {
+            client.forward(
+                    new ForwardPort(network, null, target, false, isFramed),
+                    (path, _) -> onStart.accept(new PrivateSocket(Path.of(path), isFramed)),
+                    onError);
         }
 
         @Override

@@ -1,5 +1,8 @@
 package io.dunlin.cli;
 
+import io.dunlin.daemon.forward.ForwardingNode.PrivateSocket;
+import io.dunlin.daemon.forward.ResponseFrames;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -7,22 +10,28 @@ import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Path;
 
 /** Connects an input stream and an output stream to a Unix domain socket. */
 final class Pipe {
     private Pipe() {}
 
     /**
-     * Copies {@code in} to the socket and the socket to {@code out} until the peer closes the connection. Returns the
-     * number of bytes received.
+     * Copies {@code in} to the socket and the socket to {@code out} until the peer closes the connection.
+     *
+     * @return false if there was neither data nor a frame, as after a failure to connect on a node that sends no frames
+     * @throws EOFException if a framed response is cut
      */
-    static long join(Path socket, InputStream in, OutputStream out) throws IOException {
+    static boolean join(PrivateSocket socket, InputStream in, OutputStream out) throws IOException {
         try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            channel.connect(UnixDomainSocketAddress.of(socket));
+            channel.connect(UnixDomainSocketAddress.of(socket.path()));
             // Use a daemon thread, because reading the input may block forever.
             Thread.ofPlatform().daemon().name("standard-input").start(() -> send(in, channel));
-            return Channels.newInputStream(channel).transferTo(out);
+            InputStream response = Channels.newInputStream(channel);
+            if (socket.isFramed()) {
+                ResponseFrames.transfer(response, out);
+                return true;
+            }
+            return response.transferTo(out) > 0;
         }
     }
 

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Tests what the gateway's rules do to open flows and to a workload's counters.
@@ -71,6 +73,12 @@ class GatewayRulesNamespaceTest {
                 print(*[address for address, peer, first in peers if first and call(peer) == first], flush=True)
             """;
 
+    /** Whose rules change. */
+    enum Scope {
+        NETWORK,
+        ENDPOINT
+    }
+
     @TempDir
     private Path directory;
 
@@ -87,7 +95,7 @@ class GatewayRulesNamespaceTest {
             Process server = lab.start(address.equals(HOST) ? host.name() : "out", "python3", "-c", SERVER, address);
             assertThat(server.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("ready");
         }
-        host.start("--config", configure("").toString());
+        host.start("--config", configure(Scope.NETWORK, "").toString());
         await(host::logTail, () -> host.logText().contains("is ready"));
     }
 
@@ -101,18 +109,23 @@ class GatewayRulesNamespaceTest {
         }
     }
 
-    private Path configure(String egress) throws IOException {
+    private Path configure(Scope scope, String egress) throws IOException {
+        String rules = egress.isEmpty() ? "" : "egress: {" + egress + "},";
         return Files.writeString(directory.resolve("node.yaml"), """
                 node: h1
                 dataPath: {address: %s}
                 gateway: {hostPorts: [7]}
-                networks: [{name: back, gateway: true, %s endpoints: [{name: app, namespace: %s}]}]
+                networks: [{name: back, gateway: true, %s endpoints: [{name: app, %s namespace: %s}]}]
                 """.formatted(
-                        HOST, egress.isEmpty() ? "" : "egress: {" + egress + "},", lab.path(host.workload())));
+                        HOST,
+                        scope == Scope.NETWORK ? rules : "",
+                        scope == Scope.ENDPOINT ? rules : "",
+                        lab.path(host.workload())));
     }
 
-    @Test
-    void aReloadEndsOnlyTheFlowsThatTheNewRulesDeny() throws IOException {
+    @ParameterizedTest
+    @EnumSource
+    void aReloadEndsOnlyTheFlowsThatTheNewRulesDeny(Scope scope) throws IOException {
         record Step(String rules, List<String> surviving) {}
         Process client = lab.start(host.workload(), "python3", "-c", CLIENT, FIRST, SECOND, HOST);
         assertThat(working(client)).isEqualTo(twice(List.of(FIRST, SECOND, HOST)));
@@ -122,8 +135,9 @@ class GatewayRulesNamespaceTest {
                 new Step("deny: [" + FIRST + "/32], hostPorts: [7]", List.of(SECOND, HOST)),
                 new Step("deny: [" + FIRST + "/32]", List.of(SECOND)),
                 new Step("", List.of(SECOND)))) {
-            configure(step.rules());
-            assertThat(host.command("reload")).isEqualTo("changed: network back\n");
+            configure(scope, step.rules());
+            assertThat(host.command("reload"))
+                    .isEqualTo(scope == Scope.NETWORK ? "changed: network back\n" : "changed: endpoint back/app\n");
             assertThat(working(client)).as(step.rules()).isEqualTo(twice(step.surviving()));
         }
     }
@@ -143,16 +157,17 @@ class GatewayRulesNamespaceTest {
     }
 
     @Test
-    void onlyDatagramsThatLeaveCountAsSent() {
+    void onlyPacketsThatLeaveCountAsSent() {
         lab.namespace("job");
         String namespace = lab.path("job").toString();
         host.command("endpoint", "attach", "--name", "job", "--netns", namespace, "--gateway");
 
-        // A closed port of the host, in one packet and in fragments, and then an outside server
+        // A closed port of the host, in one packet, in fragments and with TCP, and then an outside server
         lab.run("job", "python3", "-c", """
                 import socket
                 port = socket.socket(type=socket.SOCK_DGRAM)
                 for size in 1000, 4000: port.sendto(bytes(size), ("%s", 9))
+                assert socket.socket().connect_ex(("%1$s", 9))
                 port.sendto(bytes(500), ("%s", 7))
                 port.recv(100)
                 """.formatted(HOST, FIRST)).orFail();

@@ -2,6 +2,7 @@ package io.dunlin.cli;
 
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
@@ -15,6 +16,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -84,6 +88,14 @@ class RelayedStreamsNamespaceTest {
         }
     }
 
+    /** What goes away while a workload's kernel still queues the end of a closed socket. */
+    enum Removal {
+        NODE,
+        ENDPOINT,
+        NAMESPACE,
+        PORTS
+    }
+
     private record Stream(Kind kind, boolean isOutward, boolean isComplete, Path prefix, Process writer) {
         Path file(String suffix) {
             return Path.of(prefix + "." + suffix);
@@ -99,7 +111,7 @@ class RelayedStreamsNamespaceTest {
 
     @BeforeEach
     void start() throws IOException {
-        Optional<String> obstacle = NamespaceLab.obstacle("python3");
+        Optional<String> obstacle = NamespaceLab.obstacle("python3", "ss");
         Assumptions.assumeTrue(obstacle.isEmpty(), () -> "namespaces suite skipped: " + obstacle.orElse(""));
         try (InputStream program = Objects.requireNonNull(getClass().getResourceAsStream("stream.py"))) {
             Files.copy(program, directory.resolve("stream.py"));
@@ -109,12 +121,7 @@ class RelayedStreamsNamespaceTest {
         String ports = IntStream.range(0, STREAMS)
                 .mapToObj(i -> "\"" + (FIRST_PORT + i) + ":" + (FIRST_PORT + i) + "\"")
                 .collect(Collectors.joining(", "));
-        Path file = Files.writeString(directory.resolve("node.yaml"), """
-                node: h1
-                dataPath: {address: %s}
-                gossip: {keyFile: cluster.key}
-                networks: [{name: back, services: [{name: web, publish: [%s]}]}]
-                """.formatted(HOST, ports));
+        Path file = writeConfiguration(ports);
         assertThat(Machine.succeeds(
                         "keys", "create", directory.resolve("cluster.key").toString()))
                 .isTrue();
@@ -122,6 +129,15 @@ class RelayedStreamsNamespaceTest {
         await(host::logTail, () -> host.logText().contains("is ready"));
         String namespace = lab.path(host.workload()).toString();
         host.command("endpoint", "attach", "--name", "app", "--netns", namespace, "--gateway", "--service", "web");
+    }
+
+    private Path writeConfiguration(String ports) throws IOException {
+        return Files.writeString(directory.resolve("node.yaml"), """
+                node: h1
+                dataPath: {address: %s}
+                gossip: {keyFile: cluster.key}
+                networks: [{name: back, services: [{name: web, publish: [%s]}]}]
+                """.formatted(HOST, ports));
     }
 
     @AfterEach
@@ -140,9 +156,7 @@ class RelayedStreamsNamespaceTest {
         for (Kind kind : Kind.values()) {
             for (boolean isOutward : List.of(true, false)) {
                 open(kind, isOutward, ending.writer);
-                // Only keep-alive, which takes minutes, tells a forwarded port that an idle writer has been detached.
-                boolean isSlow = kind == Kind.FORWARD && isOutward && ending == Ending.WORKLOAD_IS_DETACHED;
-                if (ending.cuts() && !isSlow) {
+                if (ending.cuts()) {
                     open(kind, isOutward, "stay");
                 }
             }
@@ -167,11 +181,58 @@ class RelayedStreamsNamespaceTest {
         stopped.join();
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void whatTheWorkloadsKernelStillQueuesIsDelivered(Removal removal) throws IOException {
+        for (Kind kind : Kind.values()) {
+            open(kind, true, "overfill");
+        }
+        awaitFiles("written");
+        if (removal == Removal.PORTS) {
+            writeConfiguration("");
+        }
+
+        Runnable action = switch (removal) {
+            case NODE -> host::stop;
+            case ENDPOINT -> () -> host.command("endpoint", "detach", "app");
+            case NAMESPACE -> this::deleteNamespace;
+            case PORTS -> () -> host.command("reload");
+        };
+        CompletableFuture<?> removed = CompletableFuture.runAsync(action, task -> new Thread(task).start());
+
+        assertThatThrownBy(() -> removed.get(3, TimeUnit.SECONDS))
+                .as("the removal waits for the readers")
+                .isInstanceOf(TimeoutException.class);
+        assertResults(_ -> ALL);
+        removed.join();
+        assertThat(host.logText()).doesNotContain("gave up");
+    }
+
+    private void deleteNamespace() {
+        lab.remove(host.workload());
+        await(() -> host.command("endpoint", "ls").contains("does not exist"));
+    }
+
+    @Test
+    void aStoppingDaemonDoesNotWaitForOpenConnections() throws IOException {
+        for (Kind kind : Kind.values()) {
+            open(kind, true, "stay");
+        }
+        awaitFiles("written");
+
+        long began = System.nanoTime();
+        host.stop();
+
+        assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(10));
+        assertResults(_ -> ERROR);
+    }
+
     @Test
     void aStoppingDaemonWaitsTwentySecondsInAllForStalledReaders() throws IOException {
         for (Kind kind : Kind.values()) {
             open(kind, true, "shutdown");
             open(kind, false, "shutdown");
+            open(kind, true, "overfill");
         }
         awaitFiles("written");
 
@@ -181,6 +242,71 @@ class RelayedStreamsNamespaceTest {
         assertThat(Duration.ofNanos(System.nanoTime() - began))
                 .isBetween(Duration.ofSeconds(19), Duration.ofSeconds(28));
         assertResults(_ -> ALL_OR_ERROR);
+        assertThat(host.logText()).contains("gave up");
+    }
+
+    @Test
+    void aProgramThatExitsWaitsForItsGateway() throws Exception {
+        Path prefix = directory.resolve("upload");
+        run("out", prefix, "read", "-", FIRST_PORT);
+        awaitListener("out");
+        lab.host("program", Machine.address(2) + "/24");
+        Process program = lab.start(
+                "program",
+                "bash",
+                "-c",
+                "python3 \"$0\" - print - 0 | \"$@\"",
+                directory.resolve("stream.py").toString(),
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                UploadingProgram.class.getName(),
+                Machine.address(2),
+                OUTSIDE,
+                String.valueOf(FIRST_PORT),
+                prefix + ".written");
+        streams.add(new Stream(Kind.GATEWAY, true, true, prefix, program));
+        awaitFiles("written");
+
+        var _ = program.waitFor(
+                3, TimeUnit.SECONDS); // It exits earlier only if the host's kernel has taken everything.
+        assertResults(_ -> ALL);
+        assertThat(program.waitFor()).isZero();
+    }
+
+    /** With {@code --join}, the command has its own node on another host, which learns of a detach through gossip. */
+    @ParameterizedTest
+    @CsvSource({
+        "WRITER_IS_KILLED, false, 0",
+        "WRITER_IS_KILLED, true, 0",
+        "WORKLOAD_IS_DETACHED, false, 1",
+        "WORKLOAD_IS_DETACHED, true, 1",
+        "NODE_STOPS, false, 1",
+        "NODE_IS_KILLED, false, 1"
+    })
+    void connectFailsIfItsStreamIsCut(Ending ending, boolean joins, int exitCode) throws Exception {
+        Process writer = run(host.workload(), directory.resolve("stream"), "stay", "-", FIRST_PORT);
+        awaitListener(host.workload());
+        String key = directory.resolve("cluster.key").toString();
+        List<String> command = joins
+                ? OwnProgram.command("connect", "--join", HOST, "--key-file", key, "app:" + FIRST_PORT)
+                : OwnProgram.command("connect", "--control", host.socket().toString(), "app:" + FIRST_PORT);
+        Process connect = lab.start("out", command.toArray(String[]::new));
+        connect.getOutputStream().write('?');
+        connect.getOutputStream().flush();
+        for (int next = 0; next != '!'; next = connect.getInputStream().read()) {
+            assertThat(next).as("the output before the writer's greeting").isNotNegative();
+        }
+
+        switch (ending) {
+            case WORKLOAD_IS_DETACHED -> host.command("endpoint", "detach", "app");
+            case NODE_STOPS -> host.stop();
+            case NODE_IS_KILLED -> host.kill();
+            default -> writer.destroyForcibly();
+        }
+
+        assertThat(connect.waitFor(20, TimeUnit.SECONDS)).as("the command ends").isTrue();
+        assertThat(connect.exitValue()).isEqualTo(exitCode);
     }
 
     private void open(Kind kind, boolean isOutward, String writer) {
@@ -203,6 +329,10 @@ class RelayedStreamsNamespaceTest {
     private Process run(String namespace, Path prefix, String role, String peer, int port) {
         String program = directory.resolve("stream.py").toString();
         return lab.start(namespace, "python3", program, prefix.toString(), role, peer, String.valueOf(port));
+    }
+
+    private void awaitListener(String namespace) {
+        await(() -> lab.run(namespace, "ss", "-Hltn").toString().contains(":" + FIRST_PORT));
     }
 
     private void awaitFiles(String suffix) {

@@ -13,6 +13,7 @@ import java.net.BindException;
 import java.util.Optional;
 import javax.net.ServerSocketFactory;
 import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An endpoint on this node: the attachment of one workload to a network. {@link #close} detaches it and removes its
@@ -193,6 +194,17 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /**
+     * Replaces the endpoint's own {@linkplain EndpointOptions#egress(GatewayRules) egress rules}, or removes them. The flows that
+     * the new rules deny end. Does nothing if the endpoint has been detached.
+     *
+     * @hidden
+     * @since 0.9.0
+     */
+    public void setEgress(@Nullable GatewayRules rules) {
+        network.endpoints().rules().setOptions(attachment, attachment.options().withEgress(rules));
+    }
+
+    /**
      * Detaches the endpoint but reserves its addresses for the next endpoint with the same name, as
      * {@link OverlayNetwork#reserve} does. Addresses that it has lost for good are not reserved.
      */
@@ -210,7 +222,8 @@ public final class Endpoint implements AutoCloseable {
      * Detaches the endpoint. If it has sockets, they are drained first: this method waits for closed connections to deliver
      * their pending data, and then resets the remaining connections. It waits while a peer makes progress, and gives up on
      * one that has read nothing for 150 seconds, unless a {@linkplain NodeOptions#drainTimeout(Duration) drain timeout} is
-     * set. Idempotent.
+     * set. If the workload's kernel still queues data of closed sockets, it waits for that, by default for up to 20 seconds.
+     * Idempotent.
      *
      * @throws IOException if data is discarded although its peer may be alive. The endpoint is detached anyway
      */

@@ -319,7 +319,12 @@ public final class EndpointOptions {
      * @since 0.8.0
      */
     public EndpointOptions egress(GatewayRules rules) {
-        return with(new Gateway(gateway.use(), reachesHost(), Objects.requireNonNull(rules, "rules")), device);
+        return withEgress(Objects.requireNonNull(rules, "rules"));
+    }
+
+    /** Returns these options with other egress rules, or without any. */
+    EndpointOptions withEgress(@Nullable GatewayRules rules) {
+        return with(new Gateway(gateway.use(), reachesHost(), rules), device);
     }
 
     /**

@@ -121,7 +121,8 @@ public final class OverlayNode implements AutoCloseable {
         }
         report.preempt(() ->
                 isClosed ? Optional.of(new Problem(Problem.FATAL, "this node", "it is closed")) : watches.blockage());
-        this.exitHook = new ExitHook(config.name(), node.sockets::deliverBeforeExit);
+        this.exitHook =
+                new ExitHook(config.name(), () -> node.hostLoops.deliverBeforeExit(node.sockets::deliverBeforeExit));
         if (!options.settings().get(NodeSettings.WITHOUT_EXIT_HOOK)) {
             exitHook.register();
         }

@@ -19,18 +19,20 @@ import org.jspecify.annotations.Nullable;
  * @param listener the bound server socket
  * @param directory the temporary directory of a Unix domain socket, or null for a TCP port
  * @param acceptor accepts the connections of a Unix domain socket, or null for a TCP port
+ * @param isFramed whether the clients get their responses as {@link ResponseFrames}
  */
 public record ForwardListener(
         ServerSocketChannel listener,
         @Nullable Path directory,
-        @Nullable UnixAcceptor acceptor) implements AutoCloseable {
+        @Nullable UnixAcceptor acceptor,
+        boolean isFramed) implements AutoCloseable {
     private static final String SOCKET = "s";
 
     /** Listens on a TCP port of the host. */
     public static ForwardListener bind(HostPort address) throws IOException {
         var listener = ServerSocketChannel.open();
         try {
-            return new ForwardListener(listener.bind(resolve(address)), null, null);
+            return new ForwardListener(listener.bind(resolve(address)), null, null, false);
         } catch (IOException e) {
             listener.close();
             throw e;
@@ -50,12 +52,12 @@ public record ForwardListener(
      * Listens on a Unix domain socket that only the current user can access. Its directory is created with owner-only
      * permissions.
      */
-    public static ForwardListener privateSocket() throws IOException {
+    public static ForwardListener privateSocket(boolean isFramed) throws IOException {
         Path directory = Files.createTempDirectory("dunlin-");
         var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {
             listener.bind(UnixDomainSocketAddress.of(directory.resolve(SOCKET)));
-            return new ForwardListener(listener, directory, new UnixAcceptor(listener));
+            return new ForwardListener(listener, directory, new UnixAcceptor(listener), isFramed);
         } catch (IOException e) {
             listener.close();
             Files.deleteIfExists(directory.resolve(SOCKET));

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -38,6 +39,7 @@ final class ForwardedConnection {
     private static final long WRITE_MILLIS = 100;
 
     private final SocketChannel client;
+    private final boolean isFramed;
     private final Socket workload;
     private final SocketStack stack;
     private final BufferBudget budget;
@@ -58,8 +60,9 @@ final class ForwardedConnection {
         void write(byte[] data, int bytes) throws IOException;
     }
 
-    ForwardedConnection(SocketChannel client, Socket workload, SocketStack stack) {
+    ForwardedConnection(SocketChannel client, boolean isFramed, Socket workload, SocketStack stack) {
         this.client = client;
+        this.isFramed = isFramed;
         this.workload = workload;
         this.stack = stack;
         this.budget = stack.budget();
@@ -93,6 +96,9 @@ final class ForwardedConnection {
     private void copyResponse() {
         try {
             copy(workload.getInputStream(), this::writeToClient);
+            if (isFramed) {
+                writeToClient(new byte[0], 0);
+            }
             client.setOption(StandardSocketOptions.SO_LINGER, -1);
             client.shutdownOutput();
             isResponseComplete = true;
@@ -107,10 +113,10 @@ final class ForwardedConnection {
     private void writeToClient(byte[] data, int bytes) throws IOException {
         writing.lock();
         try {
-            // On Java 17, a blocked read of a channel's input stream would also block its output stream.
-            for (var buffer = ByteBuffer.wrap(data, 0, bytes); buffer.hasRemaining(); ) {
-                client.write(buffer);
+            if (isFramed) {
+                writeFully(ResponseFrames.header(bytes));
             }
+            writeFully(ByteBuffer.wrap(data, 0, bytes));
         } catch (IOException e) {
             hasClientFailed = true;
             throw e;
@@ -120,6 +126,13 @@ final class ForwardedConnection {
         int size = sendBuffer.wrote(bytes);
         if (size > 0) {
             client.setOption(StandardSocketOptions.SO_SNDBUF, size);
+        }
+    }
+
+    /** On Java 17, a blocked read of a channel's input stream would also block its output stream. */
+    private void writeFully(ByteBuffer buffer) throws IOException {
+        while (buffer.hasRemaining()) {
+            client.write(buffer);
         }
     }
 
@@ -169,17 +182,26 @@ final class ForwardedConnection {
         }
     }
 
-    /** Returns whether either end has sent a complete stream that has not been passed on yet. */
-    boolean isDelivering() {
+    Optional<TcpConnection> connection() {
+        return connection;
+    }
+
+    /**
+     * Returns whether either end has sent a complete stream that has not been passed on yet.
+     *
+     * @param closedByWorkloads the connections whose FIN may still be queued in the workload's kernel
+     */
+    boolean isDelivering(Set<TcpConnection> closedByWorkloads) {
         if (connection.isEmpty() || !client.isOpen() || stack.isClosed()) {
             return false;
         }
         TcpConnection overlay = connection.get();
         boolean hasClientClosed = isRequestComplete || hasClientClosed();
-        return stack.withTcp(_ -> (overlay.isEnded() && !isResponseComplete)
-                || (hasClientClosed
-                        && overlay.isConnected()
-                        && (!isRequestComplete || overlay.unacknowledgedBytes() > 0)));
+        return stack.withTcp(_ ->
+                (overlay.isEnded() ? !isResponseComplete : closedByWorkloads.contains(overlay) && overlay.isConnected())
+                        || (hasClientClosed
+                                && overlay.isConnected()
+                                && (!isRequestComplete || overlay.unacknowledgedBytes() > 0)));
     }
 
     private boolean hasClientClosed() {

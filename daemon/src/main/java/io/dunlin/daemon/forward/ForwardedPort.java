@@ -5,6 +5,7 @@ import io.dunlin.common.threads.Loop;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.overlay.input.OneLine;
 import io.dunlin.tcp.BufferBudget;
+import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.sockets.internal.PendingStreams;
 import io.dunlin.tcp.sockets.internal.SocketStack;
 import java.io.IOException;
@@ -135,7 +136,7 @@ public final class ForwardedPort implements Forwarding {
 
     private void proxy(SocketChannel client) throws IOException, InterruptedException {
         try (Socket workload = dialer.dial(client)) {
-            var connection = new ForwardedConnection(client, workload, stack);
+            var connection = new ForwardedConnection(client, forwardListener.isFramed(), workload, stack);
             try {
                 connections.add(connection);
                 connection.run(supervisor);
@@ -147,8 +148,10 @@ public final class ForwardedPort implements Forwarding {
 
     private PendingStreams pendingStreams() {
         var pending = new ArrayList<>(connections);
+        Set<TcpConnection> closed = Set.copyOf(stack.closedByPeers(
+                pending.stream().flatMap(each -> each.connection().stream()).toList()));
         return () -> {
-            pending.removeIf(connection -> !connection.isDelivering());
+            pending.removeIf(connection -> !connection.isDelivering(closed));
             return pending.size();
         };
     }

@@ -2,6 +2,7 @@ package io.dunlin.daemon.forward;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +19,20 @@ public interface ForwardingNode extends Closeable {
      * @throws io.dunlin.overlay.input.BadInput if forwarding cannot be started with these arguments
      */
     void forward(
-            @Nullable String listen,
+            String listen,
             @Nullable String target,
             boolean isUdp,
             BiConsumer<String, String> onStart,
             Consumer<String> errors)
             throws IOException;
+
+    /** Like {@link #forward}, but listens on a Unix domain socket that only the current user can access. */
+    void connect(String target, Consumer<PrivateSocket> onStart, Consumer<String> errors) throws IOException;
+
+    /**
+     * The socket that leads to the target.
+     *
+     * @param isFramed whether it carries {@link ResponseFrames}, which a node before 0.9.0 does not send
+     */
+    record PrivateSocket(Path path, boolean isFramed) {}
 }

@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param listen the listen address on the host, or null for a Unix domain socket that only the current user can access
  * @param target the destination, or null for a SOCKS proxy, where each client chooses its own
  * @param isUdp whether to forward UDP datagrams instead of TCP connections
+ * @param isFramed whether the Unix domain socket carries {@link ResponseFrames}
  */
 public record ForwardingSpec(
-        @Nullable HostPort listen, @Nullable HostPort target, boolean isUdp) {
+        @Nullable HostPort listen, @Nullable HostPort target, boolean isUdp, boolean isFramed) {
     public ForwardingSpec {
         if (target != null && target.port() == 0) {
             throw new BadInput(
@@ -30,6 +31,9 @@ public record ForwardingSpec(
         }
         if (isUdp && (listen == null || target == null)) {
             throw new BadInput("UDP forwarding needs both a listen address and a target");
+        }
+        if (isFramed && (listen != null || target == null)) {
+            throw new BadInput("a framed response needs a target, and no listen address");
         }
     }
 
@@ -41,7 +45,12 @@ public record ForwardingSpec(
      * @throws BadInput if either address is invalid
      */
     public static ForwardingSpec parse(@Nullable String listen, @Nullable String target, boolean isUdp) {
-        return new ForwardingSpec(port("listen address", listen), port("target", target), isUdp);
+        return new ForwardingSpec(port("listen address", listen), port("target", target), isUdp, false);
+    }
+
+    /** Returns this request with framed responses. */
+    public ForwardingSpec framed() {
+        return new ForwardingSpec(listen, target, isUdp, true);
     }
 
     private static @Nullable HostPort port(String role, @Nullable String text) {
@@ -72,7 +81,7 @@ public record ForwardingSpec(
             }
             return new ForwardedPort(
                     supervisor,
-                    listen == null ? ForwardListener.privateSocket() : ForwardListener.bind(listen),
+                    listen == null ? ForwardListener.privateSocket(isFramed) : ForwardListener.bind(listen),
                     dialer(endpoint),
                     SocketStack.of(endpoint.socketHost()),
                     errors);

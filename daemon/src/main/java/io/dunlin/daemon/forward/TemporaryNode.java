@@ -27,6 +27,7 @@ import io.dunlin.overlay.settings.Secret;
 import io.dunlin.swarm.assembly.SwarmMembership;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -175,13 +176,25 @@ public final class TemporaryNode implements ForwardingNode {
 
     @Override
     public void forward(
-            @Nullable String listen,
+            String listen,
             @Nullable String target,
             boolean isUdp,
             BiConsumer<String, String> onStart,
             Consumer<String> errors)
             throws IOException {
-        var desired = ForwardingSpec.parse(listen, target, isUdp);
+        forward(ForwardingSpec.parse(listen, target, isUdp), onStart, errors);
+    }
+
+    @Override
+    public void connect(String target, Consumer<PrivateSocket> onStart, Consumer<String> errors) throws IOException {
+        forward(
+                ForwardingSpec.parse(null, target, false).framed(),
+                (path, _) -> onStart.accept(new PrivateSocket(Path.of(path), true)),
+                errors);
+    }
+
+    private void forward(ForwardingSpec desired, BiConsumer<String, String> onStart, Consumer<String> errors)
+            throws IOException {
         lock.lock();
         try {
             if (closed.isSet()) {

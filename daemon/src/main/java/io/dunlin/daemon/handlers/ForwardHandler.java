@@ -34,7 +34,8 @@ final class ForwardHandler {
     }
 
     Response forward(ForwardPort request) throws IOException {
-        var spec = ForwardingSpec.parse(request.listen(), request.to(), request.udp());
+        var plain = ForwardingSpec.parse(request.listen(), request.to(), request.udp());
+        ForwardingSpec spec = request.framed() ? plain.framed() : plain;
         String network = networks.resolve(request.network());
         String name = "forward-" + endpointNumber.incrementAndGet();
         networks.attachTemporary(network, name);

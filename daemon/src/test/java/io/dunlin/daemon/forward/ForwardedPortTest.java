@@ -50,7 +50,7 @@ class ForwardedPortTest {
         long began = System.nanoTime();
         try (var _ = new ForwardedPort(
                 Supervisor.standalone(),
-                new ForwardListener(listener, null, null),
+                new ForwardListener(listener, null, null, false),
                 _ -> new Socket(),
                 stack,
                 troubles::add)) {
@@ -95,7 +95,7 @@ class ForwardedPortTest {
 
     @Test
     void aPrivateSocketForwardsAndIsDeletedOnClose() throws IOException {
-        ForwardListener listener = ForwardListener.privateSocket();
+        ForwardListener listener = ForwardListener.privateSocket(false);
         try (var workload = new ServerSocket(0, 1, LOOPBACK);
                 var _ = new ForwardedPort(
                         Supervisor.standalone(),

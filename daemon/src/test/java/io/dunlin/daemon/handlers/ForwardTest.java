@@ -67,7 +67,7 @@ class ForwardTest extends NodeUnderControl {
         Thread.ofVirtual().start(() -> {
             try {
                 client.forward(
-                        new ForwardPort(null, "0", target, false),
+                        new ForwardPort(null, "0", target, false, false),
                         (address, network) -> lines.add(address + " " + network),
                         lines::add);
             } catch (IOException e) {
@@ -170,7 +170,9 @@ class ForwardTest extends NodeUnderControl {
             Thread.ofVirtual().start(() -> {
                 try {
                     client.forward(
-                            new ForwardPort(null, null, "web:80", false), (path, _) -> lines.add(path), lines::add);
+                            new ForwardPort(null, null, "web:80", false, false),
+                            (path, _) -> lines.add(path),
+                            lines::add);
                 } catch (IOException e) {
                     lines.add("ended");
                 }
@@ -205,7 +207,7 @@ class ForwardTest extends NodeUnderControl {
             Thread.ofVirtual().start(() -> {
                 try {
                     client.forward(
-                            new ForwardPort(null, "localhost:0", "web:53", true),
+                            new ForwardPort(null, "localhost:0", "web:53", true, false),
                             (address, _) -> lines.add(address),
                             lines::add);
                 } catch (IOException e) {
@@ -241,8 +243,8 @@ class ForwardTest extends NodeUnderControl {
 
     private void refuses(String listen, String target, String reason) throws IOException {
         try (var client = ControlClient.connect(path)) {
-            assertThatThrownBy(
-                            () -> client.forward(new ForwardPort(null, listen, target, false), (_, _) -> {}, _ -> {}))
+            assertThatThrownBy(() ->
+                            client.forward(new ForwardPort(null, listen, target, false, false), (_, _) -> {}, _ -> {}))
                     .isInstanceOf(BadInput.class)
                     .hasMessageStartingWith("the node rejected the request: " + reason);
         }

@@ -85,6 +85,7 @@ public final class EndpointRemoval {
     public void close(Attachment endpoint) throws IOException {
         endpoint.stopBackgroundWork();
         try {
+            sockets.awaitQueuedStreams(List.of(endpoint));
             sockets.shutDown(List.of(endpoint));
         } finally {
             detachAndClose(endpoint);
@@ -97,6 +98,7 @@ public final class EndpointRemoval {
         } finally {
             closeDevices(endpoint::equals);
         }
+        sockets.onDetached(network, endpoint, env.supervisor());
     }
 
     /** Closes the devices of all endpoints that have been passed to {@link #detach}. */

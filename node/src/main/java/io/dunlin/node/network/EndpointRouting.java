@@ -138,6 +138,13 @@ public final class EndpointRouting {
                 env.platform());
     }
 
+    /** Gives the name server an endpoint's current egress rules. */
+    void updateEgress(Attachment endpoint) {
+        synchronized (lock) {
+            setEgress(endpoint);
+        }
+    }
+
     /** Gives the name server the network's current egress rules. */
     void updateEgress() {
         synchronized (lock) {

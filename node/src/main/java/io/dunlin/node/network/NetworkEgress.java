@@ -211,6 +211,18 @@ public final class NetworkEgress {
         }
     }
 
+    /** Like {@link #updateRules()}, after an endpoint's own rules have changed. */
+    void updateRules(String endpoint, EndpointOptions options) {
+        synchronized (lock) {
+            NetworkGateway current = gateway;
+            Client client =
+                    egressEndpoints.computeIfPresent(endpoint, (_, old) -> new Client(old.addresses(), options));
+            if (current != null && client != null) {
+                current.replaceRules(client.addresses(), network.egressOf(options));
+            }
+        }
+    }
+
     private boolean isEndpointAddress(IpAddress address) {
         return network.spec().subnetOf(address).isPresent()
                 && !network.plan().gateways().contains(address);

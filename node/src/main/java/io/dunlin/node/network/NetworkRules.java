@@ -1,6 +1,8 @@
 package io.dunlin.node.network;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.Problem;
 import io.dunlin.node.network.endpoints.Attachment;
@@ -13,16 +15,37 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the changes of one network's egress rules to its gateway and to DNS. Those change when this node's own rules are
- * replaced, and, if it has none, when the first other node gets rules or the last one removes them. Thread-safe.
+ * replaced, and, if it has none, when the first other node gets rules or the last one removes them. An endpoint's own rules change
+ * in the same way. Thread-safe.
  */
-public record NetworkRules(
-        NodeEnvironment env,
-        NodeLock lock,
-        NodeMembership membership,
-        NetworkState network,
-        NetworkEgress egress,
-        EndpointRouting routing) {
+public final class NetworkRules {
     private static final PrintableLog LOG = PrintableLog.of(NetworkRules.class);
+
+    private final NodeEnvironment env;
+    private final NodeLock lock;
+    private final NodeMembership membership;
+    private final NetworkState network;
+    private final NetworkEgress egress;
+    private final EndpointRouting routing;
+
+    /** Whether the log's last word is that the network has no gateway. */
+    @GuardedBy("lock")
+    private boolean hasWarned;
+
+    NetworkRules(
+            NodeEnvironment env,
+            NodeLock lock,
+            NodeMembership membership,
+            NetworkState network,
+            NetworkEgress egress,
+            EndpointRouting routing) {
+        this.env = env;
+        this.lock = lock;
+        this.membership = membership;
+        this.network = network;
+        this.egress = egress;
+        this.routing = routing;
+    }
 
     /** Refuses rules in a swarm, whose managers define the networks and do not know of them. */
     static void requireAvailable(NodeMembership membership, String network) {
@@ -56,15 +79,37 @@ public record NetworkRules(
         }
     }
 
+    /** Gives an endpoint options that differ only in its own rules. Does nothing if it has been detached. */
+    public void setOptions(Attachment endpoint, EndpointOptions options) {
+        synchronized (lock) {
+            if (endpoint.equals(network.endpoint(endpoint.name())) && !options.equals(endpoint.options())) {
+                endpoint.setOptions(options);
+                egress.updateRules(endpoint.name(), options);
+                routing.updateEgress(endpoint);
+            }
+        }
+    }
+
     private void apply() {
         synchronized (lock) {
             if (!network.isClosed()) {
                 egress.updateRules();
                 routing.updateEgress();
-                problem()
-                        .ifPresent(problem ->
-                                LOG.warn("node {}: {}: {}", env.name(), problem.subject(), problem.detail()));
+                logChange();
             }
+        }
+    }
+
+    /** Logs only changes. A log that collapses repeats would otherwise print the warning again when it is no longer true. */
+    @GuardedBy("lock")
+    private void logChange() {
+        if (!hasWarned) {
+            Optional<Problem> problem = problem();
+            problem.ifPresent(found -> LOG.warn("node {}: {}: {}", env.name(), found.subject(), found.detail()));
+            hasWarned = problem.isPresent();
+        } else if (network.closingNode().isEmpty()) {
+            LOG.info("node {}: network {} has its gateway again", env.name(), network.name());
+            hasWarned = false;
         }
     }
 

@@ -3,6 +3,7 @@ package io.dunlin.node.network;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.gossip.Member;
+import io.dunlin.gossip.Row;
 import io.dunlin.node.nat.NodeTraversal;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.sockets.NodeSockets;
@@ -37,6 +38,16 @@ public record NodeLostPeersAdapter(
     @Override
     public Optional<Member> member(String name) {
         return membership.member().flatMap(self -> self.member(name));
+    }
+
+    @Override
+    public long generation(String name) {
+        return membership.member().stream()
+                .flatMap(self -> self.nodes().stream())
+                .filter(row -> row.owner().equals(name))
+                .mapToLong(Row::generation)
+                .findFirst()
+                .orElse(0);
     }
 
     /** A refusal means nothing to an outbound-only node, because it may come from its own network's firewall. */

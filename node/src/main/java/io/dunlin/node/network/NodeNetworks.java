@@ -261,6 +261,7 @@ public final class NodeNetworks {
     /** Drains the sockets of a network's endpoints, detaches them in reverse order, and removes the network. */
     public void close(AttachedNetwork network) throws IOException {
         try {
+            sockets.awaitQueuedStreams(network.state().endpoints());
             sockets.shutDown(network.state().endpoints());
         } finally {
             closeWithoutDraining(network);

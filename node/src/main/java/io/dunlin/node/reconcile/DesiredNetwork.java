@@ -66,11 +66,11 @@ public record DesiredNetwork(
 
     /**
      * Returns the effective settings of an endpoint, service or port, without its {@link Origin}. The resource is
-     * recreated only if these settings change.
+     * changed only if these settings change.
      */
     Object settings(Part part) {
         return part instanceof Endpoint endpoint
-                ? List.of(part.spec(), options(endpoint), endpoint.services())
+                ? new StateDiff.EndpointSettings(endpoint.spec(), options(endpoint), endpoint.services())
                 : part.spec();
     }
 

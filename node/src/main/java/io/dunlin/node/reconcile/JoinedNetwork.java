@@ -2,7 +2,6 @@ package io.dunlin.node.reconcile;
 
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.Endpoint;
-import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.OpenPort;
 import io.dunlin.node.OverlayNetwork;
@@ -51,6 +50,8 @@ final class JoinedNetwork {
     private final Map<StateDiff.ResourceId, ResourceReconciler> reconcilers = new ConcurrentHashMap<>();
     private final Map<StateDiff.ResourceId, RemoteEndpoint> remotes = new ConcurrentHashMap<>();
 
+    private final Map<StateDiff.ResourceId, WantedOptions> endpointOptions = new HashMap<>();
+
     /** The aliases that have been applied, keyed by service name. */
     private final Map<String, List<String>> aliases = new HashMap<>();
 
@@ -92,7 +93,8 @@ final class JoinedNetwork {
         // The reconcilers must not capture the desired network. Each would retain another version of all its services.
         Origin origin = desired.origin();
         for (var endpoint : endpoints) {
-            EndpointOptions options = desired.options(endpoint);
+            var options = new WantedOptions(desired.options(endpoint));
+            endpointOptions.put(item(endpoint), options);
             var reconciler = new EndpointReconciler(endpoint.spec(), () -> attach(endpoint, options), log);
             progress.put(item(endpoint), register(endpoint, reconciler, "endpoint "));
         }
@@ -109,6 +111,16 @@ final class JoinedNetwork {
             }
         }
         return progress;
+    }
+
+    /** Replaces the egress rules of the selected endpoints, without attaching them again. */
+    void updateEgress(DesiredNetwork desired, Set<StateDiff.ResourceId> selected) {
+        for (DesiredNetwork.Endpoint endpoint : desired.endpoints()) {
+            WantedOptions options = endpointOptions.get(item(endpoint));
+            if (options != null && selected.contains(item(endpoint))) {
+                options.replace(desired.options(endpoint));
+            }
+        }
     }
 
     private void applyAliases(List<DesiredNetwork.Service> services) {
@@ -183,9 +195,10 @@ final class JoinedNetwork {
         }
     }
 
-    private ResourceFactory.Handle attach(DesiredNetwork.Endpoint desired, EndpointOptions options) throws IOException {
+    private ResourceFactory.Handle attach(DesiredNetwork.Endpoint desired, WantedOptions options) throws IOException {
         try {
-            Endpoint attached = network.attach(desired.spec(), options);
+            Endpoint attached = network.attach(desired.spec(), options.get());
+            options.onAttached(attached);
             assignServices(desired, attached);
             LOG.info(
                     log,
@@ -339,6 +352,7 @@ final class JoinedNetwork {
             if (item.kind() == StateDiff.Kind.ENDPOINT
                     && item.network().equals(network.spec().name())) {
                 network.unreserve(item.name());
+                endpointOptions.remove(item);
                 counters.onRemoved(item.name());
             }
             RemoteEndpoint remote = remotes.remove(item);

@@ -408,8 +408,9 @@ public final class NetworkReconciler {
         }
     }
 
-    /** Replaces a network's egress rules in place, if nothing else of the network has changed. */
+    /** Replaces the egress rules of a network and of its endpoints in place, where nothing else of them has changed. */
     private void updateEgress(DesiredNetwork network, StateDiff diff) {
+        joined(network).updateEgress(network, diff.newEgress());
         if (diff.newEgress().contains(StateDiff.ResourceId.of(network))) {
             OverlayNetwork open = joined(network).network();
             try {

@@ -1,5 +1,7 @@
 package io.dunlin.node.reconcile;
 
+import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.GatewayRules;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
@@ -16,7 +18,7 @@ import java.util.Set;
  * @param removed the resources that exist only in the old state
  * @param added the resources that exist only in the new state
  * @param changed the resources that have changed, or whose network must be recreated
- * @param newEgress the changed networks that differ only in their egress rules, and are therefore not recreated
+ * @param newEgress the changed networks and endpoints that differ only in their egress rules, and are therefore not recreated
  */
 public record StateDiff(
         List<ResourceId> removed, List<ResourceId> added, List<ResourceId> changed, Set<ResourceId> newEgress) {
@@ -80,8 +82,13 @@ public record StateDiff(
             Object previous = old.get(item);
             if (previous == null) {
                 added.add(item);
-            } else if (recreated.contains(item.network()) || !previous.equals(spec)) {
+            } else if (recreated.contains(item.network())) {
                 changed.add(item);
+            } else if (!previous.equals(spec)) {
+                changed.add(item);
+                if (spec instanceof EndpointSettings next && next.differsAtMostInEgress((EndpointSettings) previous)) {
+                    newEgress.add(item);
+                }
             }
         });
         return new StateDiff(removed, added, changed, newEgress);
@@ -90,6 +97,14 @@ public record StateDiff(
     private record NetworkSettings(NetworkSpec spec, NetworkOptions options) {
         boolean differsAtMostInEgress(NetworkSettings other) {
             return spec.equals(other.spec)
+                    && options.egress(GatewayRules.DEFAULT).equals(other.options.egress(GatewayRules.DEFAULT));
+        }
+    }
+
+    record EndpointSettings(EndpointSpec spec, EndpointOptions options, List<String> services) {
+        boolean differsAtMostInEgress(EndpointSettings other) {
+            return spec.equals(other.spec)
+                    && services.equals(other.services)
                     && options.egress(GatewayRules.DEFAULT).equals(other.options.egress(GatewayRules.DEFAULT));
         }
     }

@@ -24,6 +24,7 @@ final class Segment {
 
     int sourcePort;
     int destinationPort;
+    int headerLength;
     int dataLength;
 
     /**
@@ -45,7 +46,7 @@ final class Segment {
         if (!TcpHeader.checkLength(length)) {
             return false;
         }
-        int headerLength = TcpHeader.headerLength(bytes, at);
+        headerLength = TcpHeader.headerLength(bytes, at);
         if (headerLength < TcpHeader.LENGTH || headerLength > length) {
             return false;
         }

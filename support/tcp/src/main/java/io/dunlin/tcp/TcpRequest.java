@@ -31,6 +31,7 @@ public final class TcpRequest {
     private static Segment copy(Segment arrived) {
         var copy = new Segment();
         copy.sequence = arrived.sequence;
+        copy.headerLength = arrived.headerLength;
         copy.flags = arrived.flags;
         copy.window = arrived.window;
         copy.options.maximumSegment = arrived.options.maximumSegment;
@@ -47,6 +48,15 @@ public final class TcpRequest {
 
     Segment syn() {
         return syn;
+    }
+
+    /**
+     * Returns the length of the SYN's TCP header, in bytes.
+     *
+     * @since 0.9.0
+     */
+    public int headerLength() {
+        return syn.headerLength;
     }
 
     /** Returns the client's address. */

@@ -50,11 +50,13 @@ public final class EndpointRequests {
      * @param listen {@code [ADDRESS:]PORT}, or null for a Unix domain socket that only the node's user can access
      * @param to the target as {@code NAME:PORT}, or null for a SOCKS proxy
      * @param udp whether to forward UDP instead of TCP; requires {@code listen} and {@code to}
+     * @param framed whether the Unix domain socket carries each response in frames, so that a cut one can be recognized
      */
     @Operation(name = "forward", kind = STREAM)
     public record ForwardPort(
             @Nullable String network,
             @Nullable String listen,
             @Nullable String to,
-            boolean udp) implements Request<StreamReply> {}
+            boolean udp,
+            boolean framed) implements Request<StreamReply> {}
 }

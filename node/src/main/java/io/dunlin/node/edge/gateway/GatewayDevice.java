@@ -152,6 +152,9 @@ final class GatewayDevice implements PacketDevice {
     private @Nullable DropReason handleTcp(GatewayClient client, PacketBatch batch, int i, int offset) {
         boolean isSyn = (TcpHeader.flags(batch.memory(), offset) & TcpHeader.FLAG_SYN) != 0;
         boolean isRejected = isSyn && !allows(client, batch.memory(), batch.start(i), offset);
+        if (isSyn) {
+            batch.setCountedLater(i);
+        }
         tcp.send(batch, i, i + 1);
         return isRejected ? DropReason.OUTSIDE_REFUSED : null;
     }

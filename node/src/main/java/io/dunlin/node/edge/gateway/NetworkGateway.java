@@ -172,7 +172,8 @@ public final class NetworkGateway {
             gatewayClient.dequeueAttempt();
             request.refuse();
         } else {
-            var relay = new TcpRelay(sockets, lane, host, budget, dialer, gatewayClient, request, toWorkload);
+            var relay = new TcpRelay(
+                    sockets, lane, host, budget, dialer, gatewayClient, request, toWorkload, this::countSent);
             lane.execute(() -> relay.connect(allows(gatewayClient, IpProtocol.TCP, relay.flow())));
         }
     }
@@ -199,7 +200,7 @@ public final class NetworkGateway {
         });
     }
 
-    /** Charges a workload for a datagram. The worker cannot do that, because only the event loop knows whether it leaves. */
+    /** Charges a workload for a datagram or a SYN. The worker cannot do that, because only the event loop knows whether it leaves. */
     private void countSent(Flow flow, int payloadBytes) {
         PacketDevice sender = devices.apply(flow.client());
         if (sender != null) {

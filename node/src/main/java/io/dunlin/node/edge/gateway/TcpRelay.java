@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,7 @@ final class TcpRelay implements EventLoop.Handler {
     private final GatewayClient client;
     private final Flow flow;
     private final Consumer<IpPacket> toWorkload;
+    private final ObjIntConsumer<Flow> onSent;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     /** The workload's pending connection request, or null once it has been handled. */
@@ -88,6 +90,7 @@ final class TcpRelay implements EventLoop.Handler {
      * @param host the user-space socket stack that received the connection request
      * @param budget the memory budget in which {@link #CONNECTING_MEMORY} has been reserved; the relay releases the
      *     reservation
+     * @param onSent receives the length of the workload's SYN, unless the gateway refuses it
      */
     TcpRelay(
             HostSockets sockets,
@@ -97,7 +100,8 @@ final class TcpRelay implements EventLoop.Handler {
             Dialer dialer,
             GatewayClient client,
             TcpRequest request,
-            Consumer<IpPacket> toWorkload) {
+            Consumer<IpPacket> toWorkload,
+            ObjIntConsumer<Flow> onSent) {
         this.sockets = sockets;
         this.lane = lane;
         this.host = host;
@@ -107,6 +111,7 @@ final class TcpRelay implements EventLoop.Handler {
         this.flow = new Flow(request.client(), request.clientPort(), request.target(), request.targetPort());
         this.request = request;
         this.toWorkload = toWorkload;
+        this.onSent = onSent;
     }
 
     Flow flow() {
@@ -142,6 +147,8 @@ final class TcpRelay implements EventLoop.Handler {
                 return;
             }
             isProbing = way == Way.HOST_LINK;
+            onSent.accept(
+                    flow, host.withTcp(_ -> Objects.requireNonNull(request).headerLength()));
             dial(Way.DIRECT);
             // a RuntimeException means that the host does not support this IP version
         } catch (IOException | RuntimeException e) {
@@ -354,6 +361,17 @@ final class TcpRelay implements EventLoop.Handler {
             return false;
         }
         return currentRelay.isDeliveringToConnection(workload, () -> dialer.hasPeerClosed(way, channel));
+    }
+
+    @Override
+    public long outboundBytes() {
+        TcpConnection workload = workloadConnection;
+        SocketChannel channel = externalChannel;
+        SocketRelay currentRelay = relay;
+        if (isClosed || workload == null || channel == null || currentRelay == null) {
+            return 0;
+        }
+        return currentRelay.hasPassedFin() ? queuedOnLink(channel) : currentRelay.bytesForSocket(workload);
     }
 
     @Override

@@ -30,6 +30,14 @@ public interface EventLoop extends AutoCloseable {
             return false;
         }
 
+        /**
+         * Returns how many bytes of a complete stream from the overlay this relay still holds. The FIN counts as one. They
+         * would be lost with the process.
+         */
+        default long outboundBytes() {
+            return 0;
+        }
+
         /** Returns whether this is a relay that is still delivering its stream after {@link #finish}. */
         default boolean isFinishing() {
             return false;

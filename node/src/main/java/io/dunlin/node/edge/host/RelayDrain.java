@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A stream on its way out needs only its event loop. Its relay {@linkplain EventLoop.Handler#finish finishes} in the
  *       background when the endpoint, the port or the network closes.
  *   <li>A node that closes {@linkplain #awaitOutbound waits} for those relays last.
+ *   <li>A JVM that exits without closing the node {@linkplain #awaitBeforeExit waits} for the streams on their way out.
  * </ol>
  *
  * The waits are uninterruptible, and preserve the interrupt status.
@@ -64,7 +65,7 @@ public final class RelayDrain {
      * Waits for streams into the overlay, and then finishes the relays that still have one.
      *
      * @param select returns the handlers to consider, on their loop's thread
-     * @param others the streams of relays that have no event loop
+     * @param others the streams of workloads, and of relays that have no event loop
      */
     public void awaitInbound(
             List<EventLoop> loops, Function<EventLoop, List<EventLoop.Handler>> select, List<PendingStreams> others) {
@@ -88,6 +89,49 @@ public final class RelayDrain {
                 EventLoop.Handler::isFinishing,
                 List.of(),
                 timeout == null ? Long.MAX_VALUE : nanos(timeout) - spentNanos);
+    }
+
+    /**
+     * Waits for the complete streams that would be lost with the process, because the JVM is exiting. It ends no relay, because
+     * shutdown hooks may be using the other direction. Without a drain timeout, it waits while the streams make progress.
+     *
+     * @param spentNanos the part of the drain timeout that has been used up
+     */
+    public void awaitBeforeExit(List<EventLoop> loops, long spentNanos) {
+        try {
+            var relays = new ArrayList<Pending>();
+            for (EventLoop loop : loops) {
+                relays.add(new Pending(
+                        loop, new ArrayList<>(loop.call(loop::handlers)), relay -> relay.outboundBytes() > 0));
+            }
+            long timeoutNanos = timeout == null ? nanos(StallWatch.MAX_STALL) : nanos(timeout) - spentNanos;
+            long before;
+            int remaining;
+            do {
+                before = outboundBytes(relays);
+                remaining = PendingStreams.await(relays, timeoutNanos, nanoClock);
+            } while (remaining > 0 && timeout == null && outboundBytes(relays) < before);
+            warnOf(remaining);
+        } catch (IOException e) {
+            errors.record("host sockets", e);
+        }
+    }
+
+    private static long outboundBytes(List<Pending> relays) throws IOException {
+        long sum = 0;
+        for (Pending each : relays) {
+            sum += each.loop()
+                    .call(() -> each.relays().stream()
+                            .mapToLong(EventLoop.Handler::outboundBytes)
+                            .sum());
+        }
+        return sum;
+    }
+
+    private void warnOf(int lost) {
+        if (lost > 0) {
+            LOG.warn("node {}: gave up {} relayed stream(s) that their readers had not taken in time", node, lost);
+        }
     }
 
     private static long nanos(Duration time) {
@@ -115,11 +159,8 @@ public final class RelayDrain {
             var all = new ArrayList<>(others);
             all.addAll(relays);
             int remaining = PendingStreams.await(all, timeoutNanos, nanoClock);
+            warnOf(remaining);
             if (remaining > 0) {
-                LOG.warn(
-                        "node {}: gave up {} relayed stream(s) that their readers had not taken in time",
-                        node,
-                        remaining);
                 wasInterrupted |= Thread.interrupted();
                 for (Pending each : relays) {
                     var _ = each.loop().call(() -> {

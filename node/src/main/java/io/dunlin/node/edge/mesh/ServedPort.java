@@ -11,9 +11,11 @@ import io.dunlin.node.ServiceStatus;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.RelayDrain;
 import io.dunlin.node.runtime.Drainable;
+import io.dunlin.tcp.sockets.internal.PendingStreams;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.IpProtocol;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -246,6 +248,16 @@ public final class ServedPort implements OpenPort, Drainable {
                 .toList();
     }
 
+    private static List<PendingStreams> queuedResponsesOf(List<HostPort> all) throws IOException {
+        var responses = new ArrayList<PendingStreams>();
+        for (HostPort each : all) {
+            if (each instanceof TcpPort tcp) {
+                responses.add(tcp.queuedResponses());
+            }
+        }
+        return responses;
+    }
+
     @Override
     public void close() throws IOException {
         List<HostPort> all;
@@ -263,7 +275,7 @@ public final class ServedPort implements OpenPort, Drainable {
                 watched.close();
             }
             if (drain()) {
-                relays.awaitInbound(List.of(loop), _ -> clientsOf(all), List.of());
+                relays.awaitInbound(List.of(loop), _ -> clientsOf(all), queuedResponsesOf(all));
             }
             loop.call(() -> {
                 for (HostPort each : all) {

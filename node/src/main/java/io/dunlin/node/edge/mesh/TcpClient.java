@@ -242,9 +242,18 @@ final class TcpClient implements EventLoop.Handler {
         return isDelivered;
     }
 
+    TcpConnection backend() {
+        return backend;
+    }
+
     @Override
     public boolean hasInboundStream() {
         return !isClosed && relay.isDeliveringToConnection(backend, this::hasClientClosed);
+    }
+
+    @Override
+    public long outboundBytes() {
+        return isClosed ? 0 : relay.bytesForSocket(backend);
     }
 
     private boolean hasClientClosed() {

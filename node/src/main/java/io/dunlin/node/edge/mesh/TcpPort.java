@@ -5,6 +5,8 @@ import io.dunlin.node.edge.host.ClientSocket;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.ListeningSocket;
 import io.dunlin.tcp.TcpConnection;
+import io.dunlin.tcp.sockets.internal.PendingStreams;
+import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -15,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -291,6 +294,17 @@ final class TcpPort extends HostPort implements EventLoop.Handler {
 
     List<EventLoop.Handler> clients() {
         return List.copyOf(clients);
+    }
+
+    /** Returns the responses that their backends have closed, but whose end has yet to arrive. Call this outside the event loop. */
+    PendingStreams queuedResponses() throws IOException {
+        SocketStack overlay = context.overlay();
+        List<TcpConnection> closed = overlay.closedByPeers(loop.call(() -> clients.stream()
+                .flatMap(each -> each instanceof TcpClient client ? Stream.of(client.backend()) : Stream.empty())
+                .toList()));
+        return () -> overlay.withTcp(_ -> (int) closed.stream()
+                .filter(each -> each.isConnected() && !each.isEnded())
+                .count());
     }
 
     @Override

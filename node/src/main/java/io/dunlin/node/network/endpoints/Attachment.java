@@ -11,6 +11,7 @@ import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.node.state.records.Rank;
 import io.dunlin.node.state.services.EndpointHealth;
+import io.dunlin.tcp.sockets.internal.PendingStreams;
 import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.PacketDevice;
@@ -55,6 +56,9 @@ public final class Attachment {
     private volatile boolean areServicesConfirmed;
     private volatile @Nullable DeviceFault deviceFailure;
 
+    /** Replaced under the node's lock if the egress rules change. */
+    private volatile EndpointOptions options;
+
     /** Why the endpoint is cut off, or null while it has its addresses. Written under the node's lock. */
     private volatile @Nullable String loss;
 
@@ -92,6 +96,7 @@ public final class Attachment {
         this.network = network;
         this.request = request;
         this.spec = request.spec();
+        this.options = request.options();
         this.device = device;
         this.routedDevice = routedDevice;
         this.groups = groups;
@@ -198,7 +203,12 @@ public final class Attachment {
     }
 
     public EndpointOptions options() {
-        return request.options();
+        return options;
+    }
+
+    /** Replaces the options with ones that differ only in their egress rules. */
+    public void setOptions(EndpointOptions changed) {
+        options = changed;
     }
 
     /** Returns whether the endpoint may still get services, and must therefore accept nothing. */
@@ -242,6 +252,21 @@ public final class Attachment {
 
     public synchronized Optional<SocketStack> startedSockets() {
         return Optional.ofNullable(sockets);
+    }
+
+    /** Lists the closed streams that the workload's kernel still queues. Returns empty if it has no working kernel device. Blocks. */
+    public Optional<QueuedStreams> queuedStreams() {
+        return monitored
+                .filter(_ -> deviceFailure == null && !isCutOff())
+                .map(each -> new QueuedStreams(each, spec.addresses()::contains));
+    }
+
+    /** Returns the complete streams that need the endpoint's link: those of its kernel, or of the relay that uses its sockets. */
+    public PendingStreams pendingStreams() {
+        return startedSockets()
+                .map(SocketStack::relayedStreams)
+                .or(this::queuedStreams)
+                .orElse(PendingStreams.NONE);
     }
 
     public Traffic traffic() {

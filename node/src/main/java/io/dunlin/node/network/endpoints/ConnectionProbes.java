@@ -63,13 +63,15 @@ public final class ConnectionProbes {
         try {
             return env.platform().callBrieflyInNamespace(endpoint.spec().place(), code);
         } catch (IOException e) {
-            // While a namespace is being deleted, its path is briefly a plain file.
-            boolean hasWorkloadEnded =
-                    e instanceof LinuxException linux && (linux.errno() == ENOENT || linux.errno() == EINVAL);
-            if (!hasWorkloadEnded) {
+            if (!hasWorkloadEnded(e)) {
                 env.errors().record("cannot list the connections of a new endpoint", e);
             }
             return fallback;
         }
+    }
+
+    /** Returns whether a namespace could not be entered because it is gone. During its deletion, its path is a plain file. */
+    static boolean hasWorkloadEnded(IOException failure) {
+        return failure instanceof LinuxException linux && (linux.errno() == ENOENT || linux.errno() == EINVAL);
     }
 }

@@ -3,11 +3,13 @@ package io.dunlin.node.network.endpoints;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.node.runtime.NodeEnvironment;
+import io.dunlin.tcp.sockets.internal.PendingStreams;
 import io.dunlin.vxlan.io.PacketDevice;
 import io.dunlin.vxlan.io.linux.internal.DeviceConfiguration;
 import io.dunlin.vxlan.io.linux.internal.DeviceConfiguration.Fault;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,7 @@ public final class MonitoredDevice implements DeviceMonitor.Target {
     // Confined to the monitor's thread.
     private Fault.@Nullable Kind lastKind;
     private boolean isDown;
+    private @Nullable Long orphanedAt;
 
     private volatile @Nullable DeviceFault confirmed;
     private volatile boolean routesReplies;
@@ -145,10 +148,33 @@ public final class MonitoredDevice implements DeviceMonitor.Target {
         return Optional.ofNullable(confirmed);
     }
 
+    /** Runs a few system calls in the device's namespace. Returns empty if they fail, or the device or the namespace is gone. */
+    <T> Optional<T> callInNamespace(Callable<T> code) {
+        checking.lock();
+        try {
+            return isClosed ? Optional.empty() : Optional.of(configuration.callInNamespace(code));
+        } catch (IOException e) {
+            if (!ConnectionProbes.hasWorkloadEnded(e)) {
+                env.errors().record("cannot inspect the namespace of endpoint " + endpoint, e);
+            }
+            return Optional.empty();
+        } finally {
+            checking.unlock();
+        }
+    }
+
+    /** Returns whether the kernel of a workload that has ended needs the device a little longer. */
+    private boolean isDelivering() {
+        long now = env.nanoClock().getAsLong();
+        orphanedAt = orphanedAt == null ? now : orphanedAt;
+        return now - orphanedAt < PendingStreams.TIMEOUT.toNanos()
+                && new QueuedStreams(this, _ -> true).remaining() > 0;
+    }
+
     @Override
     public boolean isOrphaned() {
         try {
-            return env.platform().isOrphaned(device);
+            return env.platform().isOrphaned(device) && !isDelivering();
         } catch (IOException e) {
             env.errors().record("cannot tell whether the namespace of endpoint " + endpoint + " exists", e);
             return false;

@@ -3,10 +3,15 @@ package io.dunlin.node.network.sockets;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.network.endpoints.NetworkState;
 import io.dunlin.node.network.services.ServiceCatalog;
+import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpFailure;
 import io.dunlin.tcp.sockets.internal.Routes;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Determines which destinations an endpoint's sockets can reach. The network's subnets are always routable; other
@@ -43,6 +48,23 @@ record EndpointRoutes(
         return network.addresses().admits(address)
                 && !node.isRouted(network.vni(), address)
                 && services.zone().flatMap(zone -> zone.nameOf(address)).isEmpty();
+    }
+
+    /** Only this node's workloads can be asked. Any backend may be behind a virtual IP. */
+    @Override
+    public List<TcpConnection> closedByPeers(List<TcpConnection> connections) {
+        Set<IpAddress> remotes =
+                connections.stream().map(TcpConnection::remoteAddress).collect(Collectors.toSet());
+        Set<Map.Entry<IpAddress, Integer>> readers = network.endpoints().stream()
+                .filter(each -> !each.record().services().isEmpty()
+                        || each.spec().addresses().stream().anyMatch(remotes::contains))
+                .flatMap(each -> each.queuedStreams().stream())
+                .flatMap(queued -> queued.streams().stream())
+                .map(stream -> Map.entry(stream.peer(), stream.peerPort()))
+                .collect(Collectors.toSet());
+        return connections.stream()
+                .filter(each -> readers.contains(Map.entry(each.localAddress(), each.localPort())))
+                .toList();
     }
 
     @Override

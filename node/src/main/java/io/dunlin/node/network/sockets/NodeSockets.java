@@ -1,14 +1,19 @@
 package io.dunlin.node.network.sockets;
 
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.common.threads.Supervisor;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.network.endpoints.Attachment;
+import io.dunlin.node.network.endpoints.NetworkState;
+import io.dunlin.node.network.endpoints.QueuedStreams;
 import io.dunlin.node.settings.NodeSettings;
+import io.dunlin.node.state.peers.LostPeers;
 import io.dunlin.node.state.records.EndpointRecord;
 import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpState;
 import io.dunlin.tcp.sockets.internal.Drain;
 import io.dunlin.tcp.sockets.internal.DrainLimit;
+import io.dunlin.tcp.sockets.internal.PendingStreams;
 import io.dunlin.tcp.sockets.internal.SocketHosts;
 import io.dunlin.tcp.sockets.internal.SocketStack;
 import io.dunlin.vxlan.ForwardingTable;
@@ -16,11 +21,13 @@ import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -43,6 +50,7 @@ public final class NodeSockets {
     private final Supplier<ForwardingTable> routes;
     private final OpenSockets open;
     private final DrainLimit limit;
+    private final Duration kernelTimeout;
 
     public NodeSockets(String node, SocketHosts hosts, Supplier<ForwardingTable> routes, NodeOptions options) {
         this.node = node;
@@ -52,6 +60,8 @@ public final class NodeSockets {
         this.limit = options.settings().has(NodeSettings.DRAIN_TIMEOUT)
                 ? DrainLimit.NONE.atMost(options.drainTimeout())
                 : DrainLimit.DEFAULT;
+        this.kernelTimeout =
+                options.settings().has(NodeSettings.DRAIN_TIMEOUT) ? limit.total() : PendingStreams.TIMEOUT;
     }
 
     public SocketHosts hosts() {
@@ -93,6 +103,20 @@ public final class NodeSockets {
         hosts.shutDown(hostsOf(endpoints));
         if (lost.isPresent()) {
             throw new IOException(describe(lost.get()));
+        }
+    }
+
+    /** Waits for the closed streams that the kernels of the endpoints' workloads still queue, which would be lost with their links. */
+    public void awaitQueuedStreams(List<Attachment> endpoints) throws IOException {
+        List<QueuedStreams> queued = endpoints.stream()
+                .flatMap(each -> each.queuedStreams().stream())
+                .toList();
+        int lost = PendingStreams.await(queued, TimeUnit.NANOSECONDS.convert(kernelTimeout), hosts.nanoClock());
+        if (lost > 0) {
+            LOG.warn(
+                    "node {}: gave up {} stream(s) of detached workloads that their readers had not taken in time",
+                    node,
+                    lost);
         }
     }
 
@@ -160,6 +184,39 @@ public final class NodeSockets {
             }
         });
         return count.get();
+    }
+
+    /**
+     * Ends the connections to an endpoint that this node has detached, as {@link LostPeers} does for other nodes' endpoints. Its
+     * kernel can no longer do that. An endpoint that is attached again at once keeps its connections.
+     */
+    public void onDetached(NetworkState network, Attachment endpoint, Supervisor supervisor) {
+        List<IpAddress> addresses = endpoint.spec().addresses();
+        for (Attachment other : network.endpoints()) {
+            if (other.startedSockets().isPresent()
+                    && !Collections.disjoint(peers(List.of(other)).keySet(), addresses)) {
+                supervisor.complete(
+                        "dunlin-detached-" + endpoint.name(), () -> endLater(other, network.vni(), addresses));
+            }
+        }
+    }
+
+    private void endLater(Attachment endpoint, Vni vni, List<IpAddress> peers) {
+        try {
+            if (!endpoint.staysAttachedFor(LostPeers.REATTACH_TIME)) {
+                return;
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return;
+        }
+        for (IpAddress peer : peers) {
+            if (isRouted(vni, peer)) {
+                probe(List.of(endpoint), Set.of(peer));
+            } else {
+                reset(List.of(endpoint), Set.of(peer));
+            }
+        }
     }
 
     /** Moves an endpoint's sockets from its current addresses to new ones, of which there is one for each IP version. */

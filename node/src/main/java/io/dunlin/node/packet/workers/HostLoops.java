@@ -92,6 +92,17 @@ public final class HostLoops implements AutoCloseable {
                 stacks.stream().map(SocketStack::relayedStreams).toList());
     }
 
+    /**
+     * Waits for the streams to the outside when the JVM exits.
+     *
+     * @param fillRelays runs first, and waits until the node's own sockets have passed their data on
+     */
+    public void deliverBeforeExit(Runnable fillRelays) {
+        long began = env.nanoClock().getAsLong();
+        fillRelays.run();
+        relays.awaitBeforeExit(started(), env.nanoClock().getAsLong() - began);
+    }
+
     private synchronized List<EventLoop> started() {
         var all = new ArrayList<EventLoop>(workerLoops.values());
         if (hostSockets != null) {

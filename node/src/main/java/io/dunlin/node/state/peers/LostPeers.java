@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  *       endpoint is in use. A refusal resets the connections. A paused process {@linkplain #mayBeAlive may be alive}.
  * </ol>
  *
+ * <p>The kernel's TCP outlives its node. An endpoint that has it is therefore watched only if its node has withdrawn it and
+ * keeps running, and it has {@link #REATTACH_TIME} to return.
+ *
  * <p>Thread-safe. The checks run on one thread, and block without holding a lock.
  */
 public final class LostPeers {
@@ -56,6 +59,9 @@ public final class LostPeers {
     /** How long a sign of life counts. A process that resumes needs some seconds to rejoin the cluster. */
     static final Duration RETURN_TIME = Duration.ofSeconds(10);
 
+    /** How long the connections to a detached kernel workload stay, because a change of its settings attaches it again. */
+    public static final Duration REATTACH_TIME = Duration.ofSeconds(3);
+
     /** Limits the descriptors that one check uses. Further nodes are dialed in a later check. */
     private static final int MAX_DIALS = 256;
 
@@ -69,6 +75,9 @@ public final class LostPeers {
     public interface Node {
         /** Returns a member that gossip still lists. Does not block. */
         Optional<Member> member(String name);
+
+        /** Returns the generation of a live member's rows, or 0 if it has left or failed. */
+        long generation(String name);
 
         /** Returns whether this node sends its gossip straight to the member's address. Does not block. */
         boolean canDial(Member member);
@@ -107,6 +116,7 @@ public final class LostPeers {
     /** An endpoint that may have ended. The mutable fields are confined to the checks, except for the volatile one. */
     private static final class Watch {
         final String owner;
+        final long generation;
         final EndpointRecord endpoint;
         final @Nullable InetSocketAddress gossipPort;
         final long sinceNanos;
@@ -117,8 +127,9 @@ public final class LostPeers {
         boolean isPaused;
         int probes;
 
-        Watch(String owner, EndpointRecord endpoint, @Nullable InetSocketAddress gossipPort, long nowNanos) {
-            this.owner = owner;
+        Watch(Row row, EndpointRecord endpoint, @Nullable InetSocketAddress gossipPort, long nowNanos) {
+            this.owner = row.owner();
+            this.generation = row.generation();
             this.endpoint = endpoint;
             this.gossipPort = gossipPort;
             this.sinceNanos = nowNanos;
@@ -157,10 +168,10 @@ public final class LostPeers {
         for (Update update : batch) {
             switch (update) {
                 case Update.Changed(RowChange.Removed(Row row, RowChange.Cause cause)) ->
-                    watch(row, cause != RowChange.Cause.OWNER_FAILED);
+                    watch(row, cause != RowChange.Cause.OWNER_FAILED, cause == RowChange.Cause.REMOVED);
                 case Update.Changed(RowChange.Updated(Row before, Row row)) -> {
                     if (before.generation() != row.generation()) {
-                        watch(before, true);
+                        watch(before, true, false);
                     }
                 }
                 case Update.Changed(RowChange.Added _) -> {}
@@ -178,18 +189,18 @@ public final class LostPeers {
         return node.member(owner).map(each -> each.state() == Member.State.DEAD).orElse(true);
     }
 
-    private void watch(Row row, boolean isWithdrawn) {
+    private void watch(Row row, boolean isWithdrawn, boolean mayBeDetached) {
         if (!row.table().equals(EndpointRecord.TABLE) || row.owner().equals(self)) {
             return;
         }
         EndpointRecord.decode(row.value())
-                .filter(EndpointRecord::hasUserSpaceTcp)
+                .filter(endpoint -> endpoint.hasUserSpaceTcp() || mayBeDetached)
                 .ifPresent(endpoint -> {
                     InetSocketAddress port = node.member(row.owner())
                             .filter(node::canDial)
                             .map(Member::address)
                             .orElse(null);
-                    var watch = new Watch(row.owner(), endpoint, port, nanoClock.getAsLong());
+                    var watch = new Watch(row, endpoint, port, nanoClock.getAsLong());
                     watch.isWithdrawn = isWithdrawn;
                     watches.add(watch);
                 });
@@ -232,6 +243,7 @@ public final class LostPeers {
     public Set<String> mayBeAlive() {
         long now = nanoClock.getAsLong();
         return snapshot().stream()
+                .filter(watch -> watch.endpoint.hasUserSpaceTcp())
                 .filter(watch -> watch.gossipPort != null && !watch.isDialed || watch.aliveUntilNanos - now > 0)
                 .map(watch -> watch.owner)
                 .collect(Collectors.toSet());
@@ -244,6 +256,15 @@ public final class LostPeers {
         var toReset = new ArrayList<Watch>();
         var toDial = new ArrayList<Watch>();
         for (Watch watch : snapshot()) {
+            if (!watch.endpoint.hasUserSpaceTcp()) {
+                if (now - watch.sinceNanos < REATTACH_TIME.toNanos()) {
+                    continue;
+                }
+                if (node.generation(watch.owner) != watch.generation) {
+                    end(watch); // Its node has stopped or restarted, which the workload may survive.
+                    continue;
+                }
+            }
             Vni vni = watch.endpoint.vni();
             List<IpAddress> replaced = replacedAddresses(watch.endpoint);
             Map<IpAddress, Long> peers = connected.computeIfAbsent(vni, node::connectedPeers);

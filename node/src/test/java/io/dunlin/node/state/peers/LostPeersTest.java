@@ -118,6 +118,29 @@ class LostPeersTest {
     }
 
     @Test
+    void anEndpointWithTheKernelsTcpIsResetOnlyIfItsRunningNodeHasDetachedItForGood() {
+        for (long stoppedOrRestarted : List.of(0L, 2L)) {
+            learn(new RowChange.Removed(row(false, 1), Cause.REMOVED));
+            node.generation = stoppedOrRestarted;
+            pass(60);
+            assertThat(node.connected).containsExactly(PEER);
+        }
+
+        node.generation = 1;
+        learn(new RowChange.Removed(row(false, 1), Cause.REMOVED));
+        pass(LostPeers.REATTACH_TIME.toSeconds() - 1);
+        node.isLive = true;
+        pass(60);
+        assertThat(node.connected).as("after it was attached again").containsExactly(PEER);
+
+        node.isLive = false;
+        learn(new RowChange.Removed(row(false, 1), Cause.REMOVED));
+        pass(LostPeers.REATTACH_TIME.toSeconds());
+        assertThat(node.connected).isEmpty();
+        assertThat(scheduled).isEmpty();
+    }
+
+    @Test
     void anEndpointThatWasWithdrawnOrHasLeftIsReset() {
         for (Cause cause : List.of(Cause.REMOVED, Cause.OWNER_LEFT)) {
             node.connected.add(PEER);
@@ -232,6 +255,7 @@ class LostPeersTest {
         boolean isPaused;
         boolean isHeard;
         long silence = Long.MAX_VALUE;
+        long generation = 1;
         int dials;
 
         @Override
@@ -258,6 +282,11 @@ class LostPeersTest {
         public Optional<Member> member(String name) {
             var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 7946);
             return Optional.of(new Member(name, address, Bytes.EMPTY, new Versions(1, 5, 2, 0, 0, 0), state));
+        }
+
+        @Override
+        public long generation(String name) {
+            return generation;
         }
 
         @Override

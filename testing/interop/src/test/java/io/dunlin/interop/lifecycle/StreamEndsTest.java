@@ -82,6 +82,7 @@ class StreamEndsTest {
             LIBRARY | close-socket return               | PT1S  | complete | normal
             LIBRARY | close-socket SIGTERM              | PT1S  | complete | normal
             LIBRARY | exit                              | PT1S  | complete | error
+            LIBRARY | return                            | PT1S  | complete | error
             LIBRARY | close-overlay return              | PT0S  | failed   | error
             LIBRARY | close-socket SIGKILL              | PT0S  | failed   | error
             AGENT   | close-socket return               | PT1S  | complete | normal

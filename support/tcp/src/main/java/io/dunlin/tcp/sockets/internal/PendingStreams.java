@@ -7,7 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
- * The complete streams that some relays had acknowledged, but not yet delivered, at one moment. Later streams are not
+ * The complete streams that some relays or kernels had accepted, but not yet delivered, at one moment. Later streams are not
  * included, so that a wait ends on a busy port too.
  */
 @FunctionalInterface
@@ -16,6 +16,8 @@ public interface PendingStreams {
     Duration TIMEOUT = Duration.ofSeconds(20);
 
     Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+    PendingStreams NONE = () -> 0;
 
     /** Returns how many of the streams are still being delivered. */
     int remaining() throws IOException;

@@ -1,7 +1,9 @@
 package io.dunlin.tcp.sockets.internal;
 
+import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpFailure;
 import io.dunlin.vxlan.wire.IpAddress;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -28,6 +30,14 @@ public interface Routes {
      */
     default boolean isVacant(IpAddress address) {
         return false;
+    }
+
+    /**
+     * Returns those of the connections whose peer is known to have closed its stream, although the FIN is still queued behind
+     * data in the peer's kernel. Called without holding the socket stack's lock, and may block briefly.
+     */
+    default List<TcpConnection> closedByPeers(List<TcpConnection> connections) {
+        return List.of();
     }
 
     /**

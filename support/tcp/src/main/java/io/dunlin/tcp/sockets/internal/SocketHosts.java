@@ -132,7 +132,7 @@ public final class SocketHosts {
         host.tcpSockets().onReassigned(remotes);
     }
 
-    LongSupplier nanoClock() {
+    public LongSupplier nanoClock() {
         return nanoClock;
     }
 

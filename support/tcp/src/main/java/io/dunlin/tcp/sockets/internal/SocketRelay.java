@@ -271,6 +271,11 @@ public final class SocketRelay {
         return hasSocketPeerClosed;
     }
 
+    /** Returns how many bytes of a complete stream the kernel socket has yet to accept. The FIN counts as one. */
+    public int bytesForSocket(TcpConnection connection) {
+        return isConnectionEof ? 0 : host.withTcp(_ -> connection.isEnded() ? connection.available() + 1 : 0);
+    }
+
     /** Returns whether the relay is over, and the kernel keeps its socket's port in TIME-WAIT because it has closed first. */
     public boolean leavesTimeWait() {
         return isOver() && hasClosedFirst;

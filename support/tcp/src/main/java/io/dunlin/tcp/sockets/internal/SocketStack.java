@@ -4,6 +4,7 @@ import io.dunlin.common.threads.RetryingLock;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.SctpRelay;
+import io.dunlin.tcp.TcpConnection;
 import io.dunlin.tcp.TcpStack;
 import io.dunlin.tcp.UdpStack;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
@@ -70,7 +71,7 @@ public final class SocketStack extends SocketHost {
     private volatile boolean isClosed;
 
     private volatile boolean isDetached;
-    private volatile Supplier<PendingStreams> relayed = () -> () -> 0;
+    private volatile Supplier<PendingStreams> relayed = () -> PendingStreams.NONE;
 
     /** Whether {@link #closeConnections} has taken over the connections from their sockets. */
     private volatile boolean isExiting;
@@ -291,6 +292,14 @@ public final class SocketStack extends SocketHost {
     /** Returns the streams that the {@linkplain #relayedBy registered relay} is delivering. */
     public PendingStreams relayedStreams() {
         return relayed.get();
+    }
+
+    /** See {@link Routes#closedByPeers}. The caller must not hold this object's internal lock. */
+    public List<TcpConnection> closedByPeers(List<TcpConnection> connections) {
+        List<TcpConnection> open = withTcp(_ -> connections.stream()
+                .filter(each -> each.isConnected() && !each.isEnded())
+                .toList());
+        return open.isEmpty() ? open : tcpSockets.closedByPeers(open);
     }
 
     /** Returns the means by which a thread that waits for this stack's sockets can receive their packets itself. */

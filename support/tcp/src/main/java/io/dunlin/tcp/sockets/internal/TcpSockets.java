@@ -370,6 +370,11 @@ public final class TcpSockets {
         return stalls;
     }
 
+    /** See {@link Routes#closedByPeers}. */
+    List<TcpConnection> closedByPeers(List<TcpConnection> connections) {
+        return routes.closedByPeers(connections);
+    }
+
     /** See {@link Routes#isVacant}. */
     boolean isVacant(IpAddress address) {
         return routes.isVacant(address);

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,24 +113,41 @@ public final class DeviceConfiguration {
 
     /** Restores what the device has lost. Returns what was wrong with it, or empty if nothing was. */
     public Optional<Fault> reconcile() {
-        int descriptor = FileCalls.ioctl(new CallState(), device.descriptor(), TUNGETDEVNETNS, MemorySegment.NULL);
+        int descriptor = openNamespace();
         try {
-            if (descriptor < 0) {
-                return desired.namespace().callBriefly(() -> reconcileIn(identity(THREAD_NAMESPACE)));
-            }
-            Path path = Path.of("/proc/self/fd/" + descriptor);
-            Object namespace = identity(path);
-            // A node that has devices only in its own namespace may lack the privileges for setns(2).
-            return namespace.equals(identity(THREAD_NAMESPACE))
-                    ? reconcileIn(namespace)
-                    : NetworkNamespace.of(path).callBriefly(() -> reconcileIn(namespace));
+            return callIn(descriptor, () -> reconcileIn(identity(THREAD_NAMESPACE)));
         } catch (IOException e) {
             boolean isUnmoved = descriptor < 0 && desired.isLoose() && home == null;
             return isUnmoved ? Optional.empty() : fault(Fault.Kind.IMPAIRED, "cannot be checked: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Runs a few system calls in the namespace that the device is in, even if that has lost its path.
+     *
+     * @since 0.9.0
+     */
+    public <T> T callInNamespace(Callable<T> code) throws IOException {
+        return callIn(openNamespace(), code);
+    }
+
+    /** Returns a descriptor of the device's namespace, or a negative value if the kernel cannot tell. */
+    private int openNamespace() {
+        return FileCalls.ioctl(new CallState(), device.descriptor(), TUNGETDEVNETNS, MemorySegment.NULL);
+    }
+
+    /** Runs code in the result of {@link #openNamespace}, and closes that, because it would keep the namespace alive. */
+    private <T> T callIn(int descriptor, Callable<T> code) throws IOException {
+        if (descriptor < 0) {
+            return desired.namespace().callBriefly(code);
+        }
+        try {
+            Path path = Path.of("/proc/self/fd/" + descriptor);
+            // A node that has devices only in its own namespace may lack the privileges for setns(2).
+            boolean isCurrent = identity(path).equals(identity(THREAD_NAMESPACE));
+            return (isCurrent ? NetworkNamespace.current() : NetworkNamespace.of(path)).callBriefly(code);
         } finally {
-            if (descriptor >= 0) {
-                FileCalls.close(descriptor); // It would keep the namespace alive.
-            }
+            FileCalls.close(descriptor);
         }
     }
 

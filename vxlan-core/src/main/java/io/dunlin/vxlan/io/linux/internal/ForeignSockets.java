@@ -10,6 +10,9 @@ import io.dunlin.vxlan.wire.Memory;
 import java.lang.foreign.Arena;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToIntFunction;
 
@@ -25,18 +28,73 @@ public final class ForeignSockets {
     private static final short SOCK_DIAG_BY_FAMILY = 20;
     private static final int IDIAG_STATE = 1;
     private static final int IDIAG_RETRANS = 3;
+    private static final int IDIAG_SPORT = 4;
+    private static final int IDIAG_DPORT = 6;
+    private static final int IDIAG_SRC = 8;
+    private static final int IDIAG_DST = 24;
     private static final int IDIAG_WQUEUE = 60;
 
     // net/tcp_states.h
     private static final int TCP_ESTABLISHED = 1;
     private static final int TCP_FIN_WAIT1 = 4;
     private static final int TCP_FIN_WAIT2 = 5;
+    private static final int TCP_LAST_ACK = 9;
     private static final int TCP_LISTEN = 10;
+    private static final int TCP_CLOSING = 11;
+
+    /** Bounds a list for each IP version, because a workload decides how many sockets it has. */
+    private static final int MAX_LISTED = 10_000;
 
     /** How far from the lowest free descriptor a socket is looked for. This is the default of fs.nr_open. */
     private static final int MAX_DISTANCE = 1 << 20;
 
+    /**
+     * A TCP connection, as one of its ends sees it.
+     *
+     * @since 0.9.0
+     */
+    public record Connection(IpAddress address, int port, IpAddress peer, int peerPort) {}
+
     private ForeignSockets() {}
+
+    /**
+     * Returns the TCP connections whose output is shut down, and whose peer has yet to acknowledge the end of the stream. This
+     * takes a fiftieth of the time that reading {@code /proc/net/tcp} does.
+     *
+     * @param maxUnanswered leaves out those for which {@link #unanswered} is higher
+     * @since 0.9.0
+     */
+    public static List<Connection> closing(int maxUnanswered) throws LinuxException {
+        var found = new ArrayList<Connection>();
+        int states = 1 << TCP_FIN_WAIT1 | 1 << TCP_LAST_ACK | 1 << TCP_CLOSING;
+        for (int family : new int[] {SocketCalls.AF_INET, SocketCalls.AF_INET6}) {
+            try (var netlink = NetlinkSocket.open(NETLINK_SOCK_DIAG)) {
+                var _ = netlink.request()
+                        .begin(SOCK_DIAG_BY_FAMILY, NetlinkRequest.NLM_F_DUMP)
+                        .sockets(family, IpProtocol.TCP, states);
+                netlink.query("sock_diag", "TCP", MAX_LISTED, (_, body) -> {
+                    if (Byte.toUnsignedInt(body.get(IDIAG_RETRANS)) <= maxUnanswered) {
+                        found.add(connectionOf(family, body.duplicate().order(ByteOrder.BIG_ENDIAN)));
+                    }
+                });
+            }
+        }
+        return found;
+    }
+
+    private static Connection connectionOf(int family, ByteBuffer body) {
+        return new Connection(
+                addressAt(family, body, IDIAG_SRC),
+                body.getChar(IDIAG_SPORT),
+                addressAt(family, body, IDIAG_DST),
+                body.getChar(IDIAG_DPORT));
+    }
+
+    private static IpAddress addressAt(int family, ByteBuffer body, int offset) {
+        return family == SocketCalls.AF_INET
+                ? IpAddress.ofIpv4(body.getInt(offset))
+                : new IpAddress(body.getLong(offset), body.getLong(offset + Long.BYTES));
+    }
 
     /**
      * Returns how many retransmissions or probes in a row the peer of a TCP connection has left unanswered.

@@ -142,6 +142,13 @@ public final class NetlinkRequest {
         return this;
     }
 
+    /** Like {@link #socket}, for a dump of all sockets of a family whose state is in a bit set. */
+    NetlinkRequest sockets(int family, int protocol, int states) {
+        buffer.put((byte) family).put((byte) protocol).putShort((short) 0).putInt(states);
+        buffer.put(new byte[48]);
+        return this;
+    }
+
     /** Adds a 32-bit attribute in network byte order, which netfilter uses for all numbers. */
     NetlinkRequest bigEndian(int type, int value) {
         return attribute(type, buffer.order() == ByteOrder.BIG_ENDIAN ? value : Integer.reverseBytes(value));
