@@ -129,7 +129,6 @@ final class ForwardedConnection {
         }
     }
 
-    /** On Java 17, a blocked read of a channel's input stream would also block its output stream. */
     private void writeFully(ByteBuffer buffer) throws IOException {
         while (buffer.hasRemaining()) {
             client.write(buffer);

@@ -692,7 +692,7 @@ public final class NodeAssembly {
     public void close() throws IOException {
         try (Closeable _ = this::stop) {
             hostLoops.drain(networks.endpoints().stream()
-                    .flatMap(endpoint -> endpoint.startedSockets().stream())
+                    .map(Attachment::pendingStreams)
                     .toList());
             sockets.shutDown(networks.endpoints());
         }

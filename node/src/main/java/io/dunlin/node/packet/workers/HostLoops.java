@@ -7,7 +7,7 @@ import io.dunlin.node.edge.host.RelayDrain;
 import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.node.settings.Settings;
-import io.dunlin.tcp.sockets.internal.SocketStack;
+import io.dunlin.tcp.sockets.internal.PendingStreams;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,14 +82,11 @@ public final class HostLoops implements AutoCloseable {
     /**
      * Takes the first step of closing the node: waits for the relayed streams that need its networks.
      *
-     * @param stacks the socket stacks of the node's endpoints
+     * @param ofEndpoints the streams of the node's endpoints
      */
-    public void drain(List<SocketStack> stacks) {
+    public void drain(List<PendingStreams> ofEndpoints) {
         closingSince = env.nanoClock().getAsLong();
-        relays.awaitInbound(
-                started(),
-                EventLoop::handlers,
-                stacks.stream().map(SocketStack::relayedStreams).toList());
+        relays.awaitInbound(started(), EventLoop::handlers, ofEndpoints);
     }
 
     /**
