@@ -51,6 +51,17 @@ public final class NetworkPolicies {
     }
 
     /**
+     * Returns whether this node could not store a service's latest policy before it restarted. {@link #get} then returns an
+     * earlier one, on which no change may build.
+     *
+     * @hidden
+     */
+    @SuppressWarnings("InvalidBlockTag")
+    public boolean isLost(String service) {
+        return enforced.isLost(service);
+    }
+
+    /**
      * Waits until no command on another node is changing a service's policy, and this node knows the result of the last one. A
      * command reads and sets the policy before it closes the result. The caller orders this node's own commands.
      *

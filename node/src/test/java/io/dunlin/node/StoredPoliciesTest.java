@@ -43,6 +43,7 @@ class StoredPoliciesTest {
             try (ServerSocket listener = db.serverSocketFactory().createServerSocket(5432)) {
                 assertRefused(web, IPV4 + 10, listener);
                 assertAllowed(api, IPV4 + 10, listener);
+                assertThat(network.policies().isLost("db")).isFalse();
             }
         }
     }
@@ -92,6 +93,7 @@ class StoredPoliciesTest {
                         .isInstanceOf(SocketTimeoutException.class);
                 assertThat(node.health().problems())
                         .anyMatch(problem -> problem.detail().contains("backends of db accept no"));
+                assertThat(network.policies().isLost("db")).isTrue();
 
                 if (remedy == Remedy.ANOTHER_NODE_RETURNS) {
                     nodes.start(2, other).network(NETWORK);

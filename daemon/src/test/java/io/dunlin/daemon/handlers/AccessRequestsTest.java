@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.client.ControlClient;
 import io.dunlin.daemon.api.request.NodeRequests.Reload;
+import io.dunlin.daemon.api.spec.AccessChange;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.Endpoint;
@@ -166,6 +167,20 @@ class AccessRequestsTest extends NodeUnderControl {
                 .isInstanceOf(BadInput.class)
                 .hasMessageContaining("belongs to the swarm");
         assertThat(policy()).isEqualTo(AccessPolicy.allowFrom("api"));
+    }
+
+    @Test
+    void onlyAChangeOfAllRulesAppliesToLostOnes() {
+        List<String> none = List.of();
+        for (AccessChange partial : List.of(
+                new AccessChange(none, List.of("api"), none, null, false),
+                new AccessChange(none, none, List.of("api"), null, false),
+                AccessChange.of(none, "audit"))) {
+            assertThatThrownBy(() -> partial.applyToLost("db"))
+                    .hasMessageContaining("list all rules with --allow-from");
+        }
+        assertThat(AccessChange.of(List.of("api"), null).applyToLost("db")).isEqualTo(AccessPolicy.allowFrom("api"));
+        assertThat(AccessChange.ALLOW_ALL.applyToLost("db")).isEqualTo(AccessPolicy.OPEN);
     }
 
     @Test

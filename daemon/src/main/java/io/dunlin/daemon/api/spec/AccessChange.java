@@ -90,6 +90,20 @@ public record AccessChange(
         return BadInput.validated(() -> modeOr(AccessMode.of(before)).policy(rules));
     }
 
+    /**
+     * Like {@link #applyTo}, for a service whose latest policy the node has lost.
+     *
+     * @throws IllegalStateException if the result would depend on that policy
+     */
+    public AccessPolicy applyToLost(String service) {
+        if (!allowAll && allowFrom.isEmpty()) {
+            throw new IllegalStateException("this node could not store the latest rules of service \"" + service
+                    + "\" before it restarted, so it cannot change single ones: start a node that has them, or list all"
+                    + " rules with --allow-from");
+        }
+        return applyTo(service, AccessPolicy.OPEN);
+    }
+
     private AccessMode modeOr(AccessMode current) {
         return allowMode == null ? current : AccessMode.parse(allowMode);
     }

@@ -177,7 +177,9 @@ public final class StandaloneControlPlane implements ControlPlane {
     /** Changes a service's rules for the whole cluster. The reconciler's lock keeps a reload from coming in between. */
     private void changeAccess(OverlayNetwork overlay, String service, AccessChange change) {
         synchronized (reconciler) {
-            AccessPolicy policy = change.applyTo(service, overlay.policies().get(service));
+            AccessPolicy policy = overlay.policies().isLost(service)
+                    ? change.applyToLost(service)
+                    : change.applyTo(service, overlay.policies().get(service));
             overlay.policies().requireStorable(policy);
             overlay.policies().set(service, policy);
             var _ = reconciler.change(desired -> desired.restrict(overlay.spec().name(), service, policy));

@@ -104,6 +104,14 @@ public final class ServicePolicies {
         return turns;
     }
 
+    /** Implements {@link io.dunlin.node.NetworkPolicies#isLost}. */
+    public boolean isLost(String service) {
+        synchronized (lock) {
+            learn();
+            return unknown.isLost(nameOf(service));
+        }
+    }
+
     /** Implements {@link io.dunlin.node.NetworkPolicies#awaitTurn}. */
     public Closeable awaitTurn(String service) throws IOException {
         return turns.await(nameOf(service));
