@@ -74,7 +74,7 @@ class NetworkOptionsTest {
         var original = new NetworkRecord(new Vni(7), subnets, false, false, true, "n1", 1_000);
         var copy = new NetworkRecord(new Vni(7), subnets, false, false, false, "n1", 1_000);
 
-        assertThat(original.encode().array()).startsWith(1, 4 | 8);
+        assertThat(original.encode().array()).startsWith(1, 4);
         assertThat(NetworkRecord.decode(original.encode())).contains(original);
         assertThat(original.isOlderThan(copy)).isTrue();
         assertThat(copy.isOlderThan(original)).isFalse();

@@ -16,7 +16,7 @@ import java.util.Optional;
  * The definition of a network: a row of the gossip table {@value #TABLE}, keyed by the network's name. Every attached
  * node announces it, so that it survives its creator.
  * <pre>
- * version (1) │ flags (1): 1 encrypted, 2 internal, 4 multicast, 8 always, 16 own egress rules, 32 holders │ VNI (3) │ since (6) │ creator: length (1), name │ subnets: count (1), each: 4 or 6 (1), address, prefix (1)
+ * version (1) │ flags (1): 1 encrypted, 2 internal, 4 multicast, 16 own egress rules, 32 holders │ VNI (3) │ since (6) │ creator: length (1), name │ subnets: count (1), each: 4 or 6 (1), address, prefix (1)
  * version 2, with flag 32: the holders of an {@link EgressNotice}
  * </pre>
  *
