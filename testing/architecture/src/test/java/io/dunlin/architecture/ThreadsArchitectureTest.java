@@ -102,12 +102,7 @@ class ThreadsArchitectureTest {
             entry("daemon.web.WebServer", PER_REQUEST));
 
     private static final Map<String, String> EXCEPTIONS_IN_AGENT = Map.of(
-            "AgentThreads",
-            "the threads start and stop the node",
-            "CommonPoolSize",
-            "the pool is the JDK's common pool",
-            "PremainExit",
-            "the thread is a shutdown hook");
+            "AgentThreads", "the threads start and stop the node", "PremainExit", "the thread is a shutdown hook");
 
     private static Set<String> classesThat(Predicate<JavaAccess<?>> access) {
         var names = new TreeSet<String>();

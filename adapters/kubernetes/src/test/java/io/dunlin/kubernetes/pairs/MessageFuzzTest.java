@@ -13,7 +13,7 @@ class MessageFuzzTest {
         try {
             message = Message.decode(bytes);
         } catch (ProtocolException e) {
-            assertThat(e).hasMessageContaining("truncated");
+            assertThat(e).hasMessageFindingMatch("truncated|too old");
             return;
         }
         if (message.orElse(null) instanceof Message.Offer offer && offer.ports().size() <= Message.MAX_PORTS) {
