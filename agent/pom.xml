@@ -38,12 +38,6 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
-      <version>${asm.version}</version>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <groupId>io.dunlin</groupId>
       <artifactId>testkit</artifactId>
       <scope>test</scope>

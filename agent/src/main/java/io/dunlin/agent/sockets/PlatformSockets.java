@@ -1,18 +1,18 @@
 package io.dunlin.agent.sockets;
 
+import static java.lang.constant.ConstantDescs.INIT_NAME;
 import static java.lang.invoke.MethodType.methodType;
 
 import io.dunlin.agent.patch.bytecode.JavaBase;
 import io.dunlin.agent.patch.bytecode.UnsupportedJdkException;
+import java.lang.classfile.ClassFile;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.MethodTypeDesc;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.net.ServerSocket;
 import java.net.SocketImpl;
-import org.objectweb.asm.ClassWriter;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
 
 /**
  * Creates what the JDK calls platform socket implementations: its own, and the agent's.
@@ -48,22 +48,25 @@ final class PlatformSockets {
     /** Defines a subclass that implements the marker interface, and returns its constructor. */
     private static MethodHandle defineMarked(Class<? extends SocketImpl> parent, Class<?> marker)
             throws ReflectiveOperationException {
-        String parentName = Type.getInternalName(parent);
-        String[] interfaces = {Type.getInternalName(marker)};
-        String constructor = CONSTRUCTOR.toMethodDescriptorString();
-        ClassWriter type = new ClassWriter(0);
-        int flags = Opcodes.ACC_FINAL | Opcodes.ACC_SYNTHETIC;
-        type.visit(Opcodes.V17, flags, parentName + "$Platform", null, parentName, interfaces);
-        MethodVisitor code = type.visitMethod(0, "<init>", constructor, null, null);
-        int slots = 1 + CONSTRUCTOR.parameterCount();
-        for (int slot = 0; slot < slots; slot++) {
-            code.visitVarInsn(Opcodes.ALOAD, slot);
-        }
-        code.visitMethodInsn(Opcodes.INVOKESPECIAL, parentName, "<init>", constructor, false);
-        code.visitInsn(Opcodes.RETURN);
-        code.visitMaxs(slots, slots);
+        ClassDesc superclass = ClassDesc.of(parent.getName());
+        MethodTypeDesc constructor = CONSTRUCTOR.describeConstable().orElseThrow();
+        byte[] classFile = ClassFile.of()
+                .build(
+                        superclass.nested("Platform"),
+                        type -> type.withFlags(ClassFile.ACC_FINAL | ClassFile.ACC_SYNTHETIC)
+                                .withSuperclass(superclass)
+                                .withInterfaceSymbols(ClassDesc.of(marker.getName()))
+                                .withMethodBody(
+                                        INIT_NAME,
+                                        constructor,
+                                        0,
+                                        code -> code.aload(0)
+                                                .aload(1)
+                                                .aload(2)
+                                                .invokespecial(superclass, INIT_NAME, constructor)
+                                                .return_()));
         MethodHandles.Lookup lookup = MethodHandles.lookup();
-        return lookup.findConstructor(lookup.defineClass(type.toByteArray()), CONSTRUCTOR)
+        return lookup.findConstructor(lookup.defineClass(classFile), CONSTRUCTOR)
                 .asType(CONSTRUCTOR.changeReturnType(SocketImpl.class));
     }
 

@@ -1,18 +1,21 @@
 package io.dunlin.agent.patch.bytecode;
 
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.MethodModel;
+import java.lang.constant.ClassDesc;
+import java.lang.reflect.AccessFlag;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
 
 /** One rewriting of one class file. It applies every patch of that class and checks what the patches state, or fails. */
-public final class ClassPatch extends ClassFiles.Rewriter {
+public final class ClassPatch {
     private final String className;
     private final List<Patch> patches;
-    private final String hookClass;
+    private final ClassDesc hookClass;
     private final Map<Patch, HookInsertion> insertions = new HashMap<>();
 
     /** What the original code of each patched method and each stated caller refers to. */
@@ -21,7 +24,7 @@ public final class ClassPatch extends ClassFiles.Rewriter {
     private ClassPatch(String className, List<Patch> patches, String hookClass) {
         this.className = className;
         this.patches = patches;
-        this.hookClass = hookClass;
+        this.hookClass = ClassDesc.ofInternalName(hookClass);
     }
 
     /**
@@ -32,9 +35,17 @@ public final class ClassPatch extends ClassFiles.Rewriter {
      * @throws IllegalArgumentException if this class is not what a patch expects
      */
     public static byte[] apply(byte[] classFile, List<Patch> patches, String hookClass) {
-        String className = ClassFiles.reader(classFile).getClassName().replace('/', '.');
+        ClassModel type = ClassFiles.parse(classFile);
+        String className = ClassFiles.nameOf(type);
         ClassPatch rewriter = new ClassPatch(className, patches, hookClass);
-        byte[] patched = rewriter.rewrite(classFile);
+        Map<MethodModel, List<ClassFiles.Insertion>> byMethod = new HashMap<>();
+        for (MethodModel method : type.methods()) {
+            List<ClassFiles.Insertion> insertions = rewriter.inspect(method);
+            if (!insertions.isEmpty()) {
+                byMethod.put(method, insertions);
+            }
+        }
+        byte[] patched = ClassFiles.insert(type, byMethod);
         for (Patch patch : patches) {
             if (patch.className().equals(className)) {
                 rewriter.verifyMethod(patch);
@@ -52,40 +63,36 @@ public final class ClassPatch extends ClassFiles.Rewriter {
                         : failure);
     }
 
-    @Override
-    public MethodVisitor visitMethod(int access, String name, String descriptor, String generic, String[] exceptions) {
-        MethodVisitor code = super.visitMethod(access, name, descriptor, generic, exceptions);
-        if ((access & (Opcodes.ACC_NATIVE | Opcodes.ACC_ABSTRACT)) != 0) {
-            return code;
+    /** Returns the insertions for a method, and notes what it refers to if a patch states that. */
+    private List<ClassFiles.Insertion> inspect(MethodModel model) {
+        if (model.flags().has(AccessFlag.NATIVE) || model.flags().has(AccessFlag.ABSTRACT)) {
+            return List.of();
         }
-        boolean isStatic = (access & Opcodes.ACC_STATIC) != 0;
-        String member = References.member(className, name);
-        String method = References.method(isStatic, className, name, descriptor);
-        boolean isPatched = false;
+        String member = className + "." + model.methodName().stringValue();
+        String method = References.method(
+                model.flags().has(AccessFlag.STATIC), member, model.methodType().stringValue());
+        var own = new ArrayList<ClassFiles.Insertion>();
         boolean isCaller = false;
         for (int index = 0; index < patches.size(); index++) {
             Patch patch = patches.get(index);
             if (patch.method().equals(method)) {
-                HookInsertion insertion = new HookInsertion(code, patch, isStatic, descriptor, hookClass, index);
+                var insertion = new HookInsertion(patch, model, hookClass, index);
                 insertions.put(patch, insertion);
-                code = insertion;
-                isPatched = true;
+                own.add(insertion);
             }
             isCaller |= patch.callers().contains(member);
         }
-        if (isPatched) {
-            code = new References(code, referencesOf(method));
+        if (!own.isEmpty()) {
+            referencesOf(method).addAll(References.in(model));
         }
-        return isCaller ? new References(code, referencesOf(member)) : code;
+        if (isCaller) {
+            referencesOf(member).addAll(References.in(model));
+        }
+        return List.copyOf(own);
     }
 
     private Set<String> referencesOf(String code) {
-        Set<String> found = references.get(code);
-        if (found == null) {
-            found = new HashSet<>();
-            references.put(code, found);
-        }
-        return found;
+        return references.computeIfAbsent(code, _ -> new HashSet<>());
     }
 
     private void verifyMethod(Patch patch) {

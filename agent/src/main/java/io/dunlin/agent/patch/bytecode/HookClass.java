@@ -1,37 +1,24 @@
 package io.dunlin.agent.patch.bytecode;
 
-import static org.objectweb.asm.Opcodes.AALOAD;
-import static org.objectweb.asm.Opcodes.AASTORE;
-import static org.objectweb.asm.Opcodes.ACC_FINAL;
-import static org.objectweb.asm.Opcodes.ACC_PRIVATE;
-import static org.objectweb.asm.Opcodes.ACC_PUBLIC;
-import static org.objectweb.asm.Opcodes.ACC_STATIC;
-import static org.objectweb.asm.Opcodes.ACC_SYNTHETIC;
-import static org.objectweb.asm.Opcodes.ACC_VOLATILE;
-import static org.objectweb.asm.Opcodes.ACONST_NULL;
-import static org.objectweb.asm.Opcodes.ALOAD;
-import static org.objectweb.asm.Opcodes.ARETURN;
-import static org.objectweb.asm.Opcodes.ARRAYLENGTH;
-import static org.objectweb.asm.Opcodes.DUP;
-import static org.objectweb.asm.Opcodes.F_SAME1;
-import static org.objectweb.asm.Opcodes.GETSTATIC;
-import static org.objectweb.asm.Opcodes.ICONST_1;
-import static org.objectweb.asm.Opcodes.IFNONNULL;
-import static org.objectweb.asm.Opcodes.IFNULL;
-import static org.objectweb.asm.Opcodes.ILOAD;
-import static org.objectweb.asm.Opcodes.INVOKEINTERFACE;
-import static org.objectweb.asm.Opcodes.INVOKESTATIC;
-import static org.objectweb.asm.Opcodes.ISUB;
-import static org.objectweb.asm.Opcodes.V17;
+import static java.lang.classfile.ClassFile.ACC_FINAL;
+import static java.lang.classfile.ClassFile.ACC_PRIVATE;
+import static java.lang.classfile.ClassFile.ACC_PUBLIC;
+import static java.lang.classfile.ClassFile.ACC_STATIC;
+import static java.lang.classfile.ClassFile.ACC_SYNTHETIC;
+import static java.lang.classfile.ClassFile.ACC_VOLATILE;
+import static java.lang.constant.ConstantDescs.CD_Object;
+import static java.lang.constant.ConstantDescs.CD_int;
 
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.Label;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.ClassWriter;
-import org.objectweb.asm.Label;
-import org.objectweb.asm.MethodVisitor;
 
 /**
  * A generated class in {@code java.base}, through which patched code reaches hooks in the agent's class loader:
@@ -49,11 +36,9 @@ import org.objectweb.asm.MethodVisitor;
  * }</pre>
  */
 public final class HookClass {
-    private static final String OBJECT = "java/lang/Object";
-    private static final String FUNCTION = "java/util/function/Function";
-    private static final String FUNCTIONS = "[L" + FUNCTION + ";";
-    private static final String CALL = "(I[Ljava/lang/Object;)Ljava/lang/Object;";
-    private static final String REPLACE = "(Ljava/lang/Object;I[Ljava/lang/Object;)Ljava/lang/Object;";
+    private static final ClassDesc FUNCTION = ClassDesc.of(Function.class.getName());
+    private static final MethodTypeDesc CALL = MethodTypeDesc.of(CD_Object, CD_int, CD_Object.arrayType());
+    private static final MethodTypeDesc REPLACE = CALL.insertParameterTypes(0, CD_Object);
 
     private final Field hooks;
 
@@ -71,20 +56,23 @@ public final class HookClass {
     }
 
     static byte[] classFile(String name) {
-        ClassWriter type = new ClassWriter(0);
-        type.visit(V17, ACC_PUBLIC | ACC_FINAL | ACC_SYNTHETIC, name, null, OBJECT, null);
-        type.visitField(ACC_PRIVATE | ACC_STATIC | ACC_VOLATILE, "hooks", FUNCTIONS, null, null);
-        writeCall(type.visitMethod(ACC_PUBLIC | ACC_STATIC, "call", CALL, null, null), name);
-        writeReplace(type.visitMethod(ACC_PUBLIC | ACC_STATIC, "replace", REPLACE, null, null), name);
-        return type.toByteArray();
+        ClassDesc self = ClassDesc.ofInternalName(name);
+        return ClassFile.of()
+                .build(
+                        self,
+                        type -> type.withFlags(ACC_PUBLIC | ACC_FINAL | ACC_SYNTHETIC)
+                                .withField("hooks", FUNCTION.arrayType(), ACC_PRIVATE | ACC_STATIC | ACC_VOLATILE)
+                                .withMethodBody("call", CALL, ACC_PUBLIC | ACC_STATIC, code -> writeCall(code, self))
+                                .withMethodBody(
+                                        "replace", REPLACE, ACC_PUBLIC | ACC_STATIC, code -> writeReplace(code, self)));
     }
 
-    static void emitCall(MethodVisitor code, String name) {
-        code.visitMethodInsn(INVOKESTATIC, name, "call", CALL, false);
+    static void emitCall(CodeBuilder code, ClassDesc hookClass) {
+        code.invokestatic(hookClass, "call", CALL);
     }
 
-    static void emitReplace(MethodVisitor code, String name) {
-        code.visitMethodInsn(INVOKESTATIC, name, "replace", REPLACE, false);
+    static void emitReplace(CodeBuilder code, ClassDesc hookClass) {
+        code.invokestatic(hookClass, "replace", REPLACE);
     }
 
     /** Connects all hooks at once. A hook's index is its position in the list. */
@@ -100,43 +88,21 @@ public final class HookClass {
         }
     }
 
-    private static void writeCall(MethodVisitor code, String name) {
-        Label unconnected = new Label();
-        code.visitFieldInsn(GETSTATIC, name, "hooks", FUNCTIONS);
-        code.visitInsn(DUP);
-        code.visitJumpInsn(IFNULL, unconnected);
-        code.visitVarInsn(ILOAD, 0);
-        code.visitInsn(AALOAD);
-        code.visitVarInsn(ALOAD, 1);
-        code.visitMethodInsn(INVOKEINTERFACE, FUNCTION, "apply", "(Ljava/lang/Object;)Ljava/lang/Object;", true);
-        code.visitInsn(ARETURN);
-        code.visitLabel(unconnected);
-        code.visitFrame(F_SAME1, 0, null, 1, new Object[] {FUNCTIONS});
-        code.visitInsn(ACONST_NULL);
-        code.visitInsn(ARETURN);
-        code.visitMaxs(2, 2);
+    private static void writeCall(CodeBuilder code, ClassDesc self) {
+        Label unconnected = code.newLabel();
+        code.getstatic(self, "hooks", FUNCTION.arrayType()).dup().ifnull(unconnected);
+        code.iload(0).aaload().aload(1);
+        code.invokeinterface(FUNCTION, "apply", MethodTypeDesc.of(CD_Object, CD_Object))
+                .areturn();
+        code.labelBinding(unconnected).aconst_null().areturn();
     }
 
-    private static void writeReplace(MethodVisitor code, String name) {
-        Label answered = new Label();
-        code.visitVarInsn(ALOAD, 2);
-        code.visitInsn(DUP);
-        code.visitInsn(ARRAYLENGTH);
-        code.visitInsn(ICONST_1);
-        code.visitInsn(ISUB);
-        code.visitVarInsn(ALOAD, 0);
-        code.visitInsn(AASTORE);
-        code.visitVarInsn(ILOAD, 1);
-        code.visitVarInsn(ALOAD, 2);
-        emitCall(code, name);
-        code.visitInsn(DUP);
-        code.visitJumpInsn(IFNONNULL, answered);
-        code.visitVarInsn(ALOAD, 0);
-        code.visitInsn(ARETURN);
-        code.visitLabel(answered);
-        code.visitFrame(F_SAME1, 0, null, 1, new Object[] {OBJECT});
-        code.visitInsn(ARETURN);
-        code.visitMaxs(3, 3);
+    private static void writeReplace(CodeBuilder code, ClassDesc self) {
+        Label answered = code.newLabel();
+        code.aload(2).dup().arraylength().iconst_1().isub().aload(0).aastore();
+        emitCall(code.iload(1).aload(2), self);
+        code.dup().ifnonnull(answered).aload(0).areturn();
+        code.labelBinding(answered).areturn();
     }
 
     /** Presents a hook as a type that {@code java.base} knows. */

@@ -1,59 +1,59 @@
 package io.dunlin.agent.patch.bytecode;
 
-import static org.objectweb.asm.Opcodes.AASTORE;
-import static org.objectweb.asm.Opcodes.ANEWARRAY;
-import static org.objectweb.asm.Opcodes.ARETURN;
-import static org.objectweb.asm.Opcodes.ASM9;
-import static org.objectweb.asm.Opcodes.CHECKCAST;
-import static org.objectweb.asm.Opcodes.DUP;
-import static org.objectweb.asm.Opcodes.F_SAME1;
-import static org.objectweb.asm.Opcodes.IFNULL;
-import static org.objectweb.asm.Opcodes.ILOAD;
-import static org.objectweb.asm.Opcodes.INVOKESTATIC;
-import static org.objectweb.asm.Opcodes.INVOKEVIRTUAL;
-import static org.objectweb.asm.Opcodes.IRETURN;
-import static org.objectweb.asm.Opcodes.POP;
-import static org.objectweb.asm.Opcodes.SIPUSH;
+import static java.lang.constant.ConstantDescs.CD_Boolean;
+import static java.lang.constant.ConstantDescs.CD_Byte;
+import static java.lang.constant.ConstantDescs.CD_Character;
+import static java.lang.constant.ConstantDescs.CD_Double;
+import static java.lang.constant.ConstantDescs.CD_Float;
+import static java.lang.constant.ConstantDescs.CD_Integer;
+import static java.lang.constant.ConstantDescs.CD_Long;
+import static java.lang.constant.ConstantDescs.CD_Object;
+import static java.lang.constant.ConstantDescs.CD_Short;
+import static java.lang.constant.ConstantDescs.CD_void;
 
 import io.dunlin.agent.patch.bytecode.Patch.Position;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.Label;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.TypeKind;
+import java.lang.classfile.attribute.StackMapFrameInfo;
+import java.lang.classfile.attribute.StackMapFrameInfo.ObjectVerificationTypeInfo;
+import java.lang.classfile.attribute.StackMapFrameInfo.SimpleVerificationTypeInfo;
+import java.lang.classfile.attribute.StackMapFrameInfo.VerificationTypeInfo;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.ReturnInstruction;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.AccessFlag;
 import java.util.ArrayList;
 import java.util.List;
-import org.objectweb.asm.Label;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Type;
 
 /**
- * Rewrites the code of one method for one patch.
- *
- * <p>The new code has no local variables, and branches only on entry, where the types are those of the signature. The
- * method's stack map frames therefore stay valid. Computing new ones would need classes that may not be loaded yet.
+ * Inserts the calls of one patch's hook into its method. The new code has no local variables, and branches only on entry,
+ * where the types are those of the signature.
  */
-final class HookInsertion extends MethodVisitor {
-    private static final String OBJECT = "java/lang/Object";
-
-    /** The index, the array twice, a position in it and a value of two words. */
-    private static final int MAX_ADDED_STACK = 6;
-
+final class HookInsertion implements ClassFiles.Insertion {
     private final Patch patch;
-    private final String hookClass;
+    private final ClassDesc hookClass;
     private final int index;
-    private final Type returnType;
+    private final ClassDesc returnType;
 
     /** The types of the receiver and the parameters, in the order of their local variables. */
-    private final List<Type> values = new ArrayList<>();
+    private final List<ClassDesc> values = new ArrayList<>();
 
     private boolean inserted;
 
-    HookInsertion(MethodVisitor next, Patch patch, boolean isStatic, String descriptor, String hookClass, int index) {
-        super(ASM9, next);
+    HookInsertion(Patch patch, MethodModel method, ClassDesc hookClass, int index) {
         this.patch = patch;
         this.hookClass = hookClass;
         this.index = index;
-        this.returnType = Type.getReturnType(descriptor);
-        if (!isStatic) {
-            values.add(Type.getObjectType(OBJECT));
+        this.returnType = method.methodTypeSymbol().returnType();
+        if (!method.flags().has(AccessFlag.STATIC)) {
+            values.add(method.parent().orElseThrow().thisClass().asSymbol());
         }
-        values.addAll(List.of(Type.getArgumentTypes(descriptor)));
+        values.addAll(method.methodTypeSymbol().parameterList());
     }
 
     /** Returns whether the method had a place for the hook. */
@@ -62,103 +62,98 @@ final class HookInsertion extends MethodVisitor {
     }
 
     @Override
-    public void visitCode() {
-        super.visitCode();
+    public List<StackMapFrameInfo> onEntry(CodeBuilder code) {
         if (patch.position() != Position.BEFORE) {
-            return;
+            return List.of();
         }
-        Label unanswered = new Label();
-        loadValues(0);
-        HookClass.emitCall(mv, hookClass);
-        mv.visitInsn(DUP);
-        mv.visitJumpInsn(IFNULL, unanswered);
-        convert(returnType);
-        mv.visitInsn(returnType.getOpcode(IRETURN));
-        mv.visitLabel(unanswered);
-        mv.visitFrame(F_SAME1, 0, null, 1, new Object[] {OBJECT});
-        mv.visitInsn(POP);
+        Label unanswered = code.newLabel();
+        loadValues(code, 0);
+        HookClass.emitCall(code, hookClass);
+        code.dup().ifnull(unanswered);
+        convert(code, returnType);
+        code.return_(TypeKind.from(returnType)).labelBinding(unanswered).pop();
         inserted = true;
-    }
 
-    @Override
-    public void visitInsn(int opcode) {
-        if (patch.position() == Position.AFTER && opcode == ARETURN) {
-            replaceResult(returnType);
+        var locals = new ArrayList<VerificationTypeInfo>();
+        for (ClassDesc type : values) {
+            locals.add(verificationType(type));
         }
-        super.visitInsn(opcode);
+        return List.of(StackMapFrameInfo.of(unanswered, locals, List.of(verificationType(CD_Object))));
     }
 
     @Override
-    public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+    public void before(CodeBuilder code, CodeElement element) {
+        if (patch.position() == Position.AFTER
+                && element instanceof ReturnInstruction exit
+                && exit.opcode() == Opcode.ARETURN) {
+            replaceResult(code, returnType);
+        }
+    }
+
+    @Override
+    public void after(CodeBuilder code, CodeElement element) {
         if (patch.position() == Position.AFTER_CALL
-                && patch.callee().equals(References.member(owner, name))
-                && isReference(Type.getReturnType(descriptor))) {
-            replaceResult(Type.getReturnType(descriptor));
+                && element instanceof InvokeInstruction call
+                && patch.callee().equals(References.member(call.method()))
+                && !call.typeSymbol().returnType().isPrimitive()) {
+            replaceResult(code, call.typeSymbol().returnType());
         }
-    }
-
-    @Override
-    public void visitMaxs(int maxStack, int maxLocals) {
-        super.visitMaxs(maxStack + MAX_ADDED_STACK, maxLocals);
     }
 
     /** Passes the object on top of the operand stack to the hook, and replaces it if the hook answers. */
-    private void replaceResult(Type type) {
-        loadValues(1);
-        HookClass.emitReplace(mv, hookClass);
-        convert(type);
+    private void replaceResult(CodeBuilder code, ClassDesc type) {
+        loadValues(code, 1);
+        HookClass.emitReplace(code, hookClass);
+        convert(code, type);
         inserted = true;
     }
 
     /** Pushes the hook's index and the array of values, which has room for {@code spare} more. */
-    private void loadValues(int spare) {
-        mv.visitIntInsn(SIPUSH, index);
-        mv.visitIntInsn(SIPUSH, values.size() + spare);
-        mv.visitTypeInsn(ANEWARRAY, OBJECT);
+    private void loadValues(CodeBuilder code, int spare) {
+        code.loadConstant(index).loadConstant(values.size() + spare).anewarray(CD_Object);
         int slot = 0;
         for (int i = 0; i < values.size(); i++) {
-            Type type = values.get(i);
-            mv.visitInsn(DUP);
-            mv.visitIntInsn(SIPUSH, i);
-            mv.visitVarInsn(type.getOpcode(ILOAD), slot);
-            if (!isReference(type)) {
-                Type wrapper = wrapper(type);
-                String valueOf = Type.getMethodDescriptor(wrapper, type);
-                mv.visitMethodInsn(INVOKESTATIC, wrapper.getInternalName(), "valueOf", valueOf, false);
+            ClassDesc type = values.get(i);
+            TypeKind kind = TypeKind.from(type);
+            code.dup().loadConstant(i).loadLocal(kind, slot);
+            if (type.isPrimitive()) {
+                code.invokestatic(wrapper(type), "valueOf", MethodTypeDesc.of(wrapper(type), type));
             }
-            mv.visitInsn(AASTORE);
-            slot += type.getSize();
+            code.aastore();
+            slot += kind.slotSize();
         }
     }
 
-    private void convert(Type type) {
-        if (isReference(type)) {
-            mv.visitTypeInsn(CHECKCAST, type.getInternalName());
-        } else if (type.getSort() != Type.VOID) {
-            String wrapper = wrapper(type).getInternalName();
-            mv.visitTypeInsn(CHECKCAST, wrapper);
-            mv.visitMethodInsn(
-                    INVOKEVIRTUAL, wrapper, type.getClassName() + "Value", Type.getMethodDescriptor(type), false);
+    private static void convert(CodeBuilder code, ClassDesc type) {
+        if (!type.isPrimitive()) {
+            code.checkcast(type);
+        } else if (!type.equals(CD_void)) {
+            code.checkcast(wrapper(type))
+                    .invokevirtual(wrapper(type), type.displayName() + "Value", MethodTypeDesc.of(type));
         }
     }
 
-    private static boolean isReference(Type type) {
-        return type.getSort() == Type.OBJECT || type.getSort() == Type.ARRAY;
+    private static VerificationTypeInfo verificationType(ClassDesc type) {
+        return switch (TypeKind.from(type)) {
+            case REFERENCE -> ObjectVerificationTypeInfo.of(type);
+            case LONG -> SimpleVerificationTypeInfo.LONG;
+            case FLOAT -> SimpleVerificationTypeInfo.FLOAT;
+            case DOUBLE -> SimpleVerificationTypeInfo.DOUBLE;
+            default -> SimpleVerificationTypeInfo.INTEGER;
+        };
     }
 
-    private static Type wrapper(Type primitive) {
-        return Type.getType(
-                switch (primitive.getSort()) {
-                    case Type.BOOLEAN -> Boolean.class;
-                    case Type.CHAR -> Character.class;
-                    case Type.BYTE -> Byte.class;
-                    case Type.SHORT -> Short.class;
-                    case Type.INT -> Integer.class;
-                    case Type.FLOAT -> Float.class;
-                    case Type.LONG -> Long.class;
-                    case Type.DOUBLE -> Double.class;
-                    default -> throw new IllegalArgumentException(primitive + " has no wrapper class");
-                });
+    private static ClassDesc wrapper(ClassDesc primitive) {
+        return switch (TypeKind.from(primitive)) {
+            case BOOLEAN -> CD_Boolean;
+            case CHAR -> CD_Character;
+            case BYTE -> CD_Byte;
+            case SHORT -> CD_Short;
+            case INT -> CD_Integer;
+            case FLOAT -> CD_Float;
+            case LONG -> CD_Long;
+            case DOUBLE -> CD_Double;
+            case REFERENCE, VOID -> throw new IllegalArgumentException(primitive + " has no wrapper class");
+        };
     }
 }

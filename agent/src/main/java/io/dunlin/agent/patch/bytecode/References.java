@@ -1,36 +1,42 @@
 package io.dunlin.agent.patch.bytecode;
 
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.util.HashSet;
 import java.util.Set;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
 
-/** Collects the fields and methods that some code refers to, in each form in which a {@link Patch} can name them. */
-final class References extends MethodVisitor {
-    private final Set<String> found;
+/** Names fields and methods in the forms that a {@link Patch} uses. */
+final class References {
+    private References() {}
 
-    References(MethodVisitor next, Set<String> found) {
-        super(Opcodes.ASM9, next);
-        this.found = found;
+    /** Returns what a method's code refers to. A method appears with and without its descriptor. */
+    static Set<String> in(MethodModel method) {
+        var found = new HashSet<String>();
+        for (CodeElement element : method.code().orElseThrow().elementList()) {
+            if (element instanceof FieldInstruction access) {
+                found.add(member(access.field()));
+            } else if (element instanceof InvokeInstruction call) {
+                String member = member(call.method());
+                found.add(member);
+                found.add(method(
+                        call.opcode() == Opcode.INVOKESTATIC,
+                        member,
+                        call.type().stringValue()));
+            }
+        }
+        return found;
     }
 
-    static String member(String owner, String name) {
-        return owner.replace('/', '.') + "." + name;
+    static String member(MemberRefEntry member) {
+        return member.owner().asInternalName().replace('/', '.') + "."
+                + member.name().stringValue();
     }
 
-    static String method(boolean isStatic, String owner, String name, String descriptor) {
-        return (isStatic ? Patch.STATIC : "") + member(owner, name) + descriptor;
-    }
-
-    @Override
-    public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-        found.add(member(owner, name));
-        super.visitFieldInsn(opcode, owner, name, descriptor);
-    }
-
-    @Override
-    public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        found.add(member(owner, name));
-        found.add(method(opcode == Opcodes.INVOKESTATIC, owner, name, descriptor));
-        super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+    static String method(boolean isStatic, String member, String descriptor) {
+        return (isStatic ? Patch.STATIC : "") + member + descriptor;
     }
 }

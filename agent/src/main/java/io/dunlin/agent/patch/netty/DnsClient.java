@@ -4,22 +4,19 @@ import io.dunlin.agent.patch.bytecode.ClassFiles;
 import io.dunlin.agent.patch.bytecode.ClassPatch;
 import io.dunlin.agent.patch.bytecode.Hook;
 import io.dunlin.agent.patch.bytecode.Patch;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.MethodModel;
+import java.lang.constant.MethodTypeDesc;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
 
 /**
  * Makes Netty's {@code DnsNameResolver} answer for overlay names as if they were in the hosts file.
@@ -53,13 +50,13 @@ final class DnsClient {
      * @throws IllegalArgumentException if the class lacks a method
      */
     static byte[] patch(byte[] classFile, String hookClass) {
-        ClassReader reader = ClassFiles.reader(classFile);
-        Map<String, String> descriptors = longestOverloads(reader);
+        ClassModel type = ClassFiles.parse(classFile);
         List<Patch> patches = new ArrayList<>();
         for (String name : METHODS) {
-            String descriptor = descriptors.get(name);
-            if (descriptor != null) {
-                patches.add(Patch.before(reader.getClassName().replace('/', '.') + "." + name + descriptor));
+            Optional<MethodTypeDesc> overload = longestOverload(type, name);
+            if (overload.isPresent()) {
+                patches.add(Patch.before(
+                        ClassFiles.nameOf(type) + "." + name + overload.get().descriptorString()));
             } else if (!name.equals(METHODS.getLast())) { // Early releases of Netty 4.1 lack the last method.
                 throw new IllegalArgumentException("method " + name + " is missing");
             }
@@ -67,23 +64,13 @@ final class DnsClient {
         return ClassPatch.apply(classFile, patches, hookClass);
     }
 
-    /** Returns for each name the descriptor of the overload that the others call, which depends on how Netty was shaded. */
-    private static Map<String, String> longestOverloads(ClassReader reader) {
-        Map<String, String> longest = new HashMap<>();
-        ClassVisitor collector = new ClassVisitor(Opcodes.ASM9) {
-            @Override
-            public @Nullable MethodVisitor visitMethod(
-                    int access, String name, String descriptor, String generic, String[] exceptions) {
-                if (descriptor.startsWith("(Ljava/lang/String;")
-                        && Type.getArgumentCount(descriptor)
-                                > Type.getArgumentCount(longest.getOrDefault(name, "()V"))) {
-                    longest.put(name, descriptor);
-                }
-                return null;
-            }
-        };
-        reader.accept(collector, ClassReader.SKIP_CODE);
-        return longest;
+    /** Returns the type of the overload that the others call, which depends on how Netty was shaded. */
+    private static Optional<MethodTypeDesc> longestOverload(ClassModel type, String name) {
+        return type.methods().stream()
+                .filter(method -> method.methodName().equalsString(name)
+                        && method.methodType().stringValue().startsWith("(Ljava/lang/String;"))
+                .map(MethodModel::methodTypeSymbol)
+                .max(Comparator.comparingInt(MethodTypeDesc::parameterCount));
     }
 
     List<Hook> hooks() {

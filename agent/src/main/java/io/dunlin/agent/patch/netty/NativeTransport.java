@@ -1,19 +1,26 @@
 package io.dunlin.agent.patch.netty;
 
-import static org.objectweb.asm.Opcodes.ASM9;
-import static org.objectweb.asm.Opcodes.DUP;
-import static org.objectweb.asm.Opcodes.ICONST_1;
-import static org.objectweb.asm.Opcodes.INVOKESPECIAL;
-import static org.objectweb.asm.Opcodes.NEW;
-import static org.objectweb.asm.Opcodes.POP;
-import static org.objectweb.asm.Opcodes.PUTSTATIC;
+import static java.lang.constant.ConstantDescs.CD_String;
+import static java.lang.constant.ConstantDescs.CD_Throwable;
+import static java.lang.constant.ConstantDescs.CD_void;
+import static java.lang.constant.ConstantDescs.CLASS_INIT_NAME;
+import static java.lang.constant.ConstantDescs.INIT_NAME;
 
 import io.dunlin.agent.patch.bytecode.ClassFiles;
 import io.dunlin.agent.patch.bytecode.ClassPatch;
 import io.dunlin.agent.patch.bytecode.Hook;
 import io.dunlin.agent.patch.bytecode.Patch;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.instruction.ConstantInstruction;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.MethodTypeDesc;
 import java.util.List;
-import org.objectweb.asm.MethodVisitor;
+import java.util.Map;
 
 /**
  * Makes a native transport report that it is unavailable, so that libraries fall back to NIO.
@@ -22,12 +29,13 @@ import org.objectweb.asm.MethodVisitor;
  * stores its own reason. It also makes the initializer read the property {@code io.netty.transport.noNative} as true,
  * under whatever name shading gave it, so that the native library is not even loaded.
  */
-final class NativeTransport extends ClassFiles.Rewriter {
+final class NativeTransport implements ClassFiles.Insertion {
     private static final String REASON = "the Dunlin agent disables Netty's native transports, because they bypass the"
             + " overlay network: use the NIO transport";
-    private static final String EXCEPTION = "java/lang/UnsupportedOperationException";
+    private static final ClassDesc EXCEPTION = ClassDesc.of(UnsupportedOperationException.class.getName());
 
     private boolean replacedReason;
+    private boolean readsNoNative;
 
     private NativeTransport() {}
 
@@ -46,7 +54,12 @@ final class NativeTransport extends ClassFiles.Rewriter {
      */
     static byte[] patch(byte[] classFile) {
         NativeTransport rewriter = new NativeTransport();
-        byte[] patched = rewriter.rewrite(classFile);
+        ClassModel type = ClassFiles.parse(classFile);
+        byte[] patched = type.methods().stream()
+                .filter(method -> method.methodName().equalsString(CLASS_INIT_NAME))
+                .findFirst()
+                .map(initializer -> ClassFiles.insert(type, Map.of(initializer, List.of(rewriter))))
+                .orElse(classFile);
         if (!rewriter.replacedReason) {
             throw new IllegalArgumentException("its static initializer sets no field of type Throwable");
         }
@@ -55,7 +68,7 @@ final class NativeTransport extends ClassFiles.Rewriter {
 
     /** Returns a class file that only answers the questions about its availability as the {@link #hooks} say, and still works. */
     static byte[] discourage(byte[] classFile, String hookClass) {
-        String type = "static " + ClassFiles.reader(classFile).getClassName().replace('/', '.');
+        String type = "static " + ClassFiles.nameOf(ClassFiles.parse(classFile));
         return ClassPatch.apply(
                 classFile,
                 List.of(
@@ -76,50 +89,25 @@ final class NativeTransport extends ClassFiles.Rewriter {
     }
 
     @Override
-    public MethodVisitor visitMethod(int access, String name, String descriptor, String generic, String[] exceptions) {
-        MethodVisitor code = super.visitMethod(access, name, descriptor, generic, exceptions);
-        return name.equals("<clinit>") ? new Initializer(code) : code;
+    public void before(CodeBuilder code, CodeElement element) {
+        if (element instanceof FieldInstruction access
+                && access.opcode() == Opcode.PUTSTATIC
+                && access.typeSymbol().equals(CD_Throwable)) {
+            code.pop().new_(EXCEPTION).dup().ldc(REASON);
+            code.invokespecial(EXCEPTION, INIT_NAME, MethodTypeDesc.of(CD_void, CD_String));
+            replacedReason = true;
+        }
     }
 
-    private final class Initializer extends MethodVisitor {
-        private boolean readsNoNative;
-
-        Initializer(MethodVisitor next) {
-            super(ASM9, next);
-        }
-
-        @Override
-        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            if (opcode == PUTSTATIC && descriptor.equals("Ljava/lang/Throwable;")) {
-                mv.visitInsn(POP);
-                mv.visitTypeInsn(NEW, EXCEPTION);
-                mv.visitInsn(DUP);
-                mv.visitLdcInsn(REASON);
-                mv.visitMethodInsn(INVOKESPECIAL, EXCEPTION, "<init>", "(Ljava/lang/String;)V", false);
-                replacedReason = true;
-            }
-            super.visitFieldInsn(opcode, owner, name, descriptor);
-        }
-
-        @Override
-        public void visitLdcInsn(Object constant) {
-            super.visitLdcInsn(constant);
-            readsNoNative |= constant instanceof String text && text.endsWith(".transport.noNative");
-        }
-
-        @Override
-        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
-            if (readsNoNative && descriptor.equals("(Ljava/lang/String;Z)Z")) {
-                mv.visitInsn(POP);
-                mv.visitInsn(ICONST_1);
+    @Override
+    public void after(CodeBuilder code, CodeElement element) {
+        if (element instanceof ConstantInstruction load) {
+            readsNoNative |= load.constantValue() instanceof String text && text.endsWith(".transport.noNative");
+        } else if (element instanceof InvokeInstruction call) {
+            if (readsNoNative && call.type().equalsString("(Ljava/lang/String;Z)Z")) {
+                code.pop().iconst_1();
             }
             readsNoNative = false;
-        }
-
-        @Override
-        public void visitMaxs(int maxStack, int maxLocals) {
-            super.visitMaxs(maxStack + 2, maxLocals);
         }
     }
 }

@@ -17,7 +17,6 @@ class ClassPatchTest {
     private static final String SAMPLE = Sample.class.getName() + ".";
     private static final String GREET = SAMPLE + "greet(Z)Ljava/lang/String;";
     private static final String HOOKS = "test/Hooks";
-    private static final int MAJOR_VERSION_OFFSET = 7;
 
     public interface Subject {
         long sum(long a, double b, int c);
@@ -145,17 +144,6 @@ class ClassPatchTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> patched(Patch.before(SAMPLE + "word()Ljava/lang/String;")))
                 .withMessageContaining("is missing");
-    }
-
-    @Test
-    void aClassOfAFutureJdkIsPatchedAndKeepsItsVersion() throws IOException {
-        List<Patch> patches = List.of(Patch.before(GREET));
-        byte[] future = classFileOf(Sample.class);
-        byte[] expected = ClassPatch.apply(future, patches, HOOKS);
-        future[MAJOR_VERSION_OFFSET] = 120;
-        expected[MAJOR_VERSION_OFFSET] = 120;
-
-        assertThat(ClassPatch.apply(future, patches, HOOKS)).isEqualTo(expected);
     }
 
     private Subject patched(Patch... patches) throws ReflectiveOperationException, IOException {

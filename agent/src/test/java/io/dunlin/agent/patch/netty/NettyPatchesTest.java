@@ -2,12 +2,12 @@ package io.dunlin.agent.patch.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.classfile.ClassFile;
+import java.lang.constant.ClassDesc;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.objectweb.asm.ClassWriter;
-import org.objectweb.asm.Opcodes;
 
 /** The module {@code interop} tests real releases of Netty. These are the classes that cannot be patched. */
 class NettyPatchesTest {
@@ -44,9 +44,7 @@ class NettyPatchesTest {
     }
 
     private byte @Nullable [] loadEmptyClass(ClassLoader loader, String name) {
-        var empty = new ClassWriter(0);
-        empty.visit(Opcodes.V17, 0, name, null, "java/lang/Object", null);
-        return new NettyPatches.Transformer(warnings::add, false)
-                .transform(loader, name, null, null, empty.toByteArray());
+        byte[] empty = ClassFile.of().build(ClassDesc.ofInternalName(name), _ -> {});
+        return new NettyPatches.Transformer(warnings::add, false).transform(loader, name, null, null, empty);
     }
 }

@@ -33,7 +33,6 @@ class LicenseNoticesTest {
             entry("io/netty/", List.of("Copyright The Netty Project", "JCTools")),
             entry("org/bouncycastle/", List.of("The Legion of the Bouncy Castle")),
             entry("org/jspecify/", List.of("JSpecify")),
-            entry("org/objectweb/asm/", List.of("INRIA, France Telecom")),
             entry("org/pcollections/", List.of("Harold Cooper")),
             entry("org/slf4j/", List.of("QOS.ch")),
             entry("org/yaml/snakeyaml/", List.of("SnakeYAML")),
