@@ -53,6 +53,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <java.release>25</java.release>
+    <!-- A module that is not published sets this, and then gets no Javadoc jar either. -->
+    <maven.deploy.skip>false</maven.deploy.skip>
     <format>check</format>
     <format.skip>true</format.skip>
     <!-- The duration of these tests depends on the speed of the emulator, so only the profile "emulated" runs them. -->
@@ -85,7 +87,7 @@
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.4</nullaway.version>
     <okhttp.version>5.5.1</okhttp.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <pitest.version>1.30.2</pitest.version>
     <pitest.junit5.version>1.2.3</pitest.junit5.version>
@@ -415,6 +417,50 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <!-- Only "install" and "deploy" build the Javadoc jars, because that takes minutes. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <version>3.12.0</version>
+        <configuration>
+          <skip>${maven.deploy.skip}</skip>
+          <!-- Self-explanatory members and parameters need no comment. -->
+          <doclint>all,-missing</doclint>
+          <failOnWarnings>true</failOnWarnings>
+          <notimestamp>true</notimestamp>
+          <quiet>true</quiet>
+          <additionalJOptions>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
+          </additionalJOptions>
+        </configuration>
+        <executions>
+          <execution>
+            <id>javadoc</id>
+            <phase>install</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- The default execution would run first in its phase, before the Javadoc jar exists. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>install-with-javadoc</id>
+            <goals>
+              <goal>install</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -694,34 +740,6 @@
       <modules>
         <module>packaging</module>
       </modules>
-    </profile>
-    <profile>
-      <!-- Adds the Javadoc jars that Maven Central requires. packaging/central-bundle uses it. -->
-      <id>release</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.12.0</version>
-            <configuration>
-              <!-- Self-explanatory members and parameters need no comment. -->
-              <doclint>all,-missing</doclint>
-              <failOnWarnings>true</failOnWarnings>
-              <notimestamp>true</notimestamp>
-              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
-            </configuration>
-            <executions>
-              <execution>
-                <id>javadoc</id>
-                <goals>
-                  <goal>jar</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
       <!-- Mutation testing of the modules that set pit.classes and pit.tests, which are regular expressions for simple

@@ -211,6 +211,19 @@
                   </excludes>
                 </filter>
                 <filter>
+                  <!-- The license of bcprov covers these two as well. -->
+                  <artifact>org.bouncycastle:bcpkix*</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE.md</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>org.bouncycastle:bcutil*</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE.md</exclude>
+                  </excludes>
+                </filter>
+                <filter>
                   <artifact>*:*</artifact>
                   <excludes>
                     <exclude>module-info.class</exclude>

@@ -151,10 +151,17 @@
                   </excludes>
                 </filter>
                 <filter>
+                  <artifact>io.dunlin:tcp</artifact>
+                  <excludes>
+                    <exclude>io/dunlin/tcp/package-info.class</exclude>
+                  </excludes>
+                </filter>
+                <filter>
                   <artifact>*:*</artifact>
                   <excludes>
                     <exclude>module-info.class</exclude>
                     <exclude>META-INF/versions/*/module-info.class</exclude>
+                    <exclude>META-INF/versions/*/OSGI-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/*.SF</exclude>
                     <exclude>META-INF/*.DSA</exclude>

@@ -2,8 +2,7 @@
  * The replicated state of a swarm, and the Raft, RPC and certificate code that maintains it. This module is internal:
  * applications use {@code io.dunlin.swarm}.
  */
-@SuppressWarnings({"module", "requires-automatic"
-}) // The modules named in the qualified exports are built after this one, and MicroRaft is an automatic module.
+@SuppressWarnings("module") // The modules named in the qualified exports are built after this one.
 module io.dunlin.cluster {
     exports io.dunlin.cluster.bytes to
             io.dunlin.swarm;
@@ -24,5 +23,4 @@ module io.dunlin.cluster {
     requires org.bouncycastle.provider;
     requires static org.jspecify;
     requires org.slf4j;
-    requires static microraft; // The jar contains a relocated copy.
 }
