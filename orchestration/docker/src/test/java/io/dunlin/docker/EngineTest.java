@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dunlin.docker.dns.DockerForwarding;
+import io.dunlin.docker.engine.DaemonUnreachableException;
 import io.dunlin.docker.engine.Engine;
 import io.dunlin.docker.engine.EngineClient;
 import io.dunlin.docker.engine.StandIns;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,14 +64,59 @@ class EngineTest {
     void aRequestNamesTheNewestVersionThatBothSidesKnow(@TempDir Path run) throws IOException {
         try (var daemon = new FakeDaemon(run)) {
             List.of("/_ping", "/v1.41/x", "/v1.52/x", "/x").forEach(path -> daemon.answers.put(path, "{}"));
-            var client = new EngineClient(run.resolve("docker.sock"));
 
             for (String versions : List.of("1.41", "1.100", "1.41\r\nLibpod-Api-Version: 4.3.1")) {
                 daemon.headers = "Api-Version: " + versions + "\r\n";
-                var _ = client.post("/x", null, Duration.ofSeconds(5));
+                var _ = new EngineClient(run.resolve("docker.sock")).post("/x", null, Duration.ofSeconds(5));
             }
 
             assertThat(daemon.posted).containsExactly("/v1.41/x", "/v1.52/x", "/x");
+        }
+    }
+
+    @Test
+    void theVersionIsNegotiatedOnceAndAgainAfterAnUpgrade(@TempDir Path run) throws IOException {
+        try (var daemon = new FakeDaemon(run)) {
+            List.of("/_ping", "/v1.41/x", "/v1.44/x").forEach(path -> daemon.answers.put(path, "{}"));
+            var client = new EngineClient(run.resolve("docker.sock"));
+
+            for (String version : List.of("1.41", "1.41", "1.44", "1.44")) {
+                daemon.headers = "Api-Version: " + version + "\r\n";
+                var _ = client.post("/x", null, Duration.ofSeconds(5));
+            }
+
+            assertThat(daemon.posted).containsExactly("/v1.41/x", "/v1.41/x", "/v1.41/x", "/v1.44/x");
+            assertThat(daemon.pings).hasValue(2);
+        }
+    }
+
+    @Test
+    void aBadRequestIsRepeatedOnlyIfTheVersionHasChanged(@TempDir Path run) throws IOException {
+        try (var daemon = new FakeDaemon(run)) {
+            List.of("/_ping", "/v1.41/x", "/v1.52/x").forEach(path -> daemon.answers.put(path, "{}"));
+            daemon.headers = "Api-Version: 1.41\r\n";
+            var client = new EngineClient(run.resolve("docker.sock"));
+            var _ = client.get("/x", Duration.ofSeconds(5));
+            daemon.headers = "Api-Version: 1.52\r\n";
+            daemon.refused.addAll(List.of("/v1.41/x", "/v1.52/bad"));
+
+            var _ = client.post("/x", null, Duration.ofSeconds(5));
+            assertThatThrownBy(() -> client.post("/bad", null, Duration.ofSeconds(5)))
+                    .hasMessage("POST /bad: refused");
+
+            assertThat(daemon.posted).containsExactly("/v1.41/x", "/v1.52/x", "/v1.52/bad");
+        }
+    }
+
+    @Test
+    void aDaemonThatDoesNotAnswerTimesOut(@TempDir Path run) throws IOException {
+        Path socket = run.resolve("docker.sock");
+        try (var silent = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            silent.bind(UnixDomainSocketAddress.of(socket));
+
+            assertThatThrownBy(() -> new EngineClient(socket).get("/x", Duration.ofSeconds(1)))
+                    .isExactlyInstanceOf(DaemonUnreachableException.class)
+                    .hasMessageContaining("timed out after 1 s");
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A fake Docker daemon that returns a canned response for each request path. */
 final class FakeDaemon implements AutoCloseable {
@@ -25,6 +26,11 @@ final class FakeDaemon implements AutoCloseable {
 
     /** The paths of the POST requests so far. */
     final List<String> posted = new CopyOnWriteArrayList<>();
+
+    /** The paths that get the status 400. */
+    final List<String> refused = new CopyOnWriteArrayList<>();
+
+    final AtomicInteger pings = new AtomicInteger();
 
     /** The header lines of each successful response. */
     volatile String headers = "";
@@ -56,6 +62,12 @@ final class FakeDaemon implements AutoCloseable {
                 deleted.add(request.target());
             } else if (request.method().equals("POST")) {
                 posted.add(request.target());
+            } else if (request.target().equals("/_ping")) {
+                pings.incrementAndGet();
+            }
+            if (refused.contains(request.target())) {
+                lines.write("HTTP/1.0 400 Bad Request\r\n\r\n{\"message\":\"refused\"}");
+                return;
             }
             String answer = answers.get(request.target());
             lines.write(

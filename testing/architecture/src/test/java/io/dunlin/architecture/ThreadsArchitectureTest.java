@@ -86,7 +86,6 @@ class ThreadsArchitectureTest {
             entry("runners.programs.HealthProbe", PER_REQUEST),
             entry("runners.programs.ProgramLauncher", PER_REQUEST),
             entry("docker.dns.ContainerDns", AWAITED),
-            entry("docker.engine.Connection", PER_REQUEST),
             entry("engine.events.EventStream", PER_REQUEST),
             entry("engine.logs.LogStream", PER_REQUEST),
             entry("engine.server.Client", PER_REQUEST),

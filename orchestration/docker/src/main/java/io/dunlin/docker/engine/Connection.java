@@ -1,57 +1,53 @@
 package io.dunlin.docker.engine;
 
-import io.dunlin.common.threads.BlockingThreads;
-import io.dunlin.common.threads.Flag;
+import io.dunlin.common.threads.Deadline;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.BindException;
+import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
-/**
- * A single connection to the Docker daemon. The connection is closed when its timeout expires. Exception messages
- * include the daemon's socket path. Not thread-safe.
- */
+/** A connection to the engine that carries one request, and is closed when its timeout expires. Not thread-safe. */
 final class Connection extends InputStream {
-    private final Path socket;
     private final Duration timeout;
-    private final SocketChannel channel;
-    private final Flag closed = new Flag();
+    private final SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
+    private final Deadline deadline;
 
-    Connection(Path socket, Duration timeout) throws IOException {
-        this.socket = socket;
+    Connection(Duration timeout) throws IOException {
         this.timeout = timeout;
-        this.channel = SocketChannel.open(StandardProtocolFamily.UNIX);
-        BlockingThreads.builder().start(this::closeOnTimeout);
+        this.deadline = new Deadline(timeout, channel);
     }
 
-    private void closeOnTimeout() {
+    /** Connects a channel, which is closed if that fails. */
+    static void connect(SocketChannel channel, Path socket) throws IOException {
         try {
-            if (!closed.await(TimeUnit.NANOSECONDS.convert(timeout))) {
-                channel.close();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            channel.connect(UnixDomainSocketAddress.of(socket));
         } catch (IOException e) {
-            // The channel is closed regardless, and its reader reports the timeout.
+            channel.close();
+            String message = "cannot connect to the host's container engine at " + socket + " ("
+                    + DaemonUnreachableException.reason(e) + "): check that it is running and that the node may use it";
+            // The JDK reports a socket that this user may not open with a BindException.
+            boolean isRefused = e instanceof ConnectException || e instanceof BindException;
+            throw isRefused || !Files.exists(socket)
+                    ? new NoEngineException(message, e)
+                    : new DaemonUnreachableException(message, e);
         }
     }
 
     /** Connects, and sends the request. */
-    void send(byte[] headers, byte[] body) throws IOException {
+    void send(Path socket, byte[] head, byte[] body) throws IOException {
+        connect(channel, socket);
         try {
-            channel.connect(UnixDomainSocketAddress.of(socket));
-            ByteBuffer request = ByteBuffer.allocate(headers.length + body.length)
-                    .put(headers)
-                    .put(body)
-                    .flip();
-            while (request.hasRemaining()) {
-                channel.write(request);
-            }
+            var request =
+                    ByteBuffer.allocate(head.length + body.length).put(head).put(body);
+            Channels.newOutputStream(channel).write(request.array());
         } catch (IOException e) {
             throw failed(e);
         }
@@ -72,16 +68,19 @@ final class Connection extends InputStream {
         }
     }
 
+    /** Lets the rest of the response take any time. */
+    void cancelTimeout() {
+        deadline.cancel();
+    }
+
     IOException failed(IOException cause) {
-        String reason =
-                cause.getMessage() == null ? "timed out after " + timeout.toSeconds() + " s" : cause.getMessage();
-        return new DaemonUnreachableException(
-                "the Docker daemon is not responding at " + socket + ": " + reason, cause);
+        return DaemonUnreachableException.noAnswer(
+                deadline.hasPassed() ? new IOException("timed out after " + timeout.toSeconds() + " s", cause) : cause);
     }
 
     @Override
     public void close() throws IOException {
-        closed.set();
+        deadline.cancel();
         channel.close();
     }
 }

@@ -1,48 +1,74 @@
 package io.dunlin.docker.engine;
 
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.common.http.HttpHead;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ProtocolException;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP client for the Docker Engine API on a Unix socket. Each request uses its own connection and HTTP/1.0, so the
- * response is not chunked and ends when the connection closes. The API version is negotiated for each
- * request, because the daemon can be replaced at any time. Thread-safe; all methods block.
+ * The HTTP client for the Docker Engine API on a Unix socket. It sends the node's own requests, and those that the node
+ * makes for a client of its Engine API. Each request has its own connection. Thread-safe; all requests block.
  *
- * @param socket the path of the daemon's socket, such as {@code /run/docker.sock}
+ * <p>The {@linkplain EngineVersions API version} is cached. The daemon can be replaced at any time, so a request that
+ * gets the status 400 is sent again if the version has changed.
  */
-public record EngineClient(Path socket) {
-    private static final JsonMapper JSON = new JsonMapper();
-    private static final int MAX_RESPONSE_SIZE = 8 << 20;
-    private static final int BUFFER_SIZE = 1 << 16;
-    private static final int FIRST_ERROR = 400;
-    private static final String PING = "/_ping";
-    private static final Pattern VERSION = Pattern.compile("1\\.(\\d{1,4})");
+public final class EngineClient {
+    static final JsonMapper JSON = new JsonMapper();
+    static final String PING = "/_ping";
 
-    /** The newest API that this client has been checked against is 1.52, which is that of Docker 29. */
-    private static final int MAX_MINOR_VERSION = 52;
+    private static final int BUFFER_SIZE = 1 << 16;
+    private static final int BAD_REQUEST = 400;
+
+    /** A response in this protocol is not chunked, and ends when the connection closes. */
+    private static final String HTTP_1_0 = "HTTP/1.0";
+
+    private final Locator socket;
+    private final Map<String, String> headers;
+    private final EngineVersions versions = new EngineVersions(this);
+
+    /** Finds the engine's socket for each connection. */
+    @FunctionalInterface
+    public interface Locator {
+        Path find() throws IOException;
+    }
+
+    /** Creates a client for a socket such as {@code /run/docker.sock}, without connecting. */
+    public EngineClient(Path socket) {
+        this(() -> socket, Map.of());
+    }
+
+    /** Creates a client that adds the given headers to each request. */
+    public EngineClient(Locator socket, Map<String, String> headers) {
+        this.socket = socket;
+        this.headers = headers;
+    }
+
+    public EngineVersions versions() {
+        return versions;
+    }
 
     /**
      * Sends a GET request and returns the JSON response.
      *
      * @param path the request path, including any query string
-     * @param limit the timeout for the whole request, and for the negotiation before it
+     * @param limit the timeout for the whole request, and for a negotiation before it
      * @throws EngineException if the daemon responds with an error
      * @throws IOException if the daemon is unreachable, or the request times out
      */
@@ -62,13 +88,12 @@ public record EngineClient(Path socket) {
      * @throws IOException if the request fails, or the last progress message reports an error
      */
     public void pull(String path, @Nullable ObjectNode credentials, Duration limit) throws IOException {
-        String header = credentials == null
-                ? ""
-                : "X-Registry-Auth: " + Base64.getUrlEncoder().encodeToString(JSON.writeValueAsBytes(credentials))
-                        + "\r\n";
+        Map<String, String> auth = credentials == null
+                ? Map.of()
+                : Map.of("X-Registry-Auth", Base64.getUrlEncoder().encodeToString(JSON.writeValueAsBytes(credentials)));
         JsonNode last;
         // The progress messages of a large image exceed the limit for a response, so they are parsed one at a time.
-        try (InputStream progress = send("POST", path, header, null, limit)) {
+        try (InputStream progress = sendOwn("POST", path, auth, null, limit).body()) {
             last = lastJsonValue(JSON.createParser(progress));
         }
         if (last.has("errorDetail") || last.has("error")) { // "error" is deprecated since API 1.48.
@@ -90,72 +115,90 @@ public record EngineClient(Path socket) {
      * @param limit the timeout for sending the request and reading the whole response
      */
     public InputStream open(String path, Duration limit) throws IOException {
-        return send("GET", path, "", null, limit);
+        return sendOwn("GET", path, Map.of(), null, limit).body();
     }
 
     /** Sends a POST request and returns the response body as a stream. See {@link #open(String, Duration)}. */
     public InputStream open(String path, ObjectNode body, Duration limit) throws IOException {
-        return send("POST", path, "", body, limit);
+        return sendOwn("POST", path, Map.of(), body, limit).body();
     }
 
-    private JsonNode request(String method, String path, @Nullable ObjectNode body, Duration limit) throws IOException {
-        try (InputStream response = send(method, path, "", body, limit)) {
-            return lastJsonValue(JSON.createParser(readBody(response, method + " " + path)));
-        }
-    }
-
-    private static String readBody(InputStream response, String request) throws IOException {
-        byte[] all = response.readNBytes(MAX_RESPONSE_SIZE + 1);
-        if (all.length > MAX_RESPONSE_SIZE) {
-            throw new IOException(request + ": the response is longer than " + MAX_RESPONSE_SIZE + " bytes");
-        }
-        return new String(all, StandardCharsets.UTF_8);
+    /** Sends a request with the supported version closest to the given one, and returns the answer whatever its status. */
+    public EngineReply send(Optional<ApiVersion> version, EngineRequest request, Duration limit) throws IOException {
+        return exchange(() -> versions.prefix(version, limit), request, HTTP_1_0, limit)
+                .readAll();
     }
 
     /**
-     * Returns the body of a successful response.
+     * Sends a GET request whose answer may never end. Closing the stream, or interrupting its reader, ends the request.
+     * The answer is chunked, so reading fails if the engine stops in the middle of it.
      *
-     * @param headers additional header lines, each with its line break
+     * @param limit the timeout for the head of the answer
      */
-    private InputStream send(String method, String path, String headers, @Nullable ObjectNode body, Duration limit)
-            throws IOException {
-        String prefix = path.equals(PING) || path.startsWith("/v1.") ? "" : versionPrefix(limit);
-        Response response = exchange(method, prefix + path, headers, body, limit);
-        if (response.status() < FIRST_ERROR) {
-            return response.body();
-        }
-        try (InputStream error = response.body()) {
-            String request = method + " " + path;
-            throw new EngineException(
-                    response.status(), request, reason(readBody(error, request), "HTTP status " + response.status()));
-        }
+    public InputStream follow(ApiVersion version, String path, Duration limit) throws IOException {
+        var request = EngineRequest.get(path);
+        Response response = exchange(() -> versions.prefix(Optional.of(version), limit), request, "HTTP/1.1", limit)
+                .orThrow(request);
+        response.connection().cancelTimeout();
+        return response.body();
     }
 
-    /** Returns the newest version that both sides know, as a path. Podman needs none, and has its own for its own paths. */
-    private String versionPrefix(Duration limit) throws IOException {
-        Response pong = exchange("GET", PING, "", null, limit);
-        pong.body().close();
-        Matcher version = VERSION.matcher(pong.headers().getOrDefault("api-version", ""));
-        return version.matches() && !pong.headers().containsKey("libpod-api-version")
-                ? "/v1." + Math.min(Integer.parseInt(version.group(1)), MAX_MINOR_VERSION)
-                : "";
+    /** Opens a connection without a timeout, on which the caller speaks HTTP itself. */
+    public SocketChannel connect() throws IOException {
+        Path path = socket.find();
+        var channel = SocketChannel.open(StandardProtocolFamily.UNIX);
+        Connection.connect(channel, path);
+        return channel;
     }
 
-    /** A response whose body must be closed. */
-    private record Response(int status, Map<String, String> headers, InputStream body) {}
+    private JsonNode request(String method, String path, @Nullable ObjectNode body, Duration limit) throws IOException {
+        EngineReply reply = sendOwn(method, path, Map.of(), body, limit).readAll();
+        // Jackson's parser for bytes would refuse malformed UTF-8, which the output of a health check may contain.
+        return lastJsonValue(JSON.createParser(new String(reply.body(), StandardCharsets.UTF_8)));
+    }
 
-    private Response exchange(String method, String path, String headers, @Nullable ObjectNode body, Duration limit)
+    /** Sends one of the node's own requests, and returns the response if it is not an error. */
+    private Response sendOwn(
+            String method, String path, Map<String, String> extra, @Nullable ObjectNode body, Duration limit)
             throws IOException {
+        var all = new HashMap<>(extra);
+        all.put("Content-Type", "application/json");
         byte[] content = body == null ? new byte[0] : JSON.writeValueAsBytes(body);
-        String head = method + " " + path + " HTTP/1.0\r\nHost: docker\r\n" + headers
-                + "Content-Type: application/json\r\nContent-Length: " + content.length + "\r\n\r\n";
-        var connection = new Connection(socket, limit);
+        var request = new EngineRequest(method, path, all.entrySet(), content);
+        boolean needsVersion = !path.equals(PING) && !path.startsWith("/v1.");
+        return exchange(() -> needsVersion ? versions.ownPrefix(limit) : "", request, HTTP_1_0, limit)
+                .orThrow(request);
+    }
+
+    @FunctionalInterface
+    private interface VersionPrefix {
+        String get() throws IOException;
+    }
+
+    private Response exchange(VersionPrefix prefix, EngineRequest request, String protocol, Duration limit)
+            throws IOException {
+        String used = prefix.get();
+        Response response = exchangeOnce(request.head(used, protocol, headers), request.body(), limit);
+        if (response.status() != BAD_REQUEST) {
+            return response;
+        }
+        Response refusal = response.buffer();
+        String current = prefix.get();
+        return current.equals(used)
+                ? refusal
+                : exchangeOnce(request.head(current, protocol, headers), request.body(), limit);
+    }
+
+    private Response exchangeOnce(byte[] head, byte[] body, Duration limit) throws IOException {
+        var connection = new Connection(limit);
         try {
-            connection.send(head.getBytes(StandardCharsets.US_ASCII), content);
-            var response = new BufferedInputStream(connection, BUFFER_SIZE);
+            connection.send(socket.find(), head, body);
+            var input = new BufferedInputStream(connection, BUFFER_SIZE);
             try {
-                HttpHead received = HttpHead.read(response::read, BUFFER_SIZE);
-                return new Response(received.status(), received.headers(), received.body(response));
+                HttpHead received = HttpHead.read(input::read, BUFFER_SIZE);
+                var response = new Response(received.status(), received.headers(), received.body(input), connection);
+                versions.observe(response.status(), response.headers().get("api-version"));
+                return response;
             } catch (ProtocolException | EOFException e) {
                 throw connection.failed(e);
             }
@@ -165,11 +208,30 @@ public record EngineClient(Path socket) {
         }
     }
 
-    private static String reason(String body, String fallback) throws IOException {
-        try {
-            return lastJsonValue(JSON.createParser(body)).path("message").asText(fallback);
-        } catch (JsonProcessingException _) {
-            return fallback; // Podman answers an unknown path in plain text.
+    /** A response whose body must be read or closed. */
+    private record Response(int status, Map<String, String> headers, InputStream body, Connection connection) {
+        EngineReply readAll() throws IOException {
+            try {
+                return new EngineReply(status, headers, body);
+            } catch (ProtocolException | EOFException e) {
+                throw connection.failed(e);
+            }
+        }
+
+        /** Reads the body into memory, which closes the connection. */
+        Response buffer() throws IOException {
+            return new Response(
+                    status, headers, new ByteArrayInputStream(readAll().body()), connection);
+        }
+
+        Response orThrow(EngineRequest request) throws IOException {
+            if (status >= BAD_REQUEST) {
+                throw new EngineException(
+                        status,
+                        request.method() + " " + request.target(),
+                        readAll().message());
+            }
+            return this;
         }
     }
 

@@ -18,6 +18,10 @@ public final class EngineException extends IOException {
         this.reason = reason;
     }
 
+    public int status() {
+        return status;
+    }
+
     /** Returns the daemon's own message, without the request. */
     public String reason() {
         return reason;

@@ -1,4 +1,4 @@
-/** A minimal client for the Docker Engine API. */
+/** The client for the Docker Engine API. */
 @NullMarked
 package io.dunlin.docker.engine;
 

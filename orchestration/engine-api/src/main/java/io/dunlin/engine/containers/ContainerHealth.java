@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dunlin.engine.host.EngineHost;
+import io.dunlin.engine.http.ApiException;
 import io.dunlin.engine.http.Filters;
 import io.dunlin.engine.http.Request;
 import io.dunlin.engine.json.DockerTime;
@@ -99,7 +100,8 @@ public final class ContainerHealth {
         // The engine reads the first value of a repeated parameter.
         String target = request.target().path() + "?" + parameters + "filters=" + filters.toQueryValue() + "&"
                 + request.target().rawQuery();
-        return engine.forward(request, target, null).orThrow().json();
+        return ApiException.requireSuccess(engine.forward(request, target, null))
+                .json();
     }
 
     private static void addToSummary(ObjectNode container, HealthReport report) {

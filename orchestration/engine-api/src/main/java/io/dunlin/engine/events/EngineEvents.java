@@ -1,8 +1,8 @@
 package io.dunlin.engine.events;
 
-import io.dunlin.engine.http.ApiVersion;
+import io.dunlin.docker.engine.ApiVersion;
+import io.dunlin.docker.engine.NoEngineException;
 import io.dunlin.engine.proxy.HostEngine;
-import io.dunlin.engine.proxy.NoEngineException;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;

@@ -1,5 +1,6 @@
 package io.dunlin.engine.http;
 
+import io.dunlin.docker.engine.EngineReply;
 import org.jspecify.annotations.Nullable;
 
 /** Ends a request with an HTTP status and a message for the user, which must not contain a secret. */
@@ -54,5 +55,17 @@ public final class ApiException extends RuntimeException {
     @Override
     public String getMessage() {
         return String.valueOf(super.getMessage());
+    }
+
+    /**
+     * Returns an answer of the host's engine if it is a success.
+     *
+     * @throws ApiException with the engine's status and message otherwise
+     */
+    public static EngineReply requireSuccess(EngineReply reply) {
+        if (!reply.isSuccess()) {
+            throw new ApiException(reply.status(), reply.message());
+        }
+        return reply;
     }
 }

@@ -1,6 +1,7 @@
 package io.dunlin.engine.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.docker.engine.ApiVersion;
 import io.dunlin.engine.json.Json;
 import io.dunlin.engine.json.JsonFields;
 import io.netty.handler.codec.http.HttpHeaders;

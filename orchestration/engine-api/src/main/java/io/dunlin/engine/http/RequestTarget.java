@@ -1,5 +1,6 @@
 package io.dunlin.engine.http;
 
+import io.dunlin.docker.engine.ApiVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

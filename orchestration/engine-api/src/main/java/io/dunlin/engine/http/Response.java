@@ -1,6 +1,7 @@
 package io.dunlin.engine.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.docker.engine.EngineReply;
 import io.dunlin.engine.json.Json;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -63,5 +64,15 @@ public sealed interface Response {
     /** Returns a streamed answer. The body is always called, exactly once, so it can release what the handler opened. */
     static Streamed stream(String contentType, Body body) {
         return new Streamed(contentType, body);
+    }
+
+    /** Returns the status, content type and body of an answer of the host's engine. */
+    static Complete of(EngineReply reply) {
+        return new Complete(
+                reply.status(),
+                reply.header("Content-Type")
+                        .map(type -> Map.of("Content-Type", type))
+                        .orElse(Map.of()),
+                reply.body());
     }
 }

@@ -2,7 +2,7 @@ package io.dunlin.engine.networks;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.docker.engine.EngineClient;
+import io.dunlin.docker.engine.EngineReply;
 import io.dunlin.docker.engine.StandIns;
 import io.dunlin.docker.engine.StandIns.StandIn;
 import io.dunlin.engine.containers.ContainerHealth;
@@ -15,7 +15,6 @@ import io.dunlin.engine.http.Request;
 import io.dunlin.engine.http.Response;
 import io.dunlin.engine.http.Router;
 import io.dunlin.engine.json.JsonFields;
-import io.dunlin.engine.proxy.EngineReply;
 import io.dunlin.engine.proxy.HostEngine;
 import io.dunlin.engine.proxy.TaskContainerNames;
 import io.dunlin.swarm.SwarmNetwork;
@@ -88,8 +87,7 @@ public final class AttachmentRoutes {
                 endpoints.set(standIn.name(), endpoint instanceof ObjectNode set ? remove(set, "NetworkID") : endpoint);
             }
         });
-        return engine.forward(request, request.target().unversioned(), body.tree())
-                .toResponse();
+        return Response.of(engine.forward(request, request.target().unversioned(), body.tree()));
     }
 
     /** Returns the stand-in for each name or ID that refers to a swarm network. */
@@ -117,7 +115,7 @@ public final class AttachmentRoutes {
             throw ApiException.notImplemented("Podman cannot attach a container to the swarm network " + network.name()
                     + " through this API: run it as a service, or use the CNI plugin");
         }
-        return new StandIns(new EngineClient(socket)).obtain(network.name(), network.isInternal(), true);
+        return new StandIns(engine.client()).obtain(network.name(), network.isInternal(), true);
     }
 
     /** Removes a field whose name, as in Go, may have any case. */
@@ -134,8 +132,7 @@ public final class AttachmentRoutes {
             return Response.PASS;
         }
         var _ = remove(body.object("EndpointConfig").tree(), "NetworkID");
-        return engine.forward(request, "/networks/" + standIn.name() + "/connect", body.tree())
-                .toResponse();
+        return Response.of(engine.forward(request, "/networks/" + standIn.name() + "/connect", body.tree()));
     }
 
     private Response disconnect(Request request) throws IOException {
@@ -151,7 +148,7 @@ public final class AttachmentRoutes {
         for (StandIn standIn : catalog.standIns(network.get())) {
             EngineReply reply = engine.forward(request, "/networks/" + standIn.name() + "/disconnect", null);
             if (reply.isSuccess()) {
-                return reply.toResponse();
+                return Response.of(reply);
             }
             response = Response.error(
                     reply.status(),
@@ -186,12 +183,12 @@ public final class AttachmentRoutes {
     private Response inspect(Request request) throws IOException {
         EngineReply reply = engine.forward(request);
         if (!reply.isSuccess()) {
-            return reply.toResponse();
+            return Response.of(reply);
         }
         NetworkCatalog catalog = NetworkCatalog.read(host, engine, request.version());
         JsonNode container = reply.json();
         if (!new ContainerHealth(host).addTo(container) && catalog.standIns().isEmpty()) {
-            return reply.toResponse();
+            return Response.of(reply);
         }
         new StandInNames(catalog).replaceIn(container);
         return Response.json(reply.status(), container);

@@ -1,12 +1,12 @@
 package io.dunlin.engine.networks;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.docker.engine.ApiVersion;
 import io.dunlin.docker.engine.StandIns.StandIn;
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.engine.host.LocalNode;
 import io.dunlin.engine.host.SwarmUnavailableException;
 import io.dunlin.engine.http.ApiException;
-import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.proxy.HostEngine;
 import io.dunlin.lb.internal.LegalName;
 import io.dunlin.swarm.Swarm;
@@ -83,8 +83,7 @@ final class NetworkCatalog {
      */
     static List<Local> local(HostEngine engine, ApiVersion version, String target) {
         try {
-            return engine.get(version, target)
-                    .orThrow()
+            return ApiException.requireSuccess(engine.get(version, target))
                     .json()
                     .valueStream()
                     .filter(network -> !network.path("Scope").asText().equals(NetworkJson.SCOPE))

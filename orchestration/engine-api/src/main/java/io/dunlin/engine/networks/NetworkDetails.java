@@ -2,11 +2,11 @@ package io.dunlin.engine.networks;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.docker.engine.EngineReply;
 import io.dunlin.docker.engine.StandIns.StandIn;
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.engine.http.Request;
 import io.dunlin.engine.json.Json;
-import io.dunlin.engine.proxy.EngineReply;
 import io.dunlin.engine.proxy.HostEngine;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.ServiceStatus;

@@ -2,7 +2,7 @@ package io.dunlin.engine.networks;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.engine.http.ApiVersion;
+import io.dunlin.docker.engine.ApiVersion;
 import io.dunlin.engine.json.DockerTime;
 import io.dunlin.engine.json.Json;
 import io.dunlin.swarm.SwarmNetwork;

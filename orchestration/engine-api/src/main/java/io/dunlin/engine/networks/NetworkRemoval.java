@@ -2,11 +2,11 @@ package io.dunlin.engine.networks;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.docker.engine.ApiVersion;
+import io.dunlin.docker.engine.EngineReply;
 import io.dunlin.docker.engine.StandIns.StandIn;
 import io.dunlin.engine.host.EngineHost;
-import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.http.Filters;
-import io.dunlin.engine.proxy.EngineReply;
 import io.dunlin.engine.proxy.HostEngine;
 import io.dunlin.swarm.Swarm;
 import io.dunlin.swarm.SwarmException;

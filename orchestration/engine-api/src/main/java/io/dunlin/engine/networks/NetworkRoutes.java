@@ -112,7 +112,7 @@ public final class NetworkRoutes {
 
     private Response forward(Request request, Local network) throws IOException {
         String target = "/networks/" + network.id() + "?" + request.target().rawQuery();
-        return engine.forward(request, target, null).toResponse();
+        return Response.of(engine.forward(request, target, null));
     }
 
     private Response passOrNotFound(Request request) {

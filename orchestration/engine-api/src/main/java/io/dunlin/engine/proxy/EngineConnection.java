@@ -1,5 +1,6 @@
 package io.dunlin.engine.proxy;
 
+import io.dunlin.docker.engine.EngineVersions;
 import io.dunlin.engine.wire.MessageReader;
 import io.dunlin.engine.wire.MessageWriter;
 import io.netty.handler.codec.http.HttpResponse;
@@ -7,7 +8,6 @@ import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
-import java.util.function.Consumer;
 
 /**
  * A connection to the host's engine that carries one request. One thread may write the request while another reads the
@@ -17,13 +17,13 @@ public final class EngineConnection implements Closeable {
     private final SocketChannel channel;
     private final MessageReader reader;
     private final MessageWriter writer;
-    private final Consumer<HttpResponse> observer;
+    private final EngineVersions versions;
 
-    EngineConnection(SocketChannel channel, String method, Consumer<HttpResponse> observer) {
+    EngineConnection(SocketChannel channel, String method, EngineVersions versions) {
         this.channel = channel;
         this.reader = MessageReader.ofResponses(channel, method);
         this.writer = new MessageWriter(channel);
-        this.observer = observer;
+        this.versions = versions;
     }
 
     public MessageWriter writer() {
@@ -38,7 +38,7 @@ public final class EngineConnection implements Closeable {
     public HttpResponse readResponse() throws IOException {
         while (reader.readHead() instanceof HttpResponse response) {
             if (response.status().code() >= 200 || response.status().code() == 101) {
-                observer.accept(response);
+                versions.observe(response.status().code(), response.headers().get(EngineVersions.HEADER));
                 return response;
             }
         }

@@ -1,33 +1,33 @@
 package io.dunlin.engine.proxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.docker.engine.ApiVersion;
+import io.dunlin.docker.engine.DaemonUnreachableException;
+import io.dunlin.docker.engine.EngineClient;
+import io.dunlin.docker.engine.EngineException;
+import io.dunlin.docker.engine.EngineReply;
+import io.dunlin.docker.engine.EngineRequest;
+import io.dunlin.docker.engine.EngineVersions;
+import io.dunlin.docker.engine.NoEngineException;
 import io.dunlin.engine.http.ApiException;
-import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.http.Request;
 import io.dunlin.engine.http.RequestTarget;
 import io.dunlin.engine.json.Json;
-import io.dunlin.engine.wire.Deadline;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpResponse;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.BindException;
-import java.net.ConnectException;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The container engine of this host, which may be absent, or start and stop at any time. Thread-safe.
+ * Passes the requests of this API's clients on to the container engine of this host, which may be absent, or start and
+ * stop at any time. Thread-safe.
  *
  * <p>A <i>target</i> is an escaped path and query without a version, such as {@code /networks?filters=...}. It is sent
  * with the version closest to the client's that the engine supports. Every call throws an {@link IOException} whose
@@ -43,14 +43,11 @@ public final class HostEngine {
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(10);
-    private static final int MAX_REPLY_BYTES = 32 << 20;
     private static final byte[] NO_BODY = {};
 
     private final Supplier<Optional<Path>> configured;
     private final Path ownSocket;
-    private volatile @Nullable Versions versions;
-
-    private record Versions(ApiVersion min, ApiVersion max) {}
+    private final EngineClient client = new EngineClient(this::requireSocket, Map.of(FORWARDED_HEADER, "1"));
 
     /**
      * Creates a client, without connecting.
@@ -61,6 +58,11 @@ public final class HostEngine {
     public HostEngine(Supplier<Optional<Path>> socket, Path ownSocket) {
         this.configured = socket;
         this.ownSocket = ownSocket;
+    }
+
+    /** Returns the client for the node's own requests. */
+    public EngineClient client() {
+        return client;
     }
 
     /** Returns the engine's socket, if it exists and is not this API's own. */
@@ -84,7 +86,7 @@ public final class HostEngine {
     /** Returns the engine's answer to {@code /_ping}, unless it is absent or takes more than a few seconds. */
     public Optional<EngineReply> ping() {
         try {
-            return Optional.of(call("GET", "/_ping", new DefaultHttpHeaders(), NO_BODY, PING_TIMEOUT))
+            return Optional.of(client.send(Optional.empty(), EngineRequest.get("/_ping"), PING_TIMEOUT))
                     .filter(EngineReply::isSuccess);
         } catch (IOException e) {
             return Optional.empty(); // a request that needs the engine reports the reason
@@ -98,7 +100,7 @@ public final class HostEngine {
      * @param ping the result of {@link #ping}
      */
     public static ApiVersion advertisedVersion(Optional<EngineReply> ping) {
-        return ping.flatMap(reply -> reply.header("Api-Version"))
+        return ping.flatMap(reply -> reply.header(EngineVersions.HEADER))
                 .flatMap(ApiVersion::parse)
                 .map(version -> version.clamp(OLDEST_ADVERTISED, ApiVersion.CURRENT))
                 .orElse(ApiVersion.CURRENT);
@@ -126,7 +128,10 @@ public final class HostEngine {
      * @param body the body to send instead of the client's, or null to keep that
      */
     public EngineReply forward(Request request, String target, @Nullable JsonNode body) throws IOException {
-        HttpHeaders headers = HopHeaders.without(request.headers()).remove("Accept-Encoding");
+        HttpHeaders headers = HopHeaders.without(request.headers())
+                .remove("Accept-Encoding")
+                .remove("Content-Length")
+                .remove("Host");
         return send(request.target().version(), request.method(), target, headers, body, request.body());
     }
 
@@ -143,7 +148,7 @@ public final class HostEngine {
         }
         byte[] body = json == null ? otherwise : Json.line(json);
         Duration timeout = method.equals("GET") ? READ_TIMEOUT : CHANGE_TIMEOUT;
-        return call(method, versioned(version, target), headers, body, timeout);
+        return client.send(version, new EngineRequest(method, checked(target), headers, body), timeout);
     }
 
     /**
@@ -152,57 +157,33 @@ public final class HostEngine {
      * @throws ApiException with the engine's status and message if it refuses
      */
     public InputStream stream(ApiVersion version, String target) throws IOException {
-        EngineConnection connection = open(Optional.of(version), "GET", target, new DefaultHttpHeaders());
-        var deadline = new Deadline(READ_TIMEOUT, connection);
         try {
-            HttpResponse response = connection.readResponse();
-            if (response.status().code() != 200) {
-                EngineReply refusal = readReply(connection, response);
-                throw new ApiException(refusal.status(), refusal.message());
-            }
-            return new FilterInputStream(connection.reader().body()) {
-                @Override
-                public void close() throws IOException {
-                    connection.close();
-                }
-            };
-        } catch (IOException e) {
-            connection.close();
-            throw noAnswer(e);
-        } catch (RuntimeException e) {
-            connection.close();
-            throw e;
-        } finally {
-            deadline.cancel();
+            return client.follow(version, checked(target), READ_TIMEOUT);
+        } catch (EngineException e) {
+            throw new ApiException(e.status(), e.reason());
         }
     }
 
     /** Sends the head of a request. The caller sends the body that the headers announce, and closes the connection. */
     public EngineConnection open(Optional<ApiVersion> version, String method, String target, HttpHeaders headers)
             throws IOException {
-        return open(method, versioned(version, target), headers);
+        String versioned = client.versions().prefix(version, READ_TIMEOUT) + checked(target);
+        headers.set("Host", "docker").set(FORWARDED_HEADER, "1");
+        var connection = new EngineConnection(client.connect(), method, client.versions());
+        try {
+            connection.writer().writeRequest(method, versioned, headers);
+            return connection;
+        } catch (IOException e) {
+            connection.close();
+            throw DaemonUnreachableException.noAnswer(e);
+        }
     }
 
-    private EngineConnection open(String method, String target, HttpHeaders headers) throws IOException {
+    private static String checked(String target) {
         if (RequestTarget.parse(target).isAboutSwarm()) {
             throw new AssertionError("a request about the swarm must not reach the host's engine");
         }
-        Path path = requireSocket();
-        headers.set("Host", "docker").set(FORWARDED_HEADER, "1");
-        var channel = SocketChannel.open(StandardProtocolFamily.UNIX);
-        try {
-            channel.connect(UnixDomainSocketAddress.of(path));
-            var connection = new EngineConnection(channel, method, this::observe);
-            connection.writer().writeRequest(method, target, headers);
-            return connection;
-        } catch (IOException e) {
-            channel.close();
-            String message = "cannot connect to the host's container engine at " + path + " (" + e.getMessage()
-                    + "): check that it is running and that the node may use it";
-            // The JDK reports a socket that this user may not open with a BindException.
-            boolean isRefused = e instanceof ConnectException || e instanceof BindException;
-            throw isRefused || !Files.exists(path) ? new NoEngineException(message, e) : new IOException(message, e);
-        }
+        return target;
     }
 
     private Path requireSocket() throws IOException {
@@ -221,50 +202,8 @@ public final class HostEngine {
                         null));
     }
 
-    private EngineReply call(String method, String target, HttpHeaders headers, byte[] body, Duration timeout)
-            throws IOException {
-        headers.remove("Content-Length");
-        if (body.length > 0 || !method.equals("GET")) {
-            headers.set("Content-Length", body.length);
-        }
-        try (EngineConnection connection = open(method, target, headers)) {
-            var deadline = new Deadline(timeout, connection);
-            try {
-                connection.writer().write(ByteBuffer.wrap(body));
-                return readReply(connection, connection.readResponse());
-            } catch (IOException e) {
-                throw noAnswer(
-                        deadline.hasPassed() ? new IOException("timed out after " + timeout.toSeconds() + " s", e) : e);
-            } finally {
-                deadline.cancel();
-            }
-        }
-    }
-
-    private static EngineReply readReply(EngineConnection connection, HttpResponse response) throws IOException {
-        byte[] body = connection.reader().body().readNBytes(MAX_REPLY_BYTES + 1);
-        if (body.length > MAX_REPLY_BYTES) {
-            throw new IOException("its answer is larger than " + MAX_REPLY_BYTES + " bytes");
-        }
-        return new EngineReply(response.status().code(), response.headers(), body);
-    }
-
-    /** Describes, for the user, a failure to read the engine's answer. */
-    public static IOException noAnswer(IOException cause) {
-        String reason = cause.getMessage() == null ? "the connection was closed" : cause.getMessage();
-        return new IOException("the host's container engine did not answer (" + reason + "): see its log", cause);
-    }
-
-    private String versioned(Optional<ApiVersion> version, String target) throws IOException {
-        if (version.isEmpty()) {
-            return target;
-        }
-        Versions range = versions();
-        return "/v" + version.get().clamp(range.min(), range.max()) + target;
-    }
-
     ApiVersion newestVersion() throws IOException {
-        return versions().max();
+        return client.versions().newest(READ_TIMEOUT);
     }
 
     /** Returns whether an engine is present whose newest version is at least the given one. */
@@ -273,33 +212,6 @@ public final class HostEngine {
             return newestVersion().compareTo(version) >= 0;
         } catch (IOException e) {
             return false; // an absent engine supports nothing
-        }
-    }
-
-    private Versions versions() throws IOException {
-        Versions known = versions;
-        if (known == null) {
-            EngineReply reply = call("GET", "/version", new DefaultHttpHeaders(), NO_BODY, READ_TIMEOUT);
-            if (!reply.isSuccess()) {
-                throw new IOException("the host's container engine did not report its version: " + reply.message());
-            }
-            JsonNode answer = reply.json();
-            known = new Versions(
-                    ApiVersion.parse(answer.path("MinAPIVersion").asText()).orElse(ApiVersion.MINIMUM),
-                    ApiVersion.parse(answer.path("ApiVersion").asText()).orElse(ApiVersion.CURRENT));
-            versions = known;
-        }
-        return known;
-    }
-
-    /** Forgets the engine's versions when an answer suggests that it was upgraded or reconfigured. */
-    private void observe(HttpResponse response) {
-        Versions known = versions;
-        String newest = response.headers().get("Api-Version");
-        if (known != null
-                && (response.status().code() == 400
-                        || (newest != null && !newest.equals(known.max().toString())))) {
-            versions = null;
         }
     }
 }

@@ -1,8 +1,9 @@
 package io.dunlin.engine.proxy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.docker.engine.ApiVersion;
+import io.dunlin.docker.engine.NoEngineException;
 import io.dunlin.engine.http.ApiException;
-import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.http.Filters;
 import io.dunlin.engine.http.Request;
 import io.dunlin.engine.http.RequestTarget;

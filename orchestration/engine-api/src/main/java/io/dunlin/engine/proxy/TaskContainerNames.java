@@ -1,6 +1,7 @@
 package io.dunlin.engine.proxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dunlin.engine.http.ApiException;
 import io.dunlin.engine.http.Filters;
 import io.dunlin.engine.http.Request;
 import io.dunlin.engine.http.RequestTarget;
@@ -57,8 +58,8 @@ public final class TaskContainerNames {
         List<String> labels =
                 List.of("com.docker.swarm.service.name=" + name.group(1), "com.docker.swarm.task.id=" + name.group(2));
         String filters = Filters.parse("").with("label", labels).toQueryValue();
-        JsonNode found = engine.get(request.version(), "/containers/json?all=1&filters=" + filters)
-                .orThrow()
+        JsonNode found = ApiException.requireSuccess(
+                        engine.get(request.version(), "/containers/json?all=1&filters=" + filters))
                 .json();
         return found.size() == 1 ? Optional.of(found.path(0)) : Optional.empty();
     }

@@ -1,7 +1,7 @@
 package io.dunlin.engine.server;
 
+import io.dunlin.docker.engine.ApiVersion;
 import io.dunlin.engine.http.ApiException;
-import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.http.Handler;
 import io.dunlin.engine.http.Request;
 import io.dunlin.engine.http.RequestTarget;

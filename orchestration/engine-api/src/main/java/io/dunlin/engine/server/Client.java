@@ -1,9 +1,9 @@
 package io.dunlin.engine.server;
 
 import io.dunlin.common.threads.BlockingThreads;
+import io.dunlin.common.threads.Deadline;
 import io.dunlin.engine.http.ApiException;
 import io.dunlin.engine.http.Response;
-import io.dunlin.engine.wire.Deadline;
 import io.dunlin.engine.wire.MessageReader;
 import io.dunlin.engine.wire.MessageWriter;
 import io.dunlin.node.local.LocalServer;

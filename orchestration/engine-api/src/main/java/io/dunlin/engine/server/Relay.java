@@ -1,5 +1,6 @@
 package io.dunlin.engine.server;
 
+import io.dunlin.docker.engine.DaemonUnreachableException;
 import io.dunlin.engine.http.RequestTarget;
 import io.dunlin.engine.http.Response;
 import io.dunlin.engine.proxy.EngineConnection;
@@ -117,7 +118,9 @@ final class Relay {
                     malformed != null
                             ? Response.error(malformed.status(), String.valueOf(malformed.getMessage()))
                             : Response.error(
-                                    502, String.valueOf(HostEngine.noAnswer(e).getMessage())));
+                                    502,
+                                    String.valueOf(DaemonUnreachableException.noAnswer(e)
+                                            .getMessage())));
             return;
         }
         boolean isChunked = HttpUtil.isTransferEncodingChunked(response);

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dunlin.engine.http.ApiVersion;
+import io.dunlin.docker.engine.ApiVersion;
 import io.dunlin.engine.json.JsonFields;
 import io.dunlin.engine.json.UnknownFields;
 import io.dunlin.engine.spec.fields.Draft;

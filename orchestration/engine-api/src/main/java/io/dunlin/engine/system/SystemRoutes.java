@@ -1,13 +1,13 @@
 package io.dunlin.engine.system;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dunlin.docker.engine.ApiVersion;
+import io.dunlin.docker.engine.EngineReply;
 import io.dunlin.engine.host.EngineHost;
 import io.dunlin.engine.host.LocalNode;
-import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.http.Request;
 import io.dunlin.engine.http.Response;
 import io.dunlin.engine.http.Router;
-import io.dunlin.engine.proxy.EngineReply;
 import io.dunlin.engine.proxy.HostEngine;
 import java.io.IOException;
 import java.util.List;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.docker.engine.ApiVersion;
 import io.dunlin.engine.fixture.Connection;
 import io.dunlin.engine.fixture.Reply;
-import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.http.Response;
 import io.dunlin.swarm.SwarmException;
 import java.io.EOFException;

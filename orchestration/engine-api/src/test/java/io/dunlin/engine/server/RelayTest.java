@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dunlin.docker.engine.ApiVersion;
 import io.dunlin.engine.fixture.Connection;
 import io.dunlin.engine.fixture.FakeEngine;
 import io.dunlin.engine.fixture.Reply;
-import io.dunlin.engine.http.ApiVersion;
 import io.dunlin.engine.http.Response;
 import io.dunlin.engine.json.Json;
 import io.dunlin.engine.proxy.HostEngine;

@@ -1,4 +1,4 @@
-package io.dunlin.engine.http;
+package io.dunlin.docker.engine;
 
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -9,7 +9,7 @@ public record ApiVersion(int major, int minor) implements Comparable<ApiVersion>
     /** The oldest version that is served, which is the first with swarm mode. */
     public static final ApiVersion MINIMUM = new ApiVersion(1, 24);
 
-    /** The newest version whose swarm endpoints are implemented. */
+    /** The newest version that the node serves and sends, which is that of Docker 29. */
     public static final ApiVersion CURRENT = new ApiVersion(1, 52);
 
     private static final Pattern FORM = Pattern.compile("([0-9]{1,4})\\.([0-9]{1,4})(?:\\.[0-9]{1,4})?");

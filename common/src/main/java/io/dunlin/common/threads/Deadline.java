@@ -1,4 +1,4 @@
-package io.dunlin.engine.wire;
+package io.dunlin.common.threads;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -7,14 +7,17 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Closes a channel unless it is cancelled in time. Blocking Unix sockets have no timeouts of their own. */
+/**
+ * Closes a channel unless it is cancelled in time, because blocking Unix sockets have no timeouts of their own. All
+ * deadlines share the JDK's timer thread. Thread-safe.
+ */
 public final class Deadline {
     private final CompletableFuture<Boolean> hasPassed = new CompletableFuture<>();
 
     @SuppressWarnings("FutureReturnValueIgnored") // a channel counts as closed even if closing it fails
     public Deadline(Duration timeout, Closeable channel) {
         hasPassed
-                .completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)
                 .thenAccept(isLate -> {
                     try {
                         if (isLate) {
