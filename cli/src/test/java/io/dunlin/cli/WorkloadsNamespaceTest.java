@@ -2,6 +2,7 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.RouteTable;
@@ -76,7 +77,7 @@ class WorkloadsNamespaceTest {
         RunningNode running = RunningNode.start(
                         NodeFile.read(file),
                         () -> NodeFile.read(file),
-                        ClusterMode.STANDALONE,
+                        ClusterMode.STANDALONE, List.of(),
                         new ControlSocket(Supervisor.standalone(), directory.resolve("control.sock"), RouteTable.of()),
                         false,
                         lines::add)

@@ -30,6 +30,11 @@ public final class Resources implements Closeable {
         }
     }
 
+    /** Gives up the resources without closing them, because the start that they would have undone has succeeded. */
+    public synchronized void release() {
+        open.clear();
+    }
+
     public synchronized boolean isClosed() {
         return isClosed;
     }

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.lifecycle;
 
+import java.util.List;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlSocket;
@@ -194,7 +195,7 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
                 each -> RunningNode.start(
                                 storePolicies(blockForWorkloads(each)),
                                 next,
-                                swarm.mode().with(new CniRuntimes(directory)).with(new DockerDaemon(directory)),
+                                swarm.mode(), List.of(new CniRuntimes(directory), new DockerDaemon(directory)),
                                 controlSocket,
                                 mayRevealKeys,
                                 log)

@@ -1,5 +1,8 @@
 package io.dunlin.daemon.lifecycle;
 
+import io.dunlin.daemon.swarm.ClusterMode.Session;
+import io.dunlin.daemon.swarm.Integration;
+import java.util.ArrayList;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.threads.Resources;
 import io.dunlin.daemon.api.ControlSocket;
@@ -48,6 +51,7 @@ public final class RunningNode implements AutoCloseable {
 
     private final Resources components = new Resources();
     private final OverlayNode node;
+    private final List<Integration> integrations;
     private final ReconcileLoop loop;
     private final Consumer<String> log;
     private final FileReload reload;
@@ -65,7 +69,8 @@ public final class RunningNode implements AutoCloseable {
      *
      * @param plan the part of the configuration that can be applied immediately
      */
-    private RunningNode(OverlayNode node, NodePlan plan, Supplier<NodePlan> file, Consumer<String> log) {
+    private RunningNode(OverlayNode node, NodePlan plan, Supplier<NodePlan> file, List<Integration> integrations, Consumer<String> log) {
+        this.integrations = integrations;
         this.node = node;
         this.log = log;
         this.loop = new ReconcileLoop(node.supervisor());
@@ -92,6 +97,7 @@ public final class RunningNode implements AutoCloseable {
      *
      * @param file rereads the configuration file, for {@link #reload}
      * @param mode the cluster mode: swarm or standalone
+     * @param integrations what connects the node with other software on the host, in the order in which it starts
      * @param controlSocket the control socket's server
      * @param mayRevealKeys whether clients of the control socket may read keys
      * @param log receives log lines, on any thread
@@ -103,6 +109,7 @@ public final class RunningNode implements AutoCloseable {
             NodePlan plan,
             Supplier<NodePlan> file,
             ClusterMode mode,
+            List<Integration> integrations,
             ControlSocket controlSocket,
             boolean mayRevealKeys,
             Consumer<String> log) {
@@ -110,12 +117,12 @@ public final class RunningNode implements AutoCloseable {
         Optional<OverlayNode> node = runStep(
                 plan.location(),
                 () -> address.await(
-                        () -> mode.start(plan),
+                        () -> startNode(plan, mode, integrations),
                         line -> LOG.warn(log, "node " + plan.node().name() + " " + line)));
         if (node.isEmpty()) {
             return Optional.empty();
         }
-        var running = new RunningNode(node.get(), mode.initialPlan(plan), file, log);
+        var running = new RunningNode(node.get(), mode.initialPlan(plan), file, integrations, log);
         try {
             running.startComponents(plan, mode, controlSocket, mayRevealKeys);
             return Optional.of(running);
@@ -126,6 +133,22 @@ public final class RunningNode implements AutoCloseable {
                 e.addSuppressed(second);
             }
             throw e instanceof RejectedStateException rejected ? badInput(rejected) : e;
+        }
+    }
+
+    private static OverlayNode startNode(NodePlan plan, ClusterMode mode, List<Integration> integrations)
+            throws IOException {
+        NodePlan configured = plan;
+        for (Integration each : integrations) {
+            configured = each.configure(configured);
+        }
+        OverlayNode node = mode.start(configured);
+        try {
+            integrations.forEach(each -> each.prepare(node, plan));
+            return node;
+        } catch (RuntimeException e) {
+            node.close();
+            throw e;
         }
     }
 
@@ -206,12 +229,13 @@ public final class RunningNode implements AutoCloseable {
     /** Opens the networks, and starts what needs them. It can be repeated if the cluster was unavailable. */
     private void openNetworks(NodePlan plan, ClusterMode mode, ControlSocket controlSocket, boolean mayRevealKeys) {
         reload.networks().start();
-        ClusterMode.Session session = mode.startSession(node, reload.networks(), plan, log);
-        own(session::close);
+        List<Session> sessions = startSessions(plan, mode);
+        own(() -> sessions.reversed().forEach(Session::close));
         node.health().include(() -> FailureLog.asProblems(controlSocket.recentErrors()));
-        node.health().include(() -> FailureLog.asProblems(session.failures()));
-        RouteTable routes = Routes.forNode(node, reload, mayRevealKeys, session.joinPolicy(), session.swarm())
-                .and(new RouteTable(session::routes));
+        node.health().include(() -> FailureLog.asProblems(sessions.stream().flatMap(each -> each.failures().stream()).toList()));
+        Session cluster = sessions.getFirst();
+        RouteTable routes = Routes.forNode(node, reload, mayRevealKeys, cluster.joinPolicy(), cluster.swarm())
+                .and(new RouteTable(() -> sessions.stream().flatMap(each -> each.routes().stream()).toList()));
         boolean mustReload;
         synchronized (this) {
             runStep("", () -> {
@@ -228,6 +252,22 @@ public final class RunningNode implements AutoCloseable {
                         + (mayRevealKeys ? ", UNSAFE: clients can read the encryption keys" : ""));
         if (mustReload) {
             reload("postponed reload");
+        }
+    }
+
+    /** Starts the session of the cluster mode, and then those of the integrations. After a failure, none is running. */
+    private List<Session> startSessions(NodePlan plan, ClusterMode mode) {
+        Session cluster = mode.startSession(node, reload.networks(), plan, log);
+        var sessions = new ArrayList<>(List.of(cluster));
+        try {
+            for (Integration each : integrations) {
+                sessions.add(each.startSession(node, cluster.joinPolicy(), reload.networks(), plan, log));
+                sessions.getLast().dockerDriver().ifPresent(cluster::useDockerDriver);
+            }
+            return sessions;
+        } catch (RuntimeException e) {
+            sessions.reversed().forEach(Session::close);
+            throw e;
         }
     }
 

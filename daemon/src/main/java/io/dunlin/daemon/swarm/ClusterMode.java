@@ -66,12 +66,7 @@ public interface ClusterMode {
      */
     Session startSession(OverlayNode node, NetworkReconciler networks, NodePlan plan, Consumer<String> log);
 
-    /** Returns this cluster mode extended with an integration, such as the Docker network driver. */
-    default ClusterMode with(Integration integration) {
-        return new IntegratedMode(this, integration);
-    }
-
-    /** The background tasks that a cluster mode runs for one node. Closing the session stops them. */
+    /** The background tasks that a cluster mode or an {@link Integration} runs for one node. Closing the session stops them. */
     interface Session extends AutoCloseable {
         /** Returns this session's control API routes, which extend or override the standard routes of a node. */
         List<Route> routes();

@@ -18,7 +18,7 @@ public interface Integration {
     default void prepare(OverlayNode node, NodePlan plan) {}
 
     /**
-     * Starts the integration and returns its session. The session's own {@code joinPolicy()} is ignored.
+     * Starts the integration and returns its session. The session's own {@code joinPolicy()} and {@code swarm()} are ignored.
      *
      * @param joinPolicy the policy for joining and leaving networks as endpoints are attached and detached
      * @param log receives a log line for each change

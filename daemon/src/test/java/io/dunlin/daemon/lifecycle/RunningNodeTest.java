@@ -67,7 +67,7 @@ class RunningNodeTest {
         NodePlan plan = NodeFile.parse("node.yaml", "{node: n, dataPath: {address: 127.0.239.2, socket: portable}}");
         try (var socket = new ControlSocket(
                 Supervisor.standalone(), directory.resolve("run").resolve("n.sock"), new RouteTable(List::of))) {
-            RunningNode running = RunningNode.start(plan, () -> plan, new FailsToClose(), socket, false, _ -> {})
+            RunningNode running = RunningNode.start(plan, () -> plan, new FailsToClose(), List.of(), socket, false, _ -> {})
                     .orElseThrow();
 
             assertThatThrownBy(running::close).hasMessage("a bug");
@@ -88,7 +88,7 @@ class RunningNodeTest {
         try (var socket = new ControlSocket(
                         Supervisor.standalone(), directory.resolve("run").resolve("n.sock"), new RouteTable(List::of));
                 RunningNode running = RunningNode.start(
-                                file.get(), file, ClusterMode.STANDALONE, socket, false, _ -> {})
+                                file.get(), file, ClusterMode.STANDALONE, List.of(), socket, false, _ -> {})
                         .orElseThrow()) {
             NodeHealth health = running.node().health();
             text.set(mistyped);

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.common.threads.Resources;
 import io.dunlin.cluster.identity.AesGcmCipher;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Identifiers;
@@ -61,7 +62,7 @@ public final class Manager implements ClusterStore, Closeable {
     private final Setup setup;
     private final ManagerCredentials identity;
     private final RootCaStore roots;
-    private final Teardown parts;
+    private final Resources parts;
     private final RpcClient rpc;
 
     /**
@@ -109,7 +110,7 @@ public final class Manager implements ClusterStore, Closeable {
             Credentials credentials,
             RootCaStore roots,
             RaftIdentity raftIdentity,
-            Teardown parts)
+            Resources parts)
             throws IOException, GeneralSecurityException {
         Host host = setup.host();
         this.setup = setup;
@@ -177,11 +178,11 @@ public final class Manager implements ClusterStore, Closeable {
     private static Manager open(
             Setup setup, DiskFiles files, Credentials credentials, RootCaStore roots, RaftIdentity raftIdentity)
             throws IOException, GeneralSecurityException {
-        try (var undo = new Teardown()) {
-            var parts = new Teardown();
+        try (var undo = new Resources()) {
+            var parts = new Resources();
             undo.add(parts);
             var manager = new Manager(setup, files, credentials, roots, raftIdentity, parts);
-            undo.cancel();
+            undo.release();
             return manager;
         }
     }

@@ -1,5 +1,6 @@
 package io.dunlin.cluster.manager;
 
+import io.dunlin.common.threads.Resources;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.UntrustedPeerException;
@@ -56,7 +57,7 @@ public final class Memberships {
         var book = new AddressBook();
         var listeners = new Listeners();
         boolean existed = exists(setup.directory());
-        try (var undo = new Teardown()) {
+        try (var undo = new Resources()) {
             if (!existed) {
                 Optional<String> obstacle = MembershipFiles.obstacle(setup.directory());
                 if (obstacle.isPresent()) {
@@ -71,7 +72,7 @@ public final class Memberships {
             Worker worker = Worker.start(Membership.workerSetup(setup, book, listeners), manager.credentials());
             undo.add(worker);
             Membership started = new Membership(setup, book, listeners, worker, manager, advertise).start();
-            undo.cancel();
+            undo.release();
             return started;
         }
     }
@@ -195,14 +196,14 @@ public final class Memberships {
                 member.credentials(),
                 admitted.addresses(),
                 readmission);
-        try (var undo = new Teardown()) {
+        try (var undo = new Resources()) {
             undo.add(worker);
             Manager manager =
                     member.isManager() ? member.startManager(Membership.managerSetup(setup, book, advertise)) : null;
             var membership = new Membership(setup, book, listeners, worker, manager, advertise);
             undo.add(membership);
             var _ = membership.start();
-            undo.cancel();
+            undo.release();
             return membership;
         }
     }
