@@ -3,7 +3,7 @@ package io.dunlin.cli;
 import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.daemon.api.reply.ReplyJson;
 import io.dunlin.daemon.api.reply.TasksReply;
 import io.dunlin.testkit.NamespaceLab;
 import java.io.IOException;
@@ -85,7 +85,7 @@ class TaskNamesNamespaceTest {
     private List<TasksReply.Task> tasks(String service) throws IOException {
         String json = hosts.getFirst().overlay("service", "ps", "--json", service);
         List<TasksReply.Task> tasks =
-                new JsonMapper().readValue(json, TasksReply.class).tasks();
+                ReplyJson.MAPPER.readValue(json, TasksReply.class).tasks();
         assertThat(tasks).isNotEmpty();
         return tasks;
     }

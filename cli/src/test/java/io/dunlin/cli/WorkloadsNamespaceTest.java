@@ -2,7 +2,6 @@ package io.dunlin.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlSocket;
 import io.dunlin.daemon.api.RouteTable;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -77,7 +77,8 @@ class WorkloadsNamespaceTest {
         RunningNode running = RunningNode.start(
                         NodeFile.read(file),
                         () -> NodeFile.read(file),
-                        ClusterMode.STANDALONE, List.of(),
+                        ClusterMode.STANDALONE,
+                        List.of(),
                         new ControlSocket(Supervisor.standalone(), directory.resolve("control.sock"), RouteTable.of()),
                         false,
                         lines::add)

@@ -1,5 +1,6 @@
 package io.dunlin.agent.pod;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.kubernetes.routing.UnencryptedPeers;
 import io.dunlin.metrics.TextFormat;
 import io.dunlin.node.Problem;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param problems the problems as sentences
  * @param problemDetails the same problems, in the form that a node's status has
  */
+@JsonInclude(JsonInclude.Include.ALWAYS)
 public record PodStatus(
         String pod,
         String address,

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.common.http.HttpHead;
 import io.dunlin.common.http.HttpStatus;
+import io.dunlin.daemon.api.reply.ReplyJson;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import java.io.IOException;
  */
 interface Framing {
     /**
-     * The JSON mapper. It is initialized when the first client connects, which avoids loading about 250 classes at node
+     * The parser of requests. It is initialized when the first client connects, which avoids loading about 250 classes at node
      * startup.
      */
     JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
@@ -72,6 +73,6 @@ interface Framing {
 
     /** Formats one reply as JSON, unless the client requested another format. */
     default String line(Object value) throws JsonProcessingException {
-        return JSON.writeValueAsString(value);
+        return ReplyJson.MAPPER.writeValueAsString(value);
     }
 }

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.lifecycle;
 
-import java.util.List;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlSocket;
@@ -23,6 +22,7 @@ import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -195,7 +195,8 @@ public final class NodeHost implements SwarmHost.Node, AutoCloseable {
                 each -> RunningNode.start(
                                 storePolicies(blockForWorkloads(each)),
                                 next,
-                                swarm.mode(), List.of(new CniRuntimes(directory), new DockerDaemon(directory)),
+                                swarm.mode(),
+                                List.of(new CniRuntimes(directory), new DockerDaemon(directory)),
                                 controlSocket,
                                 mayRevealKeys,
                                 log)

@@ -1,8 +1,5 @@
 package io.dunlin.daemon.lifecycle;
 
-import io.dunlin.daemon.swarm.ClusterMode.Session;
-import io.dunlin.daemon.swarm.Integration;
-import java.util.ArrayList;
 import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.threads.Resources;
 import io.dunlin.daemon.api.ControlSocket;
@@ -12,6 +9,8 @@ import io.dunlin.daemon.config.NodePlan;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.daemon.handlers.Routes;
 import io.dunlin.daemon.swarm.ClusterMode;
+import io.dunlin.daemon.swarm.ClusterMode.Session;
+import io.dunlin.daemon.swarm.Integration;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.ipsec.internal.SecurityAssociations;
@@ -25,6 +24,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -69,7 +69,12 @@ public final class RunningNode implements AutoCloseable {
      *
      * @param plan the part of the configuration that can be applied immediately
      */
-    private RunningNode(OverlayNode node, NodePlan plan, Supplier<NodePlan> file, List<Integration> integrations, Consumer<String> log) {
+    private RunningNode(
+            OverlayNode node,
+            NodePlan plan,
+            Supplier<NodePlan> file,
+            List<Integration> integrations,
+            Consumer<String> log) {
         this.integrations = integrations;
         this.node = node;
         this.log = log;
@@ -232,10 +237,15 @@ public final class RunningNode implements AutoCloseable {
         List<Session> sessions = startSessions(plan, mode);
         own(() -> sessions.reversed().forEach(Session::close));
         node.health().include(() -> FailureLog.asProblems(controlSocket.recentErrors()));
-        node.health().include(() -> FailureLog.asProblems(sessions.stream().flatMap(each -> each.failures().stream()).toList()));
+        node.health()
+                .include(() -> FailureLog.asProblems(sessions.stream()
+                        .flatMap(each -> each.failures().stream())
+                        .toList()));
         Session cluster = sessions.getFirst();
         RouteTable routes = Routes.forNode(node, reload, mayRevealKeys, cluster.joinPolicy(), cluster.swarm())
-                .and(new RouteTable(() -> sessions.stream().flatMap(each -> each.routes().stream()).toList()));
+                .and(new RouteTable(() -> sessions.stream()
+                        .flatMap(each -> each.routes().stream())
+                        .toList()));
         boolean mustReload;
         synchronized (this) {
             runStep("", () -> {

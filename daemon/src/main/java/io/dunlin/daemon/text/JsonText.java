@@ -2,7 +2,7 @@ package io.dunlin.daemon.text;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dunlin.daemon.api.reply.ReplyJson;
 import io.dunlin.overlay.input.OneLine;
 
 /**
@@ -10,16 +10,16 @@ import io.dunlin.overlay.input.OneLine;
  * load Jackson only when they need it.
  */
 public final class JsonText {
-    private static final JsonMapper JSON = JsonMapper.builder().build();
-
     private JsonText() {}
 
     public static String line(Object value) throws JsonProcessingException {
-        return OneLine.json(JSON.writeValueAsString(value));
+        return OneLine.json(ReplyJson.MAPPER.writeValueAsString(value));
     }
 
     public static String indented(Object value) throws JsonProcessingException {
-        return OneLine.json(
-                JSON.writer().with(SerializationFeature.INDENT_OUTPUT).writeValueAsString(value));
+        return OneLine.json(ReplyJson.MAPPER
+                .writer()
+                .with(SerializationFeature.INDENT_OUTPUT)
+                .writeValueAsString(value));
     }
 }

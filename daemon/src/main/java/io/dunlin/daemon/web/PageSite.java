@@ -1,10 +1,10 @@
 package io.dunlin.daemon.web;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.common.http.HttpRequest;
 import io.dunlin.common.http.HttpResponse;
 import io.dunlin.common.http.HttpStatus;
 import io.dunlin.daemon.api.ControlSocket;
+import io.dunlin.daemon.api.reply.ReplyJson;
 import io.dunlin.daemon.api.reply.ServiceMapReply;
 import io.dunlin.daemon.api.request.FlowRequests.GetServiceMap;
 import io.dunlin.daemon.api.request.NodeRequests.GetStats;
@@ -80,8 +80,6 @@ public final class PageSite implements WebServer.Site {
 
     private static final Duration MAP_LIFETIME_PER_NODE = Duration.ofMillis(50);
 
-    private static final JsonMapper JSON = JsonMapper.builder().build();
-
     private final HostCheck host;
     private final ControlSocket controlSocket;
     private final Supplier<Optional<SwarmControl>> swarm;
@@ -155,7 +153,7 @@ public final class PageSite implements WebServer.Site {
     }
 
     private static HttpResponse json(Object value) throws IOException {
-        return HttpResponse.ok(HttpResponse.JSON, JSON.writeValueAsString(value))
+        return HttpResponse.ok(HttpResponse.JSON, ReplyJson.MAPPER.writeValueAsString(value))
                 .with(SECURITY_HEADERS);
     }
 }

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.web;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.daemon.api.reply.NodesReply;
 import io.dunlin.daemon.api.reply.PublishedPorts;
 import io.dunlin.daemon.api.reply.StatusReply;
@@ -109,6 +110,7 @@ record SwarmOverview(
      * @param image the image or program without its arguments, or empty if the swarm runs no tasks for the service
      * @param replicas the task counts, or null if there are no tasks or this node is a worker
      */
+    @JsonInclude(JsonInclude.Include.ALWAYS)
     record Service(
             String network,
             String name,
@@ -126,6 +128,7 @@ record SwarmOverview(
      * @param completed the number of completed tasks of a job, or null if the service is no job
      * @param waitsFor the reason why some tasks cannot be scheduled, or empty
      */
+    @JsonInclude(JsonInclude.Include.ALWAYS)
     record Replicas(
             String mode, int desired, int running, @Nullable Integer completed, String waitsFor) {
         static Replicas of(SwarmService service) {

@@ -67,7 +67,8 @@ class RunningNodeTest {
         NodePlan plan = NodeFile.parse("node.yaml", "{node: n, dataPath: {address: 127.0.239.2, socket: portable}}");
         try (var socket = new ControlSocket(
                 Supervisor.standalone(), directory.resolve("run").resolve("n.sock"), new RouteTable(List::of))) {
-            RunningNode running = RunningNode.start(plan, () -> plan, new FailsToClose(), List.of(), socket, false, _ -> {})
+            RunningNode running = RunningNode.start(
+                            plan, () -> plan, new FailsToClose(), List.of(), socket, false, _ -> {})
                     .orElseThrow();
 
             assertThatThrownBy(running::close).hasMessage("a bug");

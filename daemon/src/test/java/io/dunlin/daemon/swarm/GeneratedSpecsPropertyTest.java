@@ -15,6 +15,7 @@ import io.dunlin.common.threads.Supervisor;
 import io.dunlin.daemon.api.ControlServer;
 import io.dunlin.daemon.api.NodeUnderControl;
 import io.dunlin.daemon.api.RouteTable;
+import io.dunlin.daemon.api.reply.ReplyJson;
 import io.dunlin.daemon.api.reply.ServicesReply;
 import io.dunlin.daemon.config.NodeFile;
 import io.dunlin.daemon.desired.PlanRules;
@@ -188,7 +189,7 @@ class GeneratedSpecsPropertyTest {
     }
 
     private void assertListed(List<String> names) throws IOException {
-        ServicesReply listed = JSON.treeToValue(require("services", "", ""), ServicesReply.class);
+        ServicesReply listed = ReplyJson.MAPPER.treeToValue(require("services", "", ""), ServicesReply.class);
         assertThat(listed.services()).map(ServicesReply.Service::name).containsExactlyInAnyOrderElementsOf(names);
         assertThat(listed.services())
                 .map(ServicesReply.Service::health)

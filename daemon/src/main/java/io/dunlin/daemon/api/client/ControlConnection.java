@@ -2,8 +2,8 @@ package io.dunlin.daemon.api.client;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.daemon.api.ControlPath;
+import io.dunlin.daemon.api.reply.ReplyJson;
 import io.dunlin.node.local.LineChannel;
 import io.dunlin.overlay.input.BadInput;
 import java.io.IOException;
@@ -86,7 +86,7 @@ final class ControlConnection implements AutoCloseable {
         String line = lines.read()
                 .orElseThrow(() ->
                         new IOException("the node closed the connection: it has stopped or is overloaded (try again)"));
-        JsonNode reply = Json.MAPPER.readTree(line);
+        JsonNode reply = ReplyJson.MAPPER.readTree(line);
         if (reply.has("error")) {
             String error = reply.path("error").asText();
             throw new BadInput(
@@ -95,7 +95,7 @@ final class ControlConnection implements AutoCloseable {
                             : "the node rejected the request: " + error);
         }
         try {
-            return Json.MAPPER.treeToValue(reply, type);
+            return ReplyJson.MAPPER.treeToValue(reply, type);
         } catch (JacksonException e) {
             throw new IOException(
                     "cannot parse the node's reply (the node may be running a different version): "
@@ -113,10 +113,5 @@ final class ControlConnection implements AutoCloseable {
     @Override
     public void close() throws IOException {
         lines.close();
-    }
-
-    /** A lazy holder that defers loading Jackson until the first reply arrives. */
-    private static final class Json {
-        static final JsonMapper MAPPER = JsonMapper.builder().build();
     }
 }

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.api.reply;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.swarm.StoredConfig;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
@@ -11,10 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The reply that lists a swarm's configs. */
 public record ConfigsReply(List<Config> configs) {
-    public ConfigsReply {
-        configs = List.copyOf(configs);
-    }
-
     /**
      * A config.
      *
@@ -27,8 +22,7 @@ public record ConfigsReply(List<Config> configs) {
             String created,
             Map<String, String> labels,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String data) {
+            @Nullable String data) {
         private static Config of(StoredConfig config, @Nullable String data) {
             return new Config(
                     config.id(),

@@ -5,12 +5,6 @@ import java.util.List;
 
 /** The egress rules of a network or an endpoint, with the fields of the request that sets them. */
 public record EgressRules(List<String> allow, List<String> deny, List<String> hostPorts) {
-    public EgressRules {
-        allow = List.copyOf(allow);
-        deny = List.copyOf(deny);
-        hostPorts = List.copyOf(hostPorts);
-    }
-
     static EgressRules of(GatewayRules rules) {
         return new EgressRules(texts(rules.allowed()), texts(rules.denied()), texts(rules.openHostPorts()));
     }

@@ -1,8 +1,6 @@
 package io.dunlin.daemon.api.reply;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.Nulls;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.reconcile.DesiredNetwork;
@@ -17,12 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The reply that lists a node's endpoints, including those that are not attached yet. */
 public record EndpointsReply(
-        List<Endpoint> endpoints,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Traffic finalTraffic) {
-    public EndpointsReply {
-        endpoints = List.copyOf(endpoints);
-    }
-
+        List<Endpoint> endpoints, @Nullable Traffic finalTraffic) {
     /** Creates a reply without final counters, which only the reply to a removal has. */
     public EndpointsReply(List<Endpoint> endpoints) {
         this(endpoints, null);
@@ -49,34 +42,26 @@ public record EndpointsReply(
             List<String> addresses,
             String device,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String namespace,
+            @Nullable String namespace,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            Long pid,
+            @Nullable Long pid,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String service,
+            @Nullable String service,
 
             String madeBy,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String waitsFor,
+            @Nullable String waitsFor,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String deviceFault,
+            @Nullable String deviceFault,
 
-            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
-            Map<String, String> labels,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> labels,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            EgressRules egress,
+            @Nullable EgressRules egress,
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) long sendBitsPerSecond,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) long receiveBitsPerSecond) {
         public Endpoint {
             labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
-            addresses = List.copyOf(addresses);
         }
 
         /**

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.api.reply;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,5 +8,4 @@ import org.jspecify.annotations.Nullable;
  * @param socket the absolute path of the socket, or null if the node serves none
  * @param reason why there is no socket, or empty if there is one
  */
-public record EngineApiReply(
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String socket, String reason) {}
+public record EngineApiReply(@Nullable String socket, String reason) {}

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.api.reply;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.node.Explanation;
 import java.util.List;
 import java.util.Locale;
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param cause absent if the target is reachable
  * @param remedy absent if the target is reachable
  */
-@JsonInclude(JsonInclude.Include.NON_NULL)
 public record ExplainReply(
         String verdict,
         List<Step> steps,
@@ -22,10 +20,6 @@ public record ExplainReply(
 
     /** What was found at one stage. */
     public record Step(String stage, String status, String detail) {}
-
-    public ExplainReply {
-        steps = List.copyOf(steps);
-    }
 
     public static ExplainReply of(Explanation explanation) {
         return new ExplainReply(

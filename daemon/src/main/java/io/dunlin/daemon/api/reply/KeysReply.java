@@ -21,7 +21,6 @@ import java.util.Optional;
  */
 public record KeysReply(long epoch, String due, List<String> waitingFor, int peers, Map<String, Integer> protection) {
     public KeysReply {
-        waitingFor = List.copyOf(waitingFor);
         protection = Collections.unmodifiableMap(new LinkedHashMap<>(protection));
     }
 
@@ -42,9 +41,5 @@ public record KeysReply(long epoch, String due, List<String> waitingFor, int pee
     }
 
     /** The node's IPsec security associations, including their keys, formatted as rows for Wireshark's ESP SA table. */
-    public record Revealed(List<String> lines) {
-        public Revealed {
-            lines = List.copyOf(lines);
-        }
-    }
+    public record Revealed(List<String> lines) {}
 }

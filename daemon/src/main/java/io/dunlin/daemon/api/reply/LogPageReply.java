@@ -11,10 +11,6 @@ import java.util.List;
  * @param timedOut whether the failure is that the task's node did not respond
  */
 public record LogPageReply(List<Line> lines, String cursor, boolean more, String failure, boolean timedOut) {
-    public LogPageReply {
-        lines = List.copyOf(lines);
-    }
-
     /**
      * A line, or a piece of a long line.
      *

@@ -9,10 +9,6 @@ import java.util.List;
  * @param singleTask whether the request named a task rather than a service
  */
 public record LogSourcesReply(String service, boolean singleTask, List<Source> tasks) {
-    public LogSourcesReply {
-        tasks = List.copyOf(tasks);
-    }
-
     /**
      * A task that may have a log.
      *

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.api.reply;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param proxy the HTTP CONNECT proxy without its credentials, or null if there is none
  * @param findings the faults, followed by conditions that only reduce speed or redundancy
  */
-@JsonInclude(JsonInclude.Include.NON_NULL)
 public record NetcheckReply(
         String node,
         ReachabilityReply reachability,
@@ -21,10 +19,6 @@ public record NetcheckReply(
         @Nullable String proxy,
         Relay relay,
         List<Finding> findings) {
-    public NetcheckReply {
-        findings = List.copyOf(findings);
-    }
-
     /** The node's limits as a relay for other members. */
     public record Relay(boolean enabled, int maxPairs, long maxBytesPerSecond) {}
 

@@ -1,8 +1,6 @@
 package io.dunlin.daemon.api.reply;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.Nulls;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.PoolsStatus;
 import io.dunlin.node.reconcile.DesiredNetwork;
@@ -20,12 +18,7 @@ import org.jspecify.annotations.Nullable;
  * by the cluster's other networks. On a manager, it contains all networks in the swarm.
  */
 public record NetworksReply(
-        List<Network> networks,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Traffic finalTraffic) {
-    public NetworksReply {
-        networks = List.copyOf(networks);
-    }
-
+        List<Network> networks, @Nullable Traffic finalTraffic) {
     /** Creates a reply without final counters, which only the reply to a removal has. */
     public NetworksReply(List<Network> networks) {
         this(networks, null);
@@ -58,15 +51,9 @@ public record NetworksReply(
             String madeBy,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean notAttached,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            EgressRules egress,
+            @Nullable EgressRules egress,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            SwarmDetails swarm) {
-        public Network {
-            subnets = List.copyOf(subnets);
-        }
-
+            @Nullable SwarmDetails swarm) {
         /** Returns whether the argument matches this network's ID or name. The name comparison is case-insensitive. */
         public boolean matches(String nameOrId) {
             return name.equalsIgnoreCase(nameOrId)
@@ -143,18 +130,8 @@ public record NetworksReply(
             boolean ingress,
             Map<String, String> labels,
             List<Attached> attached,
-            @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> gateways) {
-        public SwarmDetails {
-            labels = Map.copyOf(labels);
-            attached = List.copyOf(attached);
-            gateways = List.copyOf(gateways);
-        }
-    }
+            List<String> gateways) {}
 
     /** An endpoint attached to a swarm network, with its node and IP addresses. */
-    public record Attached(String node, String endpoint, List<String> addresses) {
-        public Attached {
-            addresses = List.copyOf(addresses);
-        }
-    }
+    public record Attached(String node, String endpoint, List<String> addresses) {}
 }

@@ -18,12 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodesReply(
         List<Node> nodes,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Problem> problems) {
-    public NodesReply {
-        nodes = List.copyOf(nodes);
-        problems = problems == null ? null : List.copyOf(problems);
-    }
-
+        @JsonSetter(nulls = Nulls.SET) @Nullable List<Problem> problems) {
     public NodesReply(List<Node> nodes) {
         this(nodes, null);
     }
@@ -66,19 +61,13 @@ public record NodesReply(
             @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
             String architecture,
 
-            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
-            Map<String, String> engineLabels,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> engineLabels,
 
             @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_DEFAULT)
             boolean isTemporary,
 
             @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_DEFAULT)
             boolean isOutboundOnly) {
-        public Node {
-            engineLabels = Map.copyOf(engineLabels);
-            labels = Map.copyOf(labels);
-        }
-
         public static Node of(SwarmMember member) {
             String managerStatus = member.isLeader() ? "leader" : member.isReachable() ? "reachable" : "unreachable";
             return new Node(

@@ -4,10 +4,6 @@ import java.util.List;
 
 /** The log output of a service's tasks. */
 public record OutputReply(List<Output> tasks) {
-    public OutputReply {
-        tasks = List.copyOf(tasks);
-    }
-
     /**
      * The log output of one task.
      *

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.api.reply;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.node.PathStatus;
 import io.dunlin.vxlan.wire.IpAddress;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param address the underlay address and port of the first hop, or null if there is none
  * @param roundTripMillis the round-trip time, or null if it has not been measured
  */
-@JsonInclude(JsonInclude.Include.NON_NULL)
 public record PathReply(
         String kind,
         @Nullable String relay,

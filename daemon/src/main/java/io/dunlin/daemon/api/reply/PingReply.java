@@ -9,10 +9,6 @@ import java.util.List;
  * @param probes one result per node, sorted by name
  */
 public record PingReply(String target, List<Probe> probes) {
-    public PingReply {
-        probes = List.copyOf(probes);
-    }
-
     /**
      * The result for one node.
      *

@@ -11,11 +11,6 @@ import java.util.List;
  * @param networks the networks known to this node
  */
 public record PoolsReply(List<PoolUsage> pools, List<Network> networks) {
-    public PoolsReply {
-        pools = List.copyOf(pools);
-        networks = List.copyOf(networks);
-    }
-
     /**
      * The utilization of one address or VNI pool. The counts are encoded as strings, because IPv6 address counts can be
      * too large for JSON parsers to represent exactly.
@@ -45,13 +40,7 @@ public record PoolsReply(List<PoolUsage> pools, List<Network> networks) {
             boolean internal,
             String owner,
             List<PoolUsage> usage,
-            List<Long> shares) {
-        public Network {
-            shares = List.copyOf(shares);
-            subnets = List.copyOf(subnets);
-            usage = List.copyOf(usage);
-        }
-    }
+            List<Long> shares) {}
 
     public static PoolsReply of(PoolsStatus status) {
         return new PoolsReply(

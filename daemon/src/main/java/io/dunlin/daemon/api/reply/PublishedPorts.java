@@ -18,10 +18,6 @@ import org.jspecify.annotations.Nullable;
 public record PublishedPorts(@JsonProperty("Ports") List<Port> ports) {
     static final String NAME = "Endpoint";
 
-    public PublishedPorts {
-        ports = List.copyOf(ports);
-    }
-
     /**
      * A published port. The {@code proxy}, {@code snat} and {@code balancers} fields are extensions to Docker's format.
      *
@@ -39,20 +35,13 @@ public record PublishedPorts(@JsonProperty("Ports") List<Port> ports) {
             @JsonProperty("PublishedPort") int published,
             @JsonProperty("PublishMode") String mode,
 
-            @JsonProperty("HostIP") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String address,
+            @JsonProperty("HostIP") @Nullable String address,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String proxy,
+            @Nullable String proxy,
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean snat,
 
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> balancers) {
-        public Port {
-            // The field is null here if the list was empty, because empty lists are omitted from the JSON.
-            balancers = balancers == null ? List.of() : List.copyOf(balancers);
-        }
-
         static Port of(PublishedPort port) {
             IpAddress address = port.address();
             PortOptions options = port.options();

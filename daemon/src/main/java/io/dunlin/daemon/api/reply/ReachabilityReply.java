@@ -1,6 +1,5 @@
 package io.dunlin.daemon.api.reply;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.node.Reachability;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.net.InetSocketAddress;
@@ -19,21 +18,13 @@ import org.jspecify.annotations.Nullable;
 public record ReachabilityReply(
         String state,
         String reason,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String observedAddress,
+        @Nullable String observedAddress,
         List<Port> ports,
         String nat,
         List<String> mappedAddresses,
         List<String> homes,
         List<Link> links,
         List<String> membersWithoutSupport) {
-    public ReachabilityReply {
-        ports = List.copyOf(ports);
-        mappedAddresses = List.copyOf(mappedAddresses);
-        homes = List.copyOf(homes);
-        links = List.copyOf(links);
-        membersWithoutSupport = List.copyOf(membersWithoutSupport);
-    }
-
     /** The result of dialing one port. */
     public record Port(String purpose, String protocol, int port, boolean open) {}
 

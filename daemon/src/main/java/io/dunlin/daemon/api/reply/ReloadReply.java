@@ -1,6 +1,7 @@
 package io.dunlin.daemon.api.reply;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.dunlin.daemon.desired.FileReload;
 import io.dunlin.node.reconcile.StateDiff;
 import java.util.ArrayList;
@@ -21,20 +22,12 @@ public record ReloadReply(
         List<Item> changed,
         List<String> needsRestart,
         List<Item> waiting,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> keyFile) {
+        @JsonSetter(nulls = Nulls.SET) @Nullable List<String> keyFile) {
     /**
      * The maximum number of entries that {@link #lines} prints per category (removed, added, changed, pending). Further
      * entries are summarized as a count.
      */
     private static final int MAX_LISTED = 20;
-
-    public ReloadReply {
-        removed = List.copyOf(removed);
-        added = List.copyOf(added);
-        changed = List.copyOf(changed);
-        needsRestart = List.copyOf(needsRestart);
-        waiting = List.copyOf(waiting);
-    }
 
     /**
      * A network, local endpoint, remote endpoint or service affected by the reload.
@@ -47,8 +40,7 @@ public record ReloadReply(
             String network,
             String name,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String why) {
+            @Nullable String why) {
         static Item of(StateDiff.ResourceId item, @Nullable String why) {
             return new Item(item.kind().name().toLowerCase(Locale.ROOT), item.network(), item.name(), why);
         }

@@ -6,10 +6,6 @@ import java.util.List;
 
 /** The reply that lists a swarm's secrets. It contains only metadata, never secret values. */
 public record SecretsReply(List<Secret> secrets) {
-    public SecretsReply {
-        secrets = List.copyOf(secrets);
-    }
-
     /** A secret, with its creation time in RFC 3339 format. */
     public record Secret(String id, String name, String created) {}
 

@@ -14,10 +14,6 @@ import java.util.List;
  * @param audited the number of packets to the replying node's backends that passed only because of the audit mode
  */
 public record ServiceAccess(List<String> allowFrom, String mode, long denied, long audited) {
-    public ServiceAccess {
-        allowFrom = List.copyOf(allowFrom);
-    }
-
     public static ServiceAccess of(AccessPolicy policy, long denied, long audited) {
         List<String> rules = policy.rules().stream().map(AccessRule::toString).toList();
         return new ServiceAccess(rules, AccessMode.of(policy).text(), denied, audited);

@@ -1,8 +1,6 @@
 package io.dunlin.daemon.api.reply;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.Nulls;
 import io.dunlin.swarm.Replicas;
 import io.dunlin.swarm.SwarmService;
 import io.dunlin.swarm.TaskSecret;
@@ -37,12 +35,11 @@ public record ServiceTasks(
         String kind,
         List<String> runs,
         int running,
-        @Nullable Integer replicas,
+        @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable Integer replicas,
         List<String> constraints,
         String waitsFor,
 
-        @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        List<String> secrets,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> secrets,
 
         String mode,
         int desired,
@@ -50,15 +47,8 @@ public record ServiceTasks(
         List<String> variables,
         Map<String, List<String>> settings,
         Policy updatePolicy,
-        @Nullable Policy rollbackPolicy,
-        @Nullable Update update) {
-    public ServiceTasks {
-        runs = List.copyOf(runs);
-        constraints = List.copyOf(constraints);
-        secrets = List.copyOf(secrets);
-        variables = List.copyOf(variables);
-    }
-
+        @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable Policy rollbackPolicy,
+        @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable Update update) {
     /**
      * The policy for rolling updates or for rollbacks.
      *
@@ -93,7 +83,9 @@ public record ServiceTasks(
             String state,
             String message,
             String started,
-            @Nullable String completed) {
+
+            @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable
+            String completed) {
         static Update of(UpdateStatus status) {
             return new Update(
                     status.state().text(),

@@ -32,10 +32,6 @@ public record ServicesReply(List<Service> services) {
      */
     public static final String SWARM = "the swarm";
 
-    public ServicesReply {
-        services = List.copyOf(services);
-    }
-
     /**
      * A service.
      *
@@ -59,33 +55,26 @@ public record ServicesReply(List<Service> services) {
             List<String> ports,
             String strategy,
             boolean prefersLocal,
-            @Nullable Health health,
+
+            @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable
+            Health health,
+
             String maker,
             List<String> nodes,
             List<Backend> backends,
             @JsonProperty(PublishedPorts.NAME) PublishedPorts endpoint,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            ServiceTasks tasks,
+            @Nullable ServiceTasks tasks,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String id,
+            @Nullable String id,
 
-            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
-            Map<String, String> labels,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> labels,
 
-            @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_EMPTY)
-            List<Network> networks,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Network> networks,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            ServiceAccess access) {
+            @Nullable ServiceAccess access) {
         public Service {
             labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
-            networks = List.copyOf(networks);
-            vips = List.copyOf(vips);
-            ports = List.copyOf(ports);
-            nodes = List.copyOf(nodes);
-            backends = List.copyOf(backends);
         }
 
         /** Creates the reply entry for a service outside a swarm. */
@@ -181,15 +170,9 @@ public record ServicesReply(List<Service> services) {
             String state,
             int flows,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String readiness,
+            @Nullable String readiness,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            List<String> avoided) {
-        public Backend {
-            addresses = List.copyOf(addresses);
-        }
-
+            @JsonSetter(nulls = Nulls.SET) @Nullable List<String> avoided) {
         public static Backend of(BackendStatus status, Readiness readiness, List<AvoidedPort> avoided) {
             return new Backend(
                     status.name(),

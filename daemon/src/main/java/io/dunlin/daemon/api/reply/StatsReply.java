@@ -1,6 +1,5 @@
 package io.dunlin.daemon.api.reply;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.node.ClusterStats;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.OverlayNetwork;
@@ -26,8 +25,8 @@ public record StatsReply(
         String node,
         String socket,
         List<Network> networks,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ClusterStats cluster,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable KeysReply keys,
+        @Nullable ClusterStats cluster,
+        @Nullable KeysReply keys,
         Map<Counter, Long> counters,
         Map<DropReason, Long> drops,
         Map<String, Long> errors) {

@@ -44,24 +44,15 @@ public record StatusReply(
         String dataPath,
         String socket,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> bottlenecks,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String cipher,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String gossip,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReachabilityReply reachability,
+        @Nullable String cipher,
+        @Nullable String gossip,
+        @Nullable ReachabilityReply reachability,
         List<Peer> peers,
         List<Network> networks,
         List<ServicesReply.Service> services,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable KeysReply keys,
+        @Nullable KeysReply keys,
         List<Waiting> waiting,
         List<Problem> problems) {
-    public StatusReply {
-        bottlenecks = bottlenecks == null ? List.of() : List.copyOf(bottlenecks); // The JSON omits an empty list.
-        peers = List.copyOf(peers);
-        networks = List.copyOf(networks);
-        services = List.copyOf(services);
-        waiting = List.copyOf(waiting);
-        problems = List.copyOf(problems);
-    }
-
     /**
      * The status of a peer node.
      *
@@ -82,14 +73,12 @@ public record StatusReply(
             String dataPath,
             String packets,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String lastContact,
+            @Nullable String lastContact,
 
             int endpoints,
             PathReply path,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String keys) {
+            @Nullable String keys) {
         static Peer of(PeerStatus peer, OptionalInt freePort, PathReply path, @Nullable KeyProtection keys) {
             IpAddress vtep = peer.path().vtep();
             return new Peer(
@@ -121,11 +110,6 @@ public record StatusReply(
             boolean encrypted,
             boolean internal,
             List<EndpointLocation> endpoints) {
-        public Network {
-            subnets = List.copyOf(subnets);
-            endpoints = List.copyOf(endpoints);
-        }
-
         static Network of(String node, OverlayNetwork network) {
             var spec = network.spec();
             Stream<EndpointLocation> local = network.endpoints().stream().map(each -> EndpointLocation.of(node, each));
@@ -155,10 +139,6 @@ public record StatusReply(
      * @param where the device of a local endpoint, or the VTEP of a statically configured one; otherwise empty
      */
     public record EndpointLocation(String name, String node, List<String> addresses, String where) {
-        public EndpointLocation {
-            addresses = List.copyOf(addresses);
-        }
-
         static EndpointLocation of(String node, Endpoint endpoint) {
             var spec = endpoint.spec();
             String where = switch (spec.place()) {
@@ -174,11 +154,7 @@ public record StatusReply(
     /**
      * A pending resource, such as an endpoint or a service, and the reason why it has not reached its desired state.
      */
-    public record Waiting(String what, String why) {
-        Problem problem() {
-            return new Problem(Problem.WAITING, what, why);
-        }
-    }
+    public record Waiting(String what, String why) {}
 
     private static List<String> toStrings(List<IpAddress> addresses) {
         return addresses.stream().map(IpAddress::toString).toList();

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.api.reply;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param listens the listen address or socket path of a port forward; set only in the first message
  * @param network the target network of a port forward; set only in the first message
  */
-@JsonInclude(JsonInclude.Include.NON_NULL)
 public record StreamReply(
         @Nullable String line,
         @Nullable Boolean end,

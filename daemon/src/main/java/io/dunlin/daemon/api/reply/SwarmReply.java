@@ -32,16 +32,12 @@ public record SwarmReply(
         String trouble,
         @JsonSetter(nulls = Nulls.AS_EMPTY) boolean requiresVerified,
 
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String token,
+        @Nullable String token,
 
         @JsonSetter(nulls = Nulls.AS_EMPTY) @JsonInclude(JsonInclude.Include.NON_DEFAULT)
         boolean isOutboundOnly,
 
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String warning) {
-    public SwarmReply {
-        managers = List.copyOf(managers);
-    }
-
+        @Nullable String warning) {
     /** Describes a member, with a join token if the request returns one. */
     public static SwarmReply of(MemberStatus status, @Nullable String token) {
         return new SwarmReply(

@@ -1,5 +1,6 @@
 package io.dunlin.daemon.api.reply;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.dunlin.swarm.SwarmTask;
@@ -14,15 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param waitsFor the reason why there are fewer tasks than desired, or empty if the managers report no reason
  * @param history the finished tasks that the managers still remember, sorted by slot and then newest first
  */
-public record TasksReply(
-        List<Task> tasks,
-        String waitsFor,
-        @JsonSetter(nulls = Nulls.AS_EMPTY) List<Task> history) {
-    public TasksReply {
-        tasks = List.copyOf(tasks);
-        history = List.copyOf(history);
-    }
-
+public record TasksReply(List<Task> tasks, String waitsFor, List<Task> history) {
     /**
      * A task.
      *
@@ -51,9 +44,14 @@ public record TasksReply(
             int slot,
             @JsonSetter(nulls = Nulls.AS_EMPTY) String health,
             int failures,
-            @Nullable Integer exitCode,
+
+            @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable
+            Integer exitCode,
+
             boolean upToDate,
-            @Nullable String result) {
+
+            @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable
+            String result) {
         /** Describes a current task. One that has failed and is not restarted is complete, and its result is a failure. */
         public static Task of(SwarmTask task) {
             return of(task, task.state());

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.api.reply;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.swarm.SwarmToken;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -9,10 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The reply that lists a swarm's scoped tokens. */
 public record TokensReply(List<Token> tokens) {
-    public TokensReply {
-        tokens = List.copyOf(tokens);
-    }
-
     /**
      * A scoped token, with its times in RFC 3339 format.
      *
@@ -24,8 +19,7 @@ public record TokensReply(List<Token> tokens) {
             String id,
             String name,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String token,
+            @Nullable String token,
 
             List<String> networks,
             List<String> services,

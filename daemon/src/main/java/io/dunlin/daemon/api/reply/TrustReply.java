@@ -10,9 +10,4 @@ import java.util.List;
  * @param waitsFor the nodes that do not yet have a certificate from the new root CA
  * @param certificateSeconds the validity period of node certificates, in seconds
  */
-public record TrustReply(List<String> certificates, List<String> waitsFor, long certificateSeconds) {
-    public TrustReply {
-        certificates = List.copyOf(certificates);
-        waitsFor = List.copyOf(waitsFor);
-    }
-}
+public record TrustReply(List<String> certificates, List<String> waitsFor, long certificateSeconds) {}

@@ -1,6 +1,5 @@
 package io.dunlin.daemon.api.reply;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dunlin.node.Caller;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.Collections;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param caller the endpoint that has the address
  * @param reason a human-readable explanation of why the address identifies no endpoint
  */
-@JsonInclude(JsonInclude.Include.NON_NULL)
 public record WhoisReply(
         String address, @Nullable Endpoint caller, @Nullable String reason) {
     /**
@@ -35,9 +33,7 @@ public record WhoisReply(
             boolean encrypted,
             boolean verified) {
         public Endpoint {
-            services = List.copyOf(services);
             labels = Collections.unmodifiableMap(new TreeMap<>(labels));
-            addresses = List.copyOf(addresses);
         }
     }
 

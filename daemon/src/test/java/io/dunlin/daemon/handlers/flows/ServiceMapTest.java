@@ -8,9 +8,9 @@ import static io.dunlin.node.FlowVerdict.PORT_NOT_OFFERED;
 import static io.dunlin.node.FlowVerdict.SENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dunlin.daemon.api.reply.FlowsReply;
 import io.dunlin.daemon.api.reply.PublishedPorts;
+import io.dunlin.daemon.api.reply.ReplyJson;
 import io.dunlin.daemon.api.reply.ServiceAccess;
 import io.dunlin.daemon.api.reply.ServiceMapReply;
 import io.dunlin.daemon.api.reply.ServicesReply;
@@ -248,7 +248,7 @@ class ServiceMapTest {
 
         FlowsReply all = FlowsReply.of(report, FlowFilter.ALL);
 
-        assertThat(new JsonMapper().writeValueAsBytes(all).length).isLessThan(7 << 20);
+        assertThat(ReplyJson.MAPPER.writeValueAsBytes(all).length).isLessThan(7 << 20);
         assertThat(all.warnings()).singleElement().asString().contains("only the latest");
         assertThat(FlowsReply.of(report, FlowFilter.ALL.service("web")).flows()).hasSize(1);
     }

@@ -1,6 +1,5 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.common.threads.Resources;
 import io.dunlin.cluster.identity.AesGcmCipher;
 import io.dunlin.cluster.identity.Credentials;
 import io.dunlin.cluster.identity.Identifiers;
@@ -25,6 +24,7 @@ import io.dunlin.cluster.state.Outcome;
 import io.dunlin.cluster.state.Request;
 import io.dunlin.cluster.state.Role;
 import io.dunlin.cluster.state.SecretEntry;
+import io.dunlin.common.threads.Resources;
 import io.dunlin.ipam.IpamConfig;
 import java.io.Closeable;
 import java.io.IOException;

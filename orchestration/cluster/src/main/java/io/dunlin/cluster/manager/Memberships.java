@@ -1,6 +1,5 @@
 package io.dunlin.cluster.manager;
 
-import io.dunlin.common.threads.Resources;
 import io.dunlin.cluster.identity.JoinToken;
 import io.dunlin.cluster.identity.Keys;
 import io.dunlin.cluster.identity.UntrustedPeerException;
@@ -9,6 +8,7 @@ import io.dunlin.cluster.raft.DiskFiles;
 import io.dunlin.cluster.raft.ForceNewCluster;
 import io.dunlin.cluster.rpc.RejectedException;
 import io.dunlin.common.host.PrivateFiles;
+import io.dunlin.common.threads.Resources;
 import io.dunlin.ipam.IpamConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
