@@ -3,7 +3,6 @@ package io.dunlin.docker;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
-import io.dunlin.node.OverlayNode;
 import java.io.IOException;
 
 /**
@@ -43,13 +42,5 @@ public interface Participation {
      */
     default boolean mayExistInSwarm(String network) {
         return true;
-    }
-
-    /**
-     * Returns an implementation that creates networks directly on the given node and never leaves them. Use it when no
-     * other component manages the node's networks.
-     */
-    static Participation of(OverlayNode node) {
-        return new NodeParticipation(node);
     }
 }

@@ -96,8 +96,8 @@ class DockerAddressesTest {
                 .socket(NodeConfig.SocketKind.PORTABLE));
         state = new DockerState(directory.resolve("docker.json"));
         var engine = new Engine(new EngineClient(directory.resolve("docker.sock")));
-        networks =
-                new DockerNetworks(node.supervisor(), state, engine, new Recording(Participation.of(node)), lines::add);
+        networks = new DockerNetworks(
+                node.supervisor(), state, engine, new Recording(new NodeParticipation(node)), lines::add);
         var containers = new Containers(
                 node.supervisor(),
                 state,
@@ -307,7 +307,7 @@ class DockerAddressesTest {
                 node.supervisor(),
                 new DockerState(directory.resolve("docker.json")),
                 new Engine(new EngineClient(directory.resolve("docker.sock"))),
-                Participation.of(node),
+                new NodeParticipation(node),
                 lines::add);
 
         assertThat(restarted.overlay("j1").options().egress()).contains(rules);

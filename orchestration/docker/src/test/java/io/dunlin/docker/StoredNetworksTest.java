@@ -72,7 +72,7 @@ class StoredNetworksTest {
         try (var node = OverlayNode.start(config)) {
             var state = new DockerState(directory.resolve("docker.json"));
             var engine = new Engine(new EngineClient(directory.resolve("docker.sock")));
-            var networks = new DockerNetworks(node.supervisor(), state, engine, Participation.of(node), _ -> {});
+            var networks = new DockerNetworks(node.supervisor(), state, engine, new NodeParticipation(node), _ -> {});
             for (Attachment container : state.attachments()) {
                 OverlayNetwork overlay = networks.overlay(container.network());
                 assertThat(overlay.spec().isEncrypted()).isTrue();

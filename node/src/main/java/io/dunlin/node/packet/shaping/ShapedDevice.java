@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * of the device, so an endpoint without a limit runs none of this code. In each limited direction:
  *
  * <ol>
- *   <li>A batch passes unchanged if nothing waits and the {@link TokenBucket} covers all of it.
+ *   <li>A batch passes unchanged if nothing waits and the {@link Pacer} covers all of it.
  *   <li>Otherwise its GSO packets are segmented, so that TCP loses single segments, and each packet is copied into a {@link
  *       ShapingQueue} with its departure time. One that would wait too long is dropped.
  *   <li>The worker's {@link Shaper} releases the packets at that time, to the outbound path or to the device.
@@ -42,8 +42,8 @@ public final class ShapedDevice implements PacketDevice {
             PacketDevice device,
             List<ShapedDevice> queues,
             Shaper shaper,
-            @Nullable TokenBucket sending,
-            @Nullable TokenBucket receiving) {
+            @Nullable Pacer sending,
+            @Nullable Pacer receiving) {
         this.device = device;
         this.queues = queues;
         this.shaper = shaper;
@@ -62,8 +62,8 @@ public final class ShapedDevice implements PacketDevice {
         if (sendRate == 0 && receiveRate == 0) {
             return device;
         }
-        TokenBucket sending = sendRate == 0 ? null : new TokenBucket(sendRate);
-        TokenBucket receiving = receiveRate == 0 ? null : new TokenBucket(receiveRate);
+        Pacer sending = sendRate == 0 ? null : new Pacer(sendRate);
+        Pacer receiving = receiveRate == 0 ? null : new Pacer(receiveRate);
         var queues = new ArrayList<ShapedDevice>();
         for (int i = 0; i < shapers.size(); i++) {
             queues.add(new ShapedDevice(device.queue(i), queues, shapers.get(i), sending, receiving));

@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The packets of one endpoint that wait for a {@link TokenBucket}, in one direction and on one worker. They are copied into
+ * The packets of one endpoint that wait for a {@link Pacer}, in one direction and on one worker. They are copied into
  * a ring, which is borrowed from the {@link Shaper} only while packets wait. Thread-safe, because any worker delivers to a
  * device that has a single queue.
  */
@@ -33,7 +33,7 @@ final class ShapingQueue {
 
     private static final int NOT_WRAPPED = -1;
 
-    private final TokenBucket bucket;
+    private final Pacer pacer;
     private final Shaper shaper;
 
     // Guarded by this. The ring is null while the queue is empty.
@@ -46,8 +46,8 @@ final class ShapingQueue {
     /** The network's share of the rings, or null unless the queue is open. */
     private FairPool.@Nullable Share share;
 
-    ShapingQueue(TokenBucket bucket, Shaper shaper) {
-        this.bucket = bucket;
+    ShapingQueue(Pacer pacer, Shaper shaper) {
+        this.pacer = pacer;
         this.shaper = shaper;
     }
 
@@ -62,7 +62,7 @@ final class ShapingQueue {
                 bytes += batch.isCut(i) ? batch.totalLength(i) : wireLength(batch, i);
             }
         }
-        return bucket.tryTake(bytes, nowNanos);
+        return pacer.tryTake(bytes, nowNanos);
     }
 
     private static int wireLength(PacketBatch batch, int i) {
@@ -92,8 +92,8 @@ final class ShapingQueue {
             return false;
         }
         int at = placeFor(recordSize(length));
-        long delay = at < 0 ? TokenBucket.REFUSED : bucket.reserve(isCut ? length : wireLength(batch, i), nowNanos);
-        if (delay == TokenBucket.REFUSED) {
+        long delay = at < 0 ? Pacer.REFUSED : pacer.reserve(isCut ? length : wireLength(batch, i), nowNanos);
+        if (delay == Pacer.REFUSED) {
             if (ring == null) {
                 shaper.returnRing(memory, Objects.requireNonNull(share));
             }

@@ -236,20 +236,6 @@ public record EndpointRecord(
         this(vni, mac, addresses, null);
     }
 
-    /** Returns false if an encoded record cannot have any of the addresses. This is much cheaper than decoding it. */
-    public static boolean mayContainAny(Bytes encoded, List<IpAddress> addresses) {
-        for (IpAddress address : addresses) {
-            int lastFourBytes = 0;
-            for (byte each : encoded.array()) {
-                lastFourBytes = lastFourBytes << Byte.SIZE | Byte.toUnsignedInt(each);
-                if (lastFourBytes == (int) address.low()) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
     public Bytes encode() {
         Readiness readiness = role == null ? Readiness.READY : role.readiness();
         int version = oldestSufficientVersion(readiness);

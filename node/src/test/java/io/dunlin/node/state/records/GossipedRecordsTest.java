@@ -98,17 +98,6 @@ class GossipedRecordsTest {
             1_700_000_000_000L);
 
     @Test
-    void anEncodedEndpointMayContainEachOfItsAddresses() {
-        Bytes encoded = ENDPOINT_RECORD.encode();
-        IpAddress other = IpAddress.parse("10.0.0.3");
-        for (IpAddress own : ENDPOINT_RECORD.addresses()) {
-            assertThat(EndpointRecord.mayContainAny(encoded, List.of(other, own)))
-                    .isTrue();
-        }
-        assertThat(EndpointRecord.mayContainAny(encoded, List.of(other))).isFalse();
-    }
-
-    @Test
     void matchesTheGoldenBytes() {
         assertThat(BACKEND_RECORD.encode()).isEqualTo(bytes(BACKEND));
         assertThat(EndpointRecord.decode(bytes(BACKEND))).contains(BACKEND_RECORD);

@@ -190,15 +190,10 @@ public sealed interface Command {
         }
 
         /**
-         * Returns an update that is rejected as {@linkplain Outcome.Reason#STALE stale} if the service's ports or
-         * settings differ from those of {@code before}. Below format level 7, the update is unconditional.
+         * Returns an update that gives a service the ports, settings and endpoint mode of {@code after}. It is rejected as
+         * {@linkplain Outcome.Reason#STALE stale} if the service's ports or settings differ from those of {@code before}.
+         * Below format level 7, the update is unconditional.
          */
-        public static UpdateService ifUnchanged(
-                ServiceEntry before, List<PublishedPort> ports, SortedMap<String, String> settings) {
-            return new UpdateService(before.id(), ports, settings, before.version(), false);
-        }
-
-        /** Returns a conditional update that gives a service the ports, settings and endpoint mode of {@code after}. */
         public static UpdateService ifUnchanged(ServiceEntry before, ServiceEntry after) {
             return new UpdateService(
                     before.id(), after.ports(), after.settings(), before.version(), before.hasVip() != after.hasVip());

@@ -99,8 +99,7 @@ final class ExtendedSwarm {
         ServiceEntry before = service(id);
         return UpdateService.ifUnchanged(
                 before,
-                before.ports(),
-                new TreeMap<>(Map.of(ServiceKeys.RUN, run, ServiceKeys.PREVIOUS_RUN, before.run())));
+                before.settings(new TreeMap<>(Map.of(ServiceKeys.RUN, run, ServiceKeys.PREVIOUS_RUN, before.run()))));
     }
 
     List<String> networks(String service) {

@@ -4,10 +4,11 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The rate limit of one endpoint in one direction, which all workers share. It tells each packet when it may depart.
+ * The rate limit of one endpoint in one direction, which all workers share. Unlike a plain token bucket, which can
+ * only refuse, it tells each packet when it may depart.
  * Lock-free, and does not allocate.
  */
-final class TokenBucket {
+final class Pacer {
     /** The result of {@link #reserve} for a packet that must be dropped. */
     static final long REFUSED = -1;
 
@@ -27,7 +28,7 @@ final class TokenBucket {
     /** The time by which everything granted so far would have been sent at the sustained rate. */
     private final AtomicLong busyUntil = new AtomicLong(UNUSED);
 
-    TokenBucket(long bitsPerSecond) {
+    Pacer(long bitsPerSecond) {
         this.nanosPerByte = Byte.SIZE * 1e9 / bitsPerSecond;
         this.maxDelayNanos = Math.max(MAX_DELAY_NANOS, nanosFor(MIN_QUEUE_BYTES));
     }
