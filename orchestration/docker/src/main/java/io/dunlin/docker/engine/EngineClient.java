@@ -136,7 +136,7 @@ public final class EngineClient {
      * @param limit the timeout for the head of the answer
      */
     public InputStream follow(ApiVersion version, String path, Duration limit) throws IOException {
-        var request = EngineRequest.get(path);
+        var request = new EngineRequest("GET", path);
         Response response = exchange(() -> versions.prefix(Optional.of(version), limit), request, "HTTP/1.1", limit)
                 .orThrow(request);
         response.connection().cancelTimeout();

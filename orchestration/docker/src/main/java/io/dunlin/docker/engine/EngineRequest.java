@@ -1,6 +1,7 @@
 package io.dunlin.docker.engine;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -11,9 +12,9 @@ import java.util.Map;
  */
 @SuppressWarnings("ArrayRecordComponent") // requests are never compared
 public record EngineRequest(String method, String target, Iterable<Map.Entry<String, String>> headers, byte[] body) {
-    /** Returns a GET request without headers. */
-    public static EngineRequest get(String target) {
-        return new EngineRequest("GET", target, Map.<String, String>of().entrySet(), new byte[0]);
+    /** Creates a request without headers and body. */
+    public EngineRequest(String method, String target) {
+        this(method, target, List.of(), new byte[0]);
     }
 
     /** Returns the request line and the headers, to which those of the client are added. */

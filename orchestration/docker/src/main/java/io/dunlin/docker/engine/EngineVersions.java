@@ -52,7 +52,7 @@ public final class EngineVersions {
     private Newest ping(Duration timeout) throws IOException {
         Newest known = newest;
         if (known == null) {
-            EngineReply pong = client.send(Optional.empty(), EngineRequest.get(EngineClient.PING), timeout);
+            EngineReply pong = client.send(Optional.empty(), new EngineRequest("GET", EngineClient.PING), timeout);
             known = new Newest(
                     pong.header(HEADER).flatMap(ApiVersion::parse),
                     pong.header("Libpod-Api-Version").isPresent());
@@ -64,7 +64,7 @@ public final class EngineVersions {
     private ApiVersion oldest(Duration timeout) throws IOException {
         ApiVersion known = oldest;
         if (known == null) {
-            EngineReply reply = client.send(Optional.empty(), EngineRequest.get("/version"), timeout);
+            EngineReply reply = client.send(Optional.empty(), new EngineRequest("GET", "/version"), timeout);
             if (!reply.isSuccess()) {
                 throw new IOException("the host's container engine did not report its version: " + reply.message());
             }

@@ -75,7 +75,7 @@ record NetworkRemoval(EngineHost host, HostEngine engine) {
     }
 
     private EngineReply delete(String id, ApiVersion version) throws IOException {
-        return engine.send(version, "DELETE", "/networks/" + id, null);
+        return engine.send(version, "DELETE", "/networks/" + id);
     }
 
     /**

@@ -13,7 +13,6 @@ import io.dunlin.engine.http.ApiException;
 import io.dunlin.engine.http.Request;
 import io.dunlin.engine.http.RequestTarget;
 import io.dunlin.engine.json.Json;
-import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +42,6 @@ public final class HostEngine {
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(10);
-    private static final byte[] NO_BODY = {};
 
     private final Supplier<Optional<Path>> configured;
     private final Path ownSocket;
@@ -86,7 +84,7 @@ public final class HostEngine {
     /** Returns the engine's answer to {@code /_ping}, unless it is absent or takes more than a few seconds. */
     public Optional<EngineReply> ping() {
         try {
-            return Optional.of(client.send(Optional.empty(), EngineRequest.get("/_ping"), PING_TIMEOUT))
+            return Optional.of(client.send(Optional.empty(), new EngineRequest("GET", "/_ping"), PING_TIMEOUT))
                     .filter(EngineReply::isSuccess);
         } catch (IOException e) {
             return Optional.empty(); // a request that needs the engine reports the reason
@@ -108,13 +106,12 @@ public final class HostEngine {
 
     /** Sends a GET request, and returns the answer whatever its status. */
     public EngineReply get(ApiVersion version, String target) throws IOException {
-        return send(version, "GET", target, null);
+        return send(version, "GET", target);
     }
 
-    /** Sends a request with an optional body, and returns the answer whatever its status. */
-    public EngineReply send(ApiVersion version, String method, String target, @Nullable JsonNode body)
-            throws IOException {
-        return send(Optional.of(version), method, target, new DefaultHttpHeaders(), body, NO_BODY);
+    /** Sends a request without a body, and returns the answer whatever its status. */
+    public EngineReply send(ApiVersion version, String method, String target) throws IOException {
+        return client.send(Optional.of(version), new EngineRequest(method, checked(target)), timeout(method));
     }
 
     /** Sends a client's request as it is, and returns the answer whatever its status. */
@@ -132,23 +129,16 @@ public final class HostEngine {
                 .remove("Accept-Encoding")
                 .remove("Content-Length")
                 .remove("Host");
-        return send(request.target().version(), request.method(), target, headers, body, request.body());
-    }
-
-    private EngineReply send(
-            Optional<ApiVersion> version,
-            String method,
-            String target,
-            HttpHeaders headers,
-            @Nullable JsonNode json,
-            byte[] otherwise)
-            throws IOException {
-        if (json != null) {
+        if (body != null) {
             headers.set("Content-Type", "application/json");
         }
-        byte[] body = json == null ? otherwise : Json.line(json);
-        Duration timeout = method.equals("GET") ? READ_TIMEOUT : CHANGE_TIMEOUT;
-        return client.send(version, new EngineRequest(method, checked(target), headers, body), timeout);
+        byte[] content = body == null ? request.body() : Json.line(body);
+        var forwarded = new EngineRequest(request.method(), checked(target), headers, content);
+        return client.send(request.target().version(), forwarded, timeout(request.method()));
+    }
+
+    private static Duration timeout(String method) {
+        return method.equals("GET") ? READ_TIMEOUT : CHANGE_TIMEOUT;
     }
 
     /**
