@@ -40,7 +40,7 @@ class HostConflictTest {
     private final PartitionedNodes cluster = new PartitionedNodes();
     private final Set<String> retired = ConcurrentHashMap.newKeySet();
 
-    private record Allocation(String address, long founding, long stamp) {}
+    private record Allocation(String address, long bootstrapTime, long stamp) {}
 
     /** A host whose dynamic allocations are scripted. One without a script fails. */
     private final class Host {
@@ -68,7 +68,7 @@ class HostConflictTest {
                                 case "detach" -> allocated.remove((String) args[1]);
                                 case "precedence" ->
                                     Optional.ofNullable(allocated.get((String) args[1]))
-                                            .map(each -> new Precedence(each.founding(), each.stamp()));
+                                            .map(each -> new Precedence(each.bootstrapTime(), each.stamp()));
                                 case "hasRetired" -> retired.contains((String) args[0]);
                                 default -> method.invoke(real, args);
                             };
@@ -87,8 +87,8 @@ class HostConflictTest {
             return List.of(IpAddress.parse(next.address()));
         }
 
-        Host next(String address, long founding, long stamp) {
-            script.add(new Allocation(address, founding, stamp));
+        Host next(String address, long bootstrapTime, long stamp) {
+            script.add(new Allocation(address, bootstrapTime, stamp));
             return this;
         }
 
@@ -157,7 +157,7 @@ class HostConflictTest {
     }
 
     @Test
-    void theEarlierFoundingWinsAndUpkeepAttachesTheLoserAgain() throws Exception {
+    void theEarlierBootstrapTimeWinsAndUpkeepAttachesTheLoserAgain() throws Exception {
         Host first = new Host();
         Host second = new Host();
         Endpoint winner = second.next("10.7.0.2", 1, 1).attach("winner");

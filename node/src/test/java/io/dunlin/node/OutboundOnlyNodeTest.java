@@ -152,7 +152,7 @@ class OutboundOnlyNodeTest {
         return restarted;
     }
 
-    /** Attaches an endpoint whose address the network's owner allocates. */
+    /** Attaches an endpoint whose address its node allocates. */
     private static Endpoint attach(OverlayNode node) throws IOException {
         return node.network(NetworkSpec.named("plain")
                         .vni(46)

@@ -37,7 +37,7 @@ pools:                       # address pools for networks and endpoints without 
   exclude: [10.20.7.0/24]    # ranges that are never allocated
   stateFile: /var/lib/dunlin/pools   # stores allocations across restarts; default: none
   quarantine: 1m             # delay before a released address is reused
-  patience: 5s               # timeout for allocation requests to a network's owner
+  patience: 5s               # how long address allocation waits for a host that does not answer
   reclaimAfter: 24h          # how long a failed node keeps its addresses
 names:                       # the DNS server on each network's gateway address
   upstream: [192.0.2.53]     # servers for external names; default: from /etc/resolv.conf; []: none

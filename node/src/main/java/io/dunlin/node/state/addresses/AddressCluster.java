@@ -27,7 +27,7 @@ public interface AddressCluster {
     /** Starts to report changes. Only a host gets those of endpoints and services. */
     default void watch(Watcher watcher, boolean isHost) {}
 
-    /** Returns the run of each other live host, by name. */
+    /** Returns the incarnation of each other live host, by name. */
     default Map<String, Long> hosts() {
         return Map.of();
     }
@@ -85,8 +85,8 @@ public interface AddressCluster {
     /** Sends a message, which may be lost, delayed or duplicated. */
     default void send(String node, Bytes message) {}
 
-    /** Announces that this node is a host, and which run of it. */
-    default void announceHost(long run) {}
+    /** Announces that this node is a host, with its incarnation. */
+    default void announceHost(long incarnation) {}
 
     default void announce(String network, NetworkRecord record) {}
 

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A question or an answer between two nodes. {@link AddressMessageFormat} has its bytes.
  *
- * @param run the sender's run, or 0 if it is not a host
- * @param serial orders the messages of a run
- * @param founding when the sender's cluster was founded, or 0 if it has not joined one
+ * @param incarnation the sender's incarnation, or 0 if it is not a host
+ * @param serial orders the messages of an incarnation
+ * @param bootstrapTime when the sender's cluster was bootstrapped, or 0 if it has not joined one
  * @param digest the digest of the sender's list of hosts, or 0 to ask for the recipient's list
  * @param hosts that list, which an answer has if the question's digest differs
  * @param round identifies the question, or is 0 if nothing waits for the answer
@@ -21,31 +21,31 @@ import org.jspecify.annotations.Nullable;
 record AddressMessage(
         String from,
         String to,
-        long run,
+        long incarnation,
         long serial,
-        long founding,
+        long bootstrapTime,
         long digest,
         List<Host> hosts,
         long round,
         boolean isAnswer,
         Body body) {
     /** Tells whether one message of a node is later than another. */
-    record Position(long run, long serial) {
+    record Position(long incarnation, long serial) {
         boolean isAfter(Position other) {
-            return run != other.run ? run > other.run : serial > other.serial;
+            return incarnation != other.incarnation ? incarnation > other.incarnation : serial > other.serial;
         }
     }
 
     Position position() {
-        return new Position(run, serial);
+        return new Position(incarnation, serial);
     }
 
     /** An entry of a list of hosts. The silence is in nanoseconds. */
-    record Host(String name, long run, boolean isRetired, long silence) {}
+    record Host(String name, long incarnation, boolean isRetired, long silence) {}
 
     sealed interface Body {}
 
-    /** Says whether the sender would let the cluster be founded. */
+    /** Says whether the sender is ready to bootstrap a cluster. */
     record Hello(boolean isReady) implements Body {}
 
     /** A question has the proposal for a network, if any. An answer has that name's definitions, and those that clash. */
@@ -67,10 +67,11 @@ record AddressMessage(
      * What the sender has and knows of a subnet.
      *
      * @param state null if it has no share
-     * @param gift what a question asks for, and what an answer gives
-     * @param isFirst whether a question comes from a host without stored addresses, which wants to know its former ones
+     * @param transfer the addresses that a question asks the recipient to transfer, or that an answer transfers
+     * @param isFirst whether a question comes from a host without stored addresses, which asks for its previous addresses
      */
-    record Addresses(SubnetId subnet, @Nullable State state, AddressSet gift, boolean isFirst, Remembered remembered)
+    record Addresses(
+            SubnetId subnet, @Nullable State state, AddressSet transfer, boolean isFirst, Remembered remembered)
             implements Body {}
 
     record SubnetId(Vni vni, Cidr range) {}
@@ -107,10 +108,10 @@ record AddressMessage(
      * @param blocked those in quarantine
      * @param absent those of each host that has been missing for less than an hour
      * @param stale those of hosts that have been missing for longer
-     * @param former the recipient's own, by holder
+     * @param previous those that the recipient's own holders had, by holder
      */
     record Remembered(
-            AddressSet blocked, Map<String, AddressSet> absent, AddressSet stale, Map<String, AddressSet> former) {
+            AddressSet blocked, Map<String, AddressSet> absent, AddressSet stale, Map<String, AddressSet> previous) {
         static final Remembered NOTHING = new Remembered(AddressSet.EMPTY, Map.of(), AddressSet.EMPTY, Map.of());
     }
 }

@@ -32,12 +32,13 @@ import org.jspecify.annotations.Nullable;
  * The bytes of an {@link AddressMessage}. Numbers are varints, a list begins with its length, a string with its length in
  * one byte, and an optional field with 0 or 1. Later versions may append fields.
  * <pre>
- * "da" (2) │ version (1) │ from │ to │ run │ serial │ founding │ digest │ round │ is answer │ hosts: name, run, is retired, silence in milliseconds
+ * "da" (2) │ version (1) │ from │ to │ incarnation │ serial │ bootstrap time │ digest │ round │ is answer │ hosts │ kind
+ * host: name, incarnation, is retired, silence in milliseconds
  * kind 0, hello:     is ready
  * kind 1, names:     network │ definitions: name, status, length, {@link NetworkRecord}
- * kind 2, addresses: VNI │ subnet │ optional state │ gift │ is first │ blocked │ absent: name, set │ stale │ former: name, set
+ * kind 2, addresses: VNI │ subnet │ optional state │ transfer │ is first │ blocked │ absent: name, set │ stale │ previous: name, set
  * state: share │ free │ used │ claim │ stamp │ optional binding │ optional declared binding
- * binding: holder │ number │ founding │ stamp
+ * binding: holder │ number │ bootstrap time │ stamp
  * </pre>
  */
 final class AddressMessageFormat {
@@ -47,7 +48,7 @@ final class AddressMessageFormat {
     private static final int NAMES = 1;
     private static final int ADDRESSES = 2;
 
-    /** Runs and times are stored and announced in six bytes, and a host must be able to exceed any that it is told. */
+    /** Incarnations and times are stored and announced in six bytes, and a host must be able to exceed any that it is told. */
     private static final long MAX_TIME = 1L << 47;
 
     /** The statuses, indexed by their encoding. */
@@ -64,15 +65,15 @@ final class AddressMessageFormat {
                 .number(PREFIX, PREFIX_BYTES)
                 .string(message.from())
                 .string(message.to());
-        out.varint(message.run())
+        out.varint(message.incarnation())
                 .varint(message.serial())
-                .varint(message.founding())
+                .varint(message.bootstrapTime())
                 .varint(message.digest());
         out.varint(message.round())
                 .flag(message.isAnswer())
                 .varint(message.hosts().size());
         for (Host host : message.hosts()) {
-            out.string(host.name()).varint(host.run()).flag(host.isRetired());
+            out.string(host.name()).varint(host.incarnation()).flag(host.isRetired());
             out.varint(TimeUnit.NANOSECONDS.toMillis(host.silence()));
         }
         switch (message.body()) {
@@ -104,18 +105,18 @@ final class AddressMessageFormat {
             write(state.binding(), out.varint(state.stamp()));
             write(state.declared(), out);
         }
-        body.gift().write(out);
+        body.transfer().write(out);
         body.remembered().blocked().write(out.flag(body.isFirst()));
         write(body.remembered().absent(), out);
         body.remembered().stale().write(out);
-        write(body.remembered().former(), out);
+        write(body.remembered().previous(), out);
     }
 
     private static void write(@Nullable Binding binding, RecordWriter out) {
         out.flag(binding != null);
         if (binding != null) {
             out.string(binding.holder()).varint(binding.number());
-            out.varint(binding.precedence().founding())
+            out.varint(binding.precedence().bootstrapTime())
                     .varint(binding.precedence().stamp());
         }
     }
@@ -132,14 +133,15 @@ final class AddressMessageFormat {
             require(in.number(PREFIX_BYTES) == PREFIX);
             String from = name(in);
             String to = name(in);
-            long run = time(in);
+            long incarnation = time(in);
             long serial = in.varint();
-            long founding = time(in);
+            long bootstrapTime = time(in);
             long digest = in.varint();
             long round = in.varint();
             boolean isAnswer = in.flag();
             List<Host> hosts = list(in, () -> new Host(name(in), time(in), in.flag(), silence(in)));
-            var message = new AddressMessage(from, to, run, serial, founding, digest, hosts, round, isAnswer, body(in));
+            var message = new AddressMessage(
+                    from, to, incarnation, serial, bootstrapTime, digest, hosts, round, isAnswer, body(in));
             return in.isMalformed() ? Optional.empty() : Optional.of(message);
         } catch (IllegalArgumentException _) {
             return Optional.empty(); // A field has an invalid value.

@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
  * gossip and the disk are given to it. A <em>host</em> is a node that is not self-assigning, and does this:
  *
  * <ol>
- *   <li>It learns the other hosts, including missing ones ({@link Roster}), and joins their cluster ({@link Founding}).
+ *   <li>It learns the other hosts, including missing ones ({@link Roster}), and joins their cluster ({@link Bootstrap}).
  *   <li>To open a network, it agrees with them on a definition ({@link Opening}).
  *   <li>It gathers a share of each subnet, and allocates from it ({@link Allocator}).
  *   <li>It remembers the addresses that vanish from gossip ({@link Sightings}).
@@ -44,7 +44,7 @@ import java.util.stream.IntStream;
  */
 final class AddressProtocol implements AddressCluster.Watcher {
     private final Context context;
-    private final Founding founding;
+    private final Bootstrap bootstrap;
     private final Sightings sightings;
     private final Subnets subnets;
     private final Networks networks;
@@ -53,7 +53,7 @@ final class AddressProtocol implements AddressCluster.Watcher {
     /** The addresses that devices still have, by network and endpoint. */
     private final Map<List<String>, List<IpAddress>> onDevices = new HashMap<>();
 
-    private long knownFounding;
+    private long knownBootstrapTime;
     private long steppedEpoch;
     private long rowsArrivedAt = AddressTimes.NEVER;
     private boolean hasRemovedLeftovers;
@@ -80,22 +80,22 @@ final class AddressProtocol implements AddressCluster.Watcher {
             StoredState store,
             StoredState.Content stored) {
         var roster = new Roster(setup.self(), setup.times(), clock, store, setup.isHost() ? stored.hosts() : List.of());
-        long run = setup.isHost() ? Math.max(clock.wallMillis(), stored.run() + 1) : 0;
-        knownFounding = setup.isHost() ? stored.founding() : 0;
-        var messenger =
-                new Messenger(setup.self(), cluster, roster, store, run, knownFounding, random.nextLong(1L << 40));
+        long incarnation = setup.isHost() ? Math.max(clock.wallMillis(), stored.incarnation() + 1) : 0;
+        knownBootstrapTime = setup.isHost() ? stored.bootstrapTime() : 0;
+        var messenger = new Messenger(
+                setup.self(), cluster, roster, store, incarnation, knownBootstrapTime, random.nextLong(1L << 40));
         context = new Context(
                 setup.self(), cluster, setup.times(), clock, random, store, roster, messenger, new AtomicLong());
-        founding = new Founding(context, this::onFounding);
+        bootstrap = new Bootstrap(context, this::onBootstrapTimeChanged);
         sightings = new Sightings(context, stored.absent());
-        subnets = new Subnets(context, setup.pools(), sightings, founding::isAlone);
+        subnets = new Subnets(context, setup.pools(), sightings, bootstrap::isAlone);
         networks = new Networks(
                 context, new SubnetSearch(context, setup.pools(), setup.order()), subnets, this::knowsCluster, stored);
         discovery = clock.new Alarm(() -> discover(setup.hasSeeds()));
     }
 
     void start() {
-        knowsCluster = context.times().settle() == 0;
+        knowsCluster = context.times().gossipDelay() == 0;
         discovery.setIn(0);
         hostsChanged();
     }
@@ -121,9 +121,10 @@ final class AddressProtocol implements AddressCluster.Watcher {
         long now = context.now();
         AddressTimes times = context.times();
         rowsArrivedAt = context.cluster().hasRowsOfOthers() ? Math.min(rowsArrivedAt, now) : rowsArrivedAt;
-        knowsCluster |= now - rowsArrivedAt >= times.settle() || now >= (hasSeeds ? times.patience() : times.settle());
+        knowsCluster |= now - rowsArrivedAt >= times.gossipDelay()
+                || now >= (hasSeeds ? times.responseTimeout() : times.gossipDelay());
         if (!knowsCluster) {
-            discovery.setIn(times.settle() / 10);
+            discovery.setIn(times.gossipDelay() / 10);
         }
     }
 
@@ -132,12 +133,12 @@ final class AddressProtocol implements AddressCluster.Watcher {
         return isHeldUp && knowsCluster ? context.describeSeeds() : Optional.empty();
     }
 
-    private void onFounding() {
-        boolean isVoid = knownFounding != 0;
-        knownFounding = context.messenger().founding();
+    private void onBootstrapTimeChanged() {
+        boolean isVoid = knownBootstrapTime != 0;
+        knownBootstrapTime = context.messenger().bootstrapTime();
         isHeldUp = false;
         context.roster().distrustAll();
-        subnets.all().forEach(each -> each.onFounding(isVoid));
+        subnets.all().forEach(each -> each.onBootstrapTimeChanged(isVoid));
         networks.step();
     }
 
@@ -149,25 +150,25 @@ final class AddressProtocol implements AddressCluster.Watcher {
         sightings.expire();
         subnets.expire();
         networks.expire();
-        if (!hasRemovedLeftovers && now >= AddressTimes.KEEP_STORED) {
+        if (!hasRemovedLeftovers && now >= AddressTimes.LEFTOVER_RETENTION) {
             removeLeftovers();
         }
         stepAll(); // This also resumes whatever a failure has interrupted.
         context.store().trySync();
     }
 
-    /** Asks the hosts that gossip shows, but that have not answered, or that believe in a run which is listed as over. */
+    /** Asks the hosts that gossip shows, but that have not answered, or whose incarnation is listed as outdated or retired. */
     private void remind() {
         for (Peer peer : context.roster().peers()) {
             if (peer.needsReminder()) {
-                context.messenger().remind(peer, founding.hello());
+                context.messenger().remind(peer, bootstrap.hello());
             }
         }
     }
 
     private void stepAll() {
         steppedEpoch = context.roster().epoch();
-        founding.step();
+        bootstrap.step();
         networks.step();
         subnets.step();
     }
@@ -183,13 +184,13 @@ final class AddressProtocol implements AddressCluster.Watcher {
                 || !context.messenger().accept(message)) {
             return;
         }
-        if (context.messenger().isHost() && message.run() != 0) {
-            founding.onMessage(message);
+        if (context.messenger().isHost() && message.incarnation() != 0) {
+            bootstrap.onMessage(message);
         }
         if (message.isAnswer() || context.messenger().isHost()) {
             switch (message.body()) {
                 case Hello _ when message.isAnswer() -> onRetirements(message.hosts());
-                case Hello _ -> context.messenger().answer(message, founding.hello());
+                case Hello _ -> context.messenger().answer(message, bootstrap.hello());
                 case Names names -> networks.onMessage(message, names);
                 case Addresses addresses -> subnets.onMessage(message, addresses);
             }
@@ -233,7 +234,7 @@ final class AddressProtocol implements AddressCluster.Watcher {
     }
 
     private <T> CompletableFuture<T> noteWait(CompletableFuture<T> result) {
-        isHeldUp |= !result.isDone() && context.messenger().isHost() && knownFounding == 0;
+        isHeldUp |= !result.isDone() && context.messenger().isHost() && knownBootstrapTime == 0;
         return result;
     }
 
@@ -387,7 +388,7 @@ final class AddressProtocol implements AddressCluster.Watcher {
         boolean hasStoredAddresses = context.store().isDurable()
                 && subnets.all().stream().anyMatch(each -> each.share().hasAllocatedEndpoints());
         if (context.messenger().isHost()
-                && context.times().settle() != 0
+                && context.times().gossipDelay() != 0
                 && !keepsDevices
                 && !hasStoredAddresses
                 && !isLastWitness()) {

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * The share grows through rounds, one at a time:
  *
  * <ul>
- *   <li>A <em>gift</em>: a host with under a third of the richest host's free addresses asks it for half the difference.
- *   <li>A <em>claim</em> to {@link Unowned} addresses, which needs the answer of every host.
+ *   <li>A <em>transfer</em> moves free addresses from one host, the <em>donor</em>. A host that has under a third as many as
+ *       the host with the most asks that host for half the difference.
+ *   <li>A <em>claim</em> gains {@link Unowned} addresses, and needs the answer of every host.
  *   <li>A <em>binding</em> proposes a service's virtual IP to every host.
  *   <li>A <em>refresh</em> only updates the {@link Views}.
  * </ul>
@@ -42,7 +43,7 @@ final class Allocator {
     private final Settings settings;
     private final RunningClock.Alarm alarm;
     private final Requests requests;
-    private final Map<String, Gift> gifts = new HashMap<>();
+    private final Map<String, Transfer> transfers = new HashMap<>();
     private @Nullable Round<Addresses> check;
     private @Nullable Proposal proposal;
     private boolean isOpen;
@@ -52,9 +53,9 @@ final class Allocator {
     /** When the last complete check or refresh began, and the number of free addresses after it. */
     private long viewedAt = -1;
 
-    private long level;
+    private long freeWhenViewed;
 
-    /** When a gift was last refused. The views from before are too old to ask for another. */
+    /** When a transfer was last refused. Earlier views are too old to justify another request. */
     private long refusedAt = -1;
 
     private long refreshAt = AddressTimes.NEVER;
@@ -74,14 +75,15 @@ final class Allocator {
     record Proposal(
             Round<Addresses> round,
             AddressSet claim,
-            boolean isGift,
+            boolean isTransfer,
             @Nullable Binding binding) {
         boolean isRefresh() {
             return claim.isEmpty() && binding == null;
         }
     }
 
-    private record Gift(long round, AddressSet addresses) {}
+    /** The latest transfer to a host, which a repeated question receives again. */
+    private record Transfer(long round, AddressSet addresses) {}
 
     Allocator(Context context, SubnetId id, Share share, Views views, Sightings sightings, Settings settings) {
         this.context = context;
@@ -107,7 +109,7 @@ final class Allocator {
         return requests;
     }
 
-    /** Starts to gather a share. Until then, a stored one only answers and gives. */
+    /** Starts to gather a share. Until then, a stored share is only shown and transferred to other hosts. */
     void open() {
         isOpen = true;
         hasNews = true;
@@ -121,8 +123,8 @@ final class Allocator {
         requests.refuseAll(Reason.CLOSED, "the network is closed");
     }
 
-    /** Drops the current round after the host has joined, or has learned of an earlier founding, under which its share is void. */
-    void onFounding(boolean isVoid) {
+    /** Drops the current round after the host has joined a cluster. If it has moved to an older one, its share is void. */
+    void onBootstrapTimeChanged(boolean isVoid) {
         if (isVoid) {
             share.lose(subnet);
         }
@@ -149,7 +151,7 @@ final class Allocator {
 
     // Messages.
 
-    /** Handles a question, and returns the state and the gift for the answer. */
+    /** Handles a question, and returns the answer, with any addresses that it transfers. */
     Addresses answer(AddressMessage message, Addresses question, boolean isLatest, Remembered remembered) {
         State theirs = question.state();
         if (isLatest) {
@@ -158,29 +160,37 @@ final class Allocator {
         if (theirs != null && theirs.free().isEmpty() && free().isEmpty()) {
             share.yieldLeftovers();
         }
-        Gift gift = gifts.get(message.from());
-        boolean isRepeated = gift != null && gift.round() == message.round();
-        if (isLatest && !isRepeated && !question.gift().isEmpty()) {
-            // The question may rest on an old view, in which this host was richer.
-            AddressSet offer =
-                    isChecked() ? question.gift().intersect(free()).highest((free().size() + 1) / 2) : AddressSet.EMPTY;
-            gift = new Gift(message.round(), !offer.isEmpty() && share.give(offer) ? offer : AddressSet.EMPTY);
-            gifts.put(message.from(), gift);
+        Transfer transfer = transfers.get(message.from());
+        boolean isRepeated = transfer != null && transfer.round() == message.round();
+        if (isLatest && !isRepeated && !question.transfer().isEmpty()) {
+            // The question may rest on an old view, in which this host had more free addresses.
+            AddressSet offer = isChecked()
+                    ? question.transfer().intersect(free()).highest((free().size() + 1) / 2)
+                    : AddressSet.EMPTY;
+            transfer = new Transfer(
+                    message.round(), !offer.isEmpty() && share.transferOut(offer) ? offer : AddressSet.EMPTY);
+            transfers.put(message.from(), transfer);
             startCheck();
             noteShrinkage();
             alarm.setIn(0);
         }
         Binding asked = theirs == null ? null : theirs.binding();
-        AddressSet given = gift != null && gift.round() == message.round() ? gift.addresses() : AddressSet.EMPTY;
+        AddressSet transferred =
+                transfer != null && transfer.round() == message.round() ? transfer.addresses() : AddressSet.EMPTY;
         return new Addresses(
-                id, state(asked == null ? null : declared(asked.holder(), message.from())), given, false, remembered);
+                id,
+                state(asked == null ? null : declared(asked.holder(), message.from())),
+                transferred,
+                false,
+                remembered);
     }
 
     /** Returns the virtual IP that a service has on this host, or else the one that it had on the host that asks. */
     private @Nullable Binding declared(String service, String asker) {
         Holding holding = Objects.requireNonNullElseGet(
                 share.holding(service),
-                () -> new Holding(sightings.former(id.vni(), asker, service).intersect(subnet), null));
+                () -> new Holding(
+                        sightings.previousAddresses(id.vni(), asker, service).intersect(subnet), null));
         return holding.numbers().isEmpty()
                 ? null
                 : new Binding(
@@ -205,9 +215,9 @@ final class Allocator {
     private void onAnswer(Proposal current, Addresses answer) {
         State state = answer.state();
         Binding declared = state == null ? null : state.declared();
-        if (current.isGift() && !answer.gift().isEmpty()) {
+        if (current.isTransfer() && !answer.transfer().isEmpty()) {
             proposal = null;
-            gain(answer.gift().intersect(current.claim()));
+            gain(answer.transfer().intersect(current.claim()));
         } else if (current.binding() != null && declared != null && subnet.contains(declared.number())) {
             proposal = null;
             if (!requests.onDeclared(current.binding(), declared)) {
@@ -234,9 +244,9 @@ final class Allocator {
                 declared);
     }
 
-    private Addresses question(AddressSet gift) {
+    private Addresses question(AddressSet transfer) {
         boolean isFirst = checkedEpoch == 0 && !share.hasAllocatedEndpoints();
-        return new Addresses(id, state(null), gift, isFirst, Remembered.NOTHING);
+        return new Addresses(id, state(null), transfer, isFirst, Remembered.NOTHING);
     }
 
     AddressSet free() {
@@ -262,7 +272,7 @@ final class Allocator {
     }
 
     private void startCheck() {
-        if (check == null && !isChecked() && context.messenger().founding() != 0) {
+        if (check == null && !isChecked() && context.messenger().bootstrapTime() != 0) {
             check = new Round<>(context, peer -> peer.epoch() > checkedEpoch);
         }
     }
@@ -288,7 +298,8 @@ final class Allocator {
         }
         Proposal current = proposal;
         if (current != null) {
-            alarm.setFor(current.round().ask(() -> question(current.isGift() ? current.claim() : AddressSet.EMPTY)));
+            alarm.setFor(
+                    current.round().ask(() -> question(current.isTransfer() ? current.claim() : AddressSet.EMPTY)));
         } else if (isOpen && isChecked()) {
             alarm.setFor(Math.max(notBefore, hasNews || !requests.isEmpty() ? now : refreshAt));
         }
@@ -326,7 +337,7 @@ final class Allocator {
                 .map(Addresses::state)
                 .filter(Objects::nonNull)
                 .toList();
-        if (round.hasExpired() || done.isGift()) {
+        if (round.hasExpired() || done.isTransfer()) {
             backOff();
             refreshAt = notBefore;
             refusedAt = context.now();
@@ -336,7 +347,7 @@ final class Allocator {
             }
         } else if (done.isRefresh()) {
             viewedAt = round.startedAt();
-            level = free().size();
+            freeWhenViewed = free().size();
             hasNews = true;
         } else {
             List<Remembered> remembered =
@@ -372,7 +383,7 @@ final class Allocator {
                 addresses,
                 views.states().values().stream().mapToLong(State::stamp).max().orElse(0));
         sightings.forget(id.vni(), addresses);
-        level = free().size();
+        freeWhenViewed = free().size();
         defeats = 0;
         hasNews = true;
     }
@@ -382,85 +393,104 @@ final class Allocator {
         hasNews = true;
     }
 
-    /** Returns the next round, or null if there is nothing to ask for now. */
+    /**
+     * Returns the next round, or null if there is nothing to ask for now. In the order of preference, that is a binding, a claim,
+     * a transfer or a refresh.
+     */
     private @Nullable Proposal plan(long now) {
         hasNews = false;
         share.lose(sightings.absent(id.vni()));
-        Map<String, State> states = views.states();
-        AddressSet claimed = views.claimed();
-        Unowned unowned =
-                unowned(states.values(), views.remembered(), context.roster().missing());
-        if (requests.dropFormers(states.values(), unowned.remainingWait() > 0)) {
+        Collection<State> states = views.states().values();
+        AddressSet claimedByOthers = views.claimed();
+        Unowned unowned = unowned(states, views.remembered(), context.roster().missing());
+        if (requests.dropPreviousAddresses(states, unowned.isTakeoverDelayed())) {
             serve();
             return plan(now);
         }
-        Binding binding = requests.nextBinding(states.values(), claimed, () -> next(free()), precedence());
-        AddressSet claim = unowned.claimable().minus(claimed);
-        Proposal gift = planGift(views.states(refusedAt), claimed);
-        if (binding != null || !claim.isEmpty()) {
-            return new Proposal(
-                    new Round<>(context, _ -> true), binding == null ? claim : AddressSet.EMPTY, false, binding);
+        Binding binding = requests.nextBinding(states, claimedByOthers, () -> next(free()), precedence());
+        AddressSet claim = unowned.claimable().minus(claimedByOthers);
+        Proposal transfer = planTransfer(views.states(refusedAt), claimedByOthers);
+        if (binding != null) {
+            return new Proposal(new Round<>(context, _ -> true), AddressSet.EMPTY, false, binding);
         }
-        if (gift != null || proposal != null) {
-            return gift;
+        if (!claim.isEmpty()) {
+            return new Proposal(new Round<>(context, _ -> true), claim, false, null);
         }
-        boolean isContested = !claimed.isEmpty()
-                && states.values().stream().anyMatch(state -> !state.claim().isEmpty());
-        if (unowned.isExhausted() && !isContested) {
+        if (transfer != null) {
+            return transfer;
+        }
+        boolean isRefreshing = proposal != null;
+        if (isRefreshing) {
+            return null;
+        }
+        // The addresses that a live host is claiming may soon be available for a transfer.
+        boolean isOtherHostClaiming = !claimedByOthers.isEmpty()
+                && states.stream().anyMatch(state -> !state.claim().isEmpty());
+        if (unowned.isExhausted() && !isOtherHostClaiming) {
             if (!requests.isEmpty() && share.yieldLeftovers()) {
                 serve();
                 return plan(now);
             }
             requests.refuse(viewedAt);
         }
-        if (now >= refreshAt || requests.hasArrivedSince(viewedAt)) {
+        return planRefresh(now, unowned, isOtherHostClaiming);
+    }
+
+    /** Returns a refresh if the views are outdated. Otherwise schedules one if this host still needs addresses, and returns null. */
+    private @Nullable Proposal planRefresh(long now, Unowned unowned, boolean isOtherHostClaiming) {
+        boolean areViewsOutdated = now >= refreshAt || requests.hasArrivedSince(viewedAt);
+        if (areViewsOutdated) {
             refreshAt = AddressTimes.NEVER;
             return new Proposal(new Round<>(context, views::isInvolved), AddressSet.EMPTY, false, null);
         }
-        if (!requests.isEmpty() || (isContested && share.owned().isEmpty())) {
+        boolean awaitsFirstAddresses = isOtherHostClaiming && share.owned().isEmpty();
+        if (!requests.isEmpty() || awaitsFirstAddresses) {
             backOff();
             refreshAt = notBefore;
-        } else if (!unowned.wanted().isEmpty() && unowned.remainingWait() > 0) {
+        } else if (unowned.awaitsTakeover()) {
             refreshAt = now + unowned.remainingWait();
         }
         return null;
     }
 
-    private @Nullable Proposal planGift(Map<String, State> states, AddressSet claimed) {
-        AddressSet formers = requests.demand(false).formers();
+    /** Returns a request to the host that offers a previous address, or else to the one with the most free addresses, or null. */
+    private @Nullable Proposal planTransfer(Map<String, State> states, AddressSet claimed) {
+        AddressSet previous = requests.demand(false).previous();
         String donor = "";
-        AddressSet richest = AddressSet.EMPTY;
+        AddressSet largestOffer = AddressSet.EMPTY;
         for (var each : states.entrySet()) {
             AddressSet offer = each.getValue()
                     .free()
                     .intersect(subnet)
                     .minus(claimed.plus(share.owned()).plus(settings.excluded()));
-            if (!offer.intersect(formers).isEmpty()) {
-                return gift(each.getKey(), offer.intersect(formers));
+            if (!offer.intersect(previous).isEmpty()) {
+                return transferFrom(each.getKey(), offer.intersect(previous));
             }
-            if (offer.size() > richest.size()) {
+            if (offer.size() > largestOffer.size()) {
                 donor = each.getKey();
-                richest = offer;
+                largestOffer = offer;
             }
         }
         long own = free().size();
-        long amount = (richest.size() - own + (requests.isEmpty() ? 0 : 1)) / 2;
-        if (amount <= 0 || 3 * own >= richest.size()) {
+        long amount = (largestOffer.size() - own + (requests.isEmpty() ? 0 : 1)) / 2;
+        if (amount <= 0 || 3 * own >= largestOffer.size()) {
             return null;
         }
-        return gift(
+        return transferFrom(
                 donor,
-                defeats > 0 && context.random().nextBoolean() ? richest.lowest(amount) : richest.highest(amount));
+                defeats > 0 && context.random().nextBoolean()
+                        ? largestOffer.lowest(amount)
+                        : largestOffer.highest(amount));
     }
 
-    private Proposal gift(String donor, AddressSet addresses) {
+    private Proposal transferFrom(String donor, AddressSet addresses) {
         return new Proposal(new Round<>(context, peer -> peer.name.equals(donor)), addresses, true, null);
     }
 
     // Allocation.
 
     private Precedence precedence() {
-        return new Precedence(context.messenger().founding(), share.stamp());
+        return new Precedence(context.messenger().bootstrapTime(), share.stamp());
     }
 
     private void serve() {
@@ -472,8 +502,8 @@ final class Allocator {
 
     /** Looks for more addresses once half of the free ones are gone. */
     private void noteShrinkage() {
-        if (2 * free().size() < level) {
-            level = 0;
+        if (2 * free().size() < freeWhenViewed) {
+            freeWhenViewed = 0;
             refreshAt = Math.min(refreshAt, context.now());
         }
     }
@@ -491,6 +521,6 @@ final class Allocator {
     }
 
     void expire() {
-        gifts.keySet().removeIf(host -> !context.roster().isLive(host));
+        transfers.keySet().removeIf(host -> !context.roster().isLive(host));
     }
 }

@@ -35,7 +35,9 @@ record Context(
 
     /** Returns whether the node has just started, and is about to hear what has changed in its absence. */
     boolean expectsRows() {
-        return now() < times.settle() && !cluster.hasRowsOfOthers() && (cluster.isJoining() || cluster.others() > 0);
+        return now() < times.gossipDelay()
+                && !cluster.hasRowsOfOthers()
+                && (cluster.isJoining() || cluster.others() > 0);
     }
 
     /** Says which seeds keep this host from joining a cluster, if any are silent. Thread-safe. */
@@ -52,7 +54,8 @@ record Context(
 
     /** Says what a call that has timed out was waiting for. */
     String describeWait() {
-        Optional<String> seeds = messenger.isHost() && messenger.founding() == 0 ? describeSeeds() : Optional.empty();
+        Optional<String> seeds =
+                messenger.isHost() && messenger.bootstrapTime() == 0 ? describeSeeds() : Optional.empty();
         if (seeds.isPresent()) {
             return seeds.get();
         }

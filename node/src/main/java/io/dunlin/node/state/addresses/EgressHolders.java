@@ -226,8 +226,8 @@ final class EgressHolders {
             case HAS_RULES, ENDED -> AddressTimes.NEVER;
             case SILENT ->
                 isOpen.test(network) ? AddressTimes.NEVER : context.times().reclaimAfter();
-            case RESTARTED -> AddressTimes.KEEP_STORED;
-            case REMOVED -> REMOVAL_PERIODS * context.times().settle();
+            case RESTARTED -> AddressTimes.LEFTOVER_RETENTION;
+            case REMOVED -> REMOVAL_PERIODS * context.times().gossipDelay();
         };
         if (now - holder.since >= lifetime) {
             holder.evidence = Evidence.ENDED;

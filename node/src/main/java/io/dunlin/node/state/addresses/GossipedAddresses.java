@@ -132,7 +132,7 @@ public final class GossipedAddresses implements AddressAuthority {
         this.self = env.name();
         this.isSelfAssigning = isSelfAssigning;
         this.cluster = cluster;
-        this.timeout = SLOW_DISK.plusNanos(times.timeout());
+        this.timeout = SLOW_DISK.plusNanos(times.allocationTimeout());
         this.fileLock = fileLock;
         ScheduledThreadPoolExecutor thread = env.supervisor().timer("dunlin-address-allocator-" + self);
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);

@@ -206,14 +206,14 @@ final class KnownNetworks {
         long now = context.now();
         var changed = new ArrayList<>(absent.keySet());
         reports.forEach((name, byNode) -> {
-            if (byNode.values().removeIf(report -> now - report.at() >= AddressTimes.MEMORY)) {
+            if (byNode.values().removeIf(report -> now - report.at() >= AddressTimes.PROPOSAL_RETENTION)) {
                 changed.add(name);
             }
         });
         reports.values().removeIf(Map::isEmpty);
         absent.values().removeIf(each -> {
             Peer peer = context.roster().peer(each.node());
-            return peer == null ? now - each.since() >= context.times().hour() : !peer.isMissing();
+            return peer == null ? now - each.since() >= context.times().staleAfter() : !peer.isMissing();
         });
         changed.stream().filter(name -> !absent.containsKey(name)).forEach(this::index);
     }

@@ -45,7 +45,7 @@ import java.util.function.Consumer;
  * </pre>
  */
 final class LedgerMigration {
-    /** The founding of every migrated cluster, and the stamp of its addresses. */
+    /** The bootstrap time of every migrated cluster, and the stamp of its addresses. */
     private static final Precedence MIGRATED = new Precedence(1, 1);
 
     /** The most addresses of a subnet that are kept from its quarantine. */
@@ -89,7 +89,7 @@ final class LedgerMigration {
                 name(), NetworkRecord.decode(in.raw((int) in.number(2))).orElseThrow()));
         networks.forEach(out::putNetwork);
         networks.values().forEach(record -> list(record.creator()));
-        out.putSelf(0, networks.isEmpty() ? 0 : MIGRATED.founding());
+        out.putSelf(0, networks.isEmpty() ? 0 : MIGRATED.bootstrapTime());
         forEachInNetwork(network -> {
             String node = name();
             String holder = StoredState.holder(in.string());

@@ -27,10 +27,10 @@ import java.util.stream.Collectors;
 
 /** An {@link AddressCluster} backed by the gossip tables of a {@link ClusterMember}. */
 public final class MemberAddresses implements AddressCluster {
-    /** The table of the hosts. A row's key is the host's name, and its value begins with the run (6 bytes). */
+    /** The table of the hosts. A row's key is the host's name, and its value begins with the incarnation (6 bytes). */
     private static final String HOSTS = "allocator";
 
-    private static final int RUN_BYTES = 6;
+    private static final int INCARNATION_BYTES = 6;
 
     /** A longer message might not fit in a packet, and takes a connection of its own. */
     private static final int MAX_DATAGRAM = 1000;
@@ -111,14 +111,14 @@ public final class MemberAddresses implements AddressCluster {
 
     @Override
     public Map<String, Long> hosts() {
-        var runs = new HashMap<String, Long>();
+        var incarnations = new HashMap<String, Long>();
         for (Row row : member.table(HOSTS).rows()) {
-            long run = new RecordReader(row.value()).number(RUN_BYTES);
-            if (isOfPeer(row) && row.key().equals(row.owner()) && run != 0) {
-                runs.put(row.owner(), run);
+            long incarnation = new RecordReader(row.value()).number(INCARNATION_BYTES);
+            if (isOfPeer(row) && row.key().equals(row.owner()) && incarnation != 0) {
+                incarnations.put(row.owner(), incarnation);
             }
         }
-        return runs;
+        return incarnations;
     }
 
     @Override
@@ -199,11 +199,11 @@ public final class MemberAddresses implements AddressCluster {
     }
 
     @Override
-    public void announceHost(long run) {
+    public void announceHost(long incarnation) {
         member.put(
                 member.table(HOSTS),
                 self,
-                new RecordWriter().number(run, RUN_BYTES).bytes());
+                new RecordWriter().number(incarnation, INCARNATION_BYTES).bytes());
     }
 
     @Override

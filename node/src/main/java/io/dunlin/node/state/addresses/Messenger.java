@@ -6,64 +6,64 @@ import io.dunlin.node.state.addresses.AddressMessage.Host;
 import java.util.List;
 
 /**
- * Sends a node's questions and answers, and applies what every message says about its sender's run, founding and list of
- * hosts. Not thread-safe.
+ * Sends a node's questions and answers, and applies what every message says about its sender's incarnation, cluster and
+ * list of hosts. Not thread-safe.
  */
 final class Messenger {
     private final String self;
     private final AddressCluster cluster;
     private final Roster roster;
     private final StoredState store;
-    private long run;
-    private long founding;
+    private long incarnation;
+    private long bootstrapTime;
     private long serial;
 
     /** Whether another host has sent its whole list. A digest would hide the hosts that have been silent for long. */
     private boolean hasList;
 
     /**
-     * Starts a run.
+     * Starts an incarnation of the node.
      *
-     * @param run a number above that of the node's earlier runs, or 0 if it is not a host
-     * @param firstSerial a random number, so that no answer to an earlier run matches a round of this one
+     * @param incarnation a number above those of the node's earlier incarnations, or 0 if it is not a host
+     * @param firstSerial a random number, so that no answer to an earlier incarnation matches a round of this one
      */
     Messenger(
             String self,
             AddressCluster cluster,
             Roster roster,
             StoredState store,
-            long run,
-            long founding,
+            long incarnation,
+            long bootstrapTime,
             long firstSerial) {
         this.self = self;
         this.cluster = cluster;
         this.roster = roster;
         this.store = store;
-        this.founding = founding;
+        this.bootstrapTime = bootstrapTime;
         this.serial = firstSerial;
-        if (run != 0) {
-            startRun(run);
+        if (incarnation != 0) {
+            startIncarnation(incarnation);
         }
     }
 
-    private void startRun(long number) {
-        run = number;
-        store.putSelf(run, founding);
-        cluster.announceHost(run);
+    private void startIncarnation(long number) {
+        incarnation = number;
+        store.putSelf(incarnation, bootstrapTime);
+        cluster.announceHost(incarnation);
     }
 
     boolean isHost() {
-        return run != 0;
+        return incarnation != 0;
     }
 
-    /** Returns when the cluster was founded, or 0 if this host has not joined one. */
-    long founding() {
-        return founding;
+    /** Returns when the cluster was bootstrapped, in milliseconds since 1970, or 0 if this host has not joined one. */
+    long bootstrapTime() {
+        return bootstrapTime;
     }
 
-    void setFounding(long time) {
-        founding = time;
-        store.putSelf(run, founding);
+    void setBootstrapTime(long time) {
+        bootstrapTime = time;
+        store.putSelf(incarnation, bootstrapTime);
         store.trySync();
     }
 
@@ -71,9 +71,9 @@ final class Messenger {
         return ++serial;
     }
 
-    /** Applies a message's header. Returns false if the rest must be ignored, because the sender's run is outdated. */
+    /** Applies a message's header. Returns false if the rest must be ignored, because the sender's incarnation is outdated. */
     boolean accept(AddressMessage message) {
-        if (message.run() != 0 && !roster.onMessage(message.from(), message.run())) {
+        if (message.incarnation() != 0 && !roster.onMessage(message.from(), message.incarnation())) {
             if (!message.isAnswer()) {
                 sendList(message.from());
             }
@@ -81,8 +81,11 @@ final class Messenger {
         }
         for (Host host : message.hosts()) {
             roster.merge(host);
-            if (isHost() && host.name().equals(self) && (host.run() > run || (host.run() == run && host.isRetired()))) {
-                startRun(host.run() + 1); // This host has been reclaimed, or its clock has been set back.
+            if (isHost()
+                    && host.name().equals(self)
+                    && (host.incarnation() > incarnation || (host.incarnation() == incarnation && host.isRetired()))) {
+                startIncarnation(
+                        host.incarnation() + 1); // This host has been reclaimed, or its clock has been set back.
                 roster.distrustAll();
             }
         }
@@ -96,7 +99,7 @@ final class Messenger {
     }
 
     void answer(AddressMessage question, Body body) {
-        boolean isListDifferent = question.run() != 0 && question.digest() != roster.digest(run);
+        boolean isListDifferent = question.incarnation() != 0 && question.digest() != roster.digest(incarnation);
         Roster.Peer peer = roster.peer(question.from());
         if (isListDifferent && question.digest() != 0 && peer != null) {
             peer.mayKnowMore = true;
@@ -108,7 +111,7 @@ final class Messenger {
         send(node, 0, true, roster.list(), new Hello(false));
     }
 
-    /** Asks a host that has not answered or has another list, or tells one that its run is listed as over. */
+    /** Asks a host that has not answered or has another list, or tells one that its incarnation is listed as outdated or retired. */
     void remind(Roster.Peer peer, Hello hello) {
         peer.mayKnowMore = false;
         if (peer.isOutdated()) {
@@ -120,7 +123,7 @@ final class Messenger {
 
     /** Erases this host's membership, and then tells the others, who may claim its shares from then on. */
     void retire() {
-        store.retire(run);
+        store.retire(incarnation);
         if (store.trySync()) {
             announceRetirement(self);
         }
@@ -129,7 +132,7 @@ final class Messenger {
     /** Tells all hosts that one has retired, which may be this one. */
     void announceRetirement(String name) {
         Roster.Peer known = roster.peer(name);
-        var entry = new Host(name, known == null ? run : known.run, true, 0);
+        var entry = new Host(name, known == null ? incarnation : known.incarnation, true, 0);
         roster.merge(entry);
         roster.peers().stream()
                 .filter(Roster.Peer::isWorthAsking)
@@ -138,8 +141,9 @@ final class Messenger {
 
     private void send(String to, long round, boolean isAnswer, List<Host> hosts, Body body) {
         store.onSending();
-        long digest = hasList && founding != 0 ? roster.digest(run) : 0;
-        var message = new AddressMessage(self, to, run, ++serial, founding, digest, hosts, round, isAnswer, body);
+        long digest = hasList && bootstrapTime != 0 ? roster.digest(incarnation) : 0;
+        var message = new AddressMessage(
+                self, to, incarnation, ++serial, bootstrapTime, digest, hosts, round, isAnswer, body);
         cluster.send(to, AddressMessageFormat.encode(message));
     }
 }

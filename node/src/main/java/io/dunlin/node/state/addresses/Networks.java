@@ -108,7 +108,7 @@ final class Networks {
             context.clock().new Alarm(() -> {
                         var _ = onceRowsAreRead(result);
                     })
-                    .setIn(context.times().settle() / 100);
+                    .setIn(context.times().gossipDelay() / 100);
         } else {
             changed.addAll(networks.keySet());
             refresh();

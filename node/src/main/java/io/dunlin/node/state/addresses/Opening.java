@@ -124,7 +124,7 @@ final class Opening {
         if (result.isDone()) {
             return;
         }
-        if (context.now() - since >= context.times().timeout()) {
+        if (context.now() - since >= context.times().allocationTimeout()) {
             refuse(Reason.UNAVAILABLE, "cannot be opened: " + context.describeWait());
         } else if (round != null) {
             NetworkRecord proposed = proposal;
@@ -137,7 +137,7 @@ final class Opening {
             alarm.setFor(
                     notBefore > context.now()
                             ? notBefore
-                            : context.now() + context.times().settle() / 20);
+                            : context.now() + context.times().gossipDelay() / 20);
         }
     }
 
@@ -147,9 +147,9 @@ final class Opening {
             return settle(Objects.requireNonNull(proposal), now);
         }
         if (round != null) {
-            boolean isOutOfPatience = !context.messenger().isHost()
-                    && now - round.startedAt() >= context.times().patience();
-            if (round.isComplete() || isOutOfPatience) {
+            boolean hasJvmTimedOut = !context.messenger().isHost()
+                    && now - round.startedAt() >= context.times().responseTimeout();
+            if (round.isComplete() || hasJvmTimedOut) {
                 finishRound(now);
             } else if (round.hasExpired()) {
                 withdraw();
@@ -185,7 +185,9 @@ final class Opening {
 
     private boolean mayAsk(long now) {
         return now >= notBefore
-                && (context.messenger().isHost() ? context.messenger().founding() != 0 : knowsCluster.getAsBoolean());
+                && (context.messenger().isHost()
+                        ? context.messenger().bootstrapTime() != 0
+                        : knowsCluster.getAsBoolean());
     }
 
     /** Opens a network from the state file, which takes its encryption from the request, or drops a definition that no longer fits. */
@@ -230,7 +232,7 @@ final class Opening {
             seenAt = now - (seen == null && !hasAsked ? Math.max(0, age) : 0);
             seen = live;
         }
-        boolean isSettled = now - seenAt >= context.times().settle()
+        boolean isSettled = now - seenAt >= context.times().gossipDelay()
                 || context.roster().peer(live.creator()) != null
                 || (context.messenger().isHost() && live.creator().equals(context.self()));
         if (request.spec().isComplete() || (isSettled && !context.messenger().isHost())) {
@@ -311,22 +313,38 @@ final class Opening {
         Definition best = best();
         round = null;
         hasAsked = true;
-        boolean exists = best != null && (best.status() == Status.OPEN || best.status() == Status.STORED);
-        if (proposed == null
-                || hasRivalProposal(proposed)
-                || (best == null
-                        ? request.options().isExistingOnly()
-                        : !best.record().isEquivalentTo(proposed)
-                                && (best.status() != Status.ABSENT || !clashes(best.record())))
-                || (!exists && clashes(proposed))) {
+        if (proposed == null || isDefeated(proposed, best)) {
             propose(null);
             notBefore = now + context.backoff(++defeats);
-        } else if (exists || context.messenger().isHost() || context.cluster().others() == 0) {
+        } else if (exists(best) || !mayHaveUnseenRivals()) {
             result.complete(proposed);
         } else {
             announcedAt = now;
             context.cluster().announce(name, egress.forRow(name, proposed));
         }
+    }
+
+    /** Returns whether a proposal must be withdrawn, given the best definition that other nodes have of the same name. */
+    private boolean isDefeated(NetworkRecord proposed, @Nullable Definition best) {
+        boolean wouldCreateAgainstRequest = best == null && request.options().isExistingOnly();
+        boolean differsFromBest = best != null && !best.record().isEquivalentTo(proposed) && !isObsolete(best);
+        boolean clashesWithOtherNetwork = !exists(best) && clashes(proposed);
+        return hasRivalProposal(proposed) || wouldCreateAgainstRequest || differsFromBest || clashesWithOtherNetwork;
+    }
+
+    /** Returns whether a live node has the network open or stored. */
+    private static boolean exists(@Nullable Definition definition) {
+        return definition != null && (definition.status() == Status.OPEN || definition.status() == Status.STORED);
+    }
+
+    /** Returns whether only departed nodes have a definition, and another network has since taken its VNI or a subnet. */
+    private boolean isObsolete(Definition definition) {
+        return definition.status() == Status.ABSENT && clashes(definition.record());
+    }
+
+    /** Returns whether this node is a JVM with peers. No round asks a JVM, so another may be creating a network unnoticed. */
+    private boolean mayHaveUnseenRivals() {
+        return !context.messenger().isHost() && context.cluster().others() != 0;
     }
 
     /** Waits for an older definition of another JVM, with the same name or a clashing value. */
@@ -338,7 +356,7 @@ final class Opening {
             withdraw();
             return true;
         }
-        if (now - announcedAt >= context.times().settle()) {
+        if (now - announcedAt >= context.times().gossipDelay()) {
             result.complete(announced);
         }
         return false;

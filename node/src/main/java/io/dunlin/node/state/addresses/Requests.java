@@ -40,19 +40,19 @@ final class Requests {
         final CompletableFuture<Holding> result = new CompletableFuture<>();
         final long since;
 
-        /** The address that an endpoint had before, or a service's virtual IP as another host has declared it. */
-        long former;
+        /** An endpoint's previous address, or a service's virtual IP as another host has declared it. */
+        long previous;
 
-        /** Whether a device still has the former address, which is therefore worth a takeover's wait. */
+        /** Whether a device still has the previous address, which is therefore worth a takeover's wait. */
         boolean hasDevice;
 
-        /** Whether the former address has been looked for. */
+        /** Whether the previous address has been looked up among those that the hosts remember. */
         boolean isPrepared;
 
-        Request(String holder, long former, long since) {
+        Request(String holder, long previous, long since) {
             this.holder = holder;
-            this.former = former;
-            this.hasDevice = former != AddressSet.NONE;
+            this.previous = previous;
+            this.hasDevice = previous != AddressSet.NONE;
             this.since = since;
         }
 
@@ -94,13 +94,13 @@ final class Requests {
     }
 
     Unowned.Demand demand(boolean mayBeNew) {
-        List<AddressSet> formers = all().stream()
+        List<AddressSet> previous = all().stream()
                 .filter(each -> !each.isService())
-                .map(each -> AddressSet.of(each.former))
+                .map(each -> AddressSet.of(each.previous))
                 .toList();
         int count = (int)
-                all().stream().filter(each -> each.former == AddressSet.NONE).count();
-        return new Unowned.Demand(count, AddressSet.union(formers), mayBeNew);
+                all().stream().filter(each -> each.previous == AddressSet.NONE).count();
+        return new Unowned.Demand(count, AddressSet.union(previous), mayBeNew);
     }
 
     private boolean isTaken(long number, String holder) {
@@ -112,12 +112,12 @@ final class Requests {
         for (Request request : all()) {
             Holding stored = share.holding(request.holder);
             if (stored != null && context.expectsRows()) {
-                return context.now() + context.times().settle() / 20;
+                return context.now() + context.times().gossipDelay() / 20;
             } else if (stored == null) {
                 continue;
             }
             long number = stored.numbers().first();
-            boolean isOtherOnDevice = request.hasDevice && request.former != number;
+            boolean isOtherOnDevice = request.hasDevice && request.previous != number;
             if (stored.precedence() == null
                     || isOtherOnDevice
                     || sightings.isAnnouncedForOther(id.vni(), number, request.holder)) {
@@ -136,14 +136,14 @@ final class Requests {
         int before = waiting.size();
         for (Request request : all()) {
             if (!request.isService() && !request.isPrepared && !request.hasDevice) {
-                request.former = sightings
-                        .former(id.vni(), context.self(), request.holder)
+                request.previous = sightings
+                        .previousAddresses(id.vni(), context.self(), request.holder)
                         .intersect(AddressSet.allocatable(id.range()))
                         .first();
             }
             request.isPrepared = true;
         }
-        AddressSet formers = demand(false).formers();
+        AddressSet previous = demand(false).previous();
         for (Request request : all()) {
             if (request.isService() || share.holding(request.holder) != null) {
                 continue;
@@ -152,12 +152,12 @@ final class Requests {
             long number;
             if (released != AddressSet.NONE
                     && isReusable(released, request.holder, views.states().values())
-                    && (!request.hasDevice || request.former == released)) {
+                    && (!request.hasDevice || request.previous == released)) {
                 number = released;
-            } else if (request.former != AddressSet.NONE) {
-                number = free.get().contains(request.former) ? request.former : AddressSet.NONE;
+            } else if (request.previous != AddressSet.NONE) {
+                number = free.get().contains(request.previous) ? request.previous : AddressSet.NONE;
             } else {
-                number = choice.applyAsLong(free.get().minus(formers));
+                number = choice.applyAsLong(free.get().minus(previous));
             }
             if (number != AddressSet.NONE) {
                 grant(request, number, precedence);
@@ -166,22 +166,25 @@ final class Requests {
         return waiting.size() < before;
     }
 
-    /** Gives up the former addresses that cannot be had, or are not worth a wait. Returns whether there were any. */
-    boolean dropFormers(Collection<State> states, boolean mustWait) {
+    /**
+     * Makes endpoints accept any address if their previous one has another owner or holder. An endpoint without a surviving
+     * device does not wait for a takeover either. Returns whether any call has changed.
+     */
+    boolean dropPreviousAddresses(Collection<State> states, boolean isTakeoverDelayed) {
         boolean hasDropped = false;
         for (Request request : all()) {
-            long former = request.former;
-            if (!request.isService() && former != AddressSet.NONE) {
+            long previous = request.previous;
+            if (!request.isService() && previous != AddressSet.NONE) {
                 boolean isOffered =
-                        states.stream().anyMatch(state -> state.free().contains(former));
-                boolean isHeld = share.owned().contains(former)
-                        || share.inQuarantine().contains(former)
-                        || isTaken(former, request.holder)
+                        states.stream().anyMatch(state -> state.free().contains(previous));
+                boolean isHeld = share.owned().contains(previous)
+                        || share.inQuarantine().contains(previous)
+                        || isTaken(previous, request.holder)
                         || states.stream()
                                 .anyMatch(state ->
-                                        state.share().plus(state.used()).contains(former));
-                if (!isOffered && (isHeld || (mustWait && !request.hasDevice))) {
-                    request.former = AddressSet.NONE;
+                                        state.share().plus(state.used()).contains(previous));
+                if (!isOffered && (isHeld || (isTakeoverDelayed && !request.hasDevice))) {
+                    request.previous = AddressSet.NONE;
                     request.hasDevice = false;
                     hasDropped = true;
                 }
@@ -199,7 +202,7 @@ final class Requests {
             if (!request.isService() || share.holding(request.holder) != null) {
                 continue;
             }
-            long number = request.former;
+            long number = request.previous;
             if (number == AddressSet.NONE) {
                 if (states.stream().anyMatch(state -> isFor(state.binding(), request.holder))) {
                     continue;
@@ -237,7 +240,7 @@ final class Requests {
         if (request == null || isTaken(declared.number(), request.holder)) {
             return false;
         }
-        request.former = declared.number();
+        request.previous = declared.number();
         if (proposed.number() == declared.number()) {
             grant(request, declared.number(), declared.precedence());
         }
@@ -250,7 +253,7 @@ final class Requests {
         if (request == null) {
             return false;
         }
-        request.former = AddressSet.NONE;
+        request.previous = AddressSet.NONE;
         boolean isOwn = free.contains(proposed.number()) || isReusable(proposed.number(), request.holder, states);
         if (!isOwn || states.stream().anyMatch(state -> isFor(state.binding(), request.holder))) {
             return false;
@@ -292,7 +295,7 @@ final class Requests {
     void refuse(long viewedAt) {
         for (Request request : all()) {
             if (request.since <= viewedAt
-                    && request.former == AddressSet.NONE
+                    && request.previous == AddressSet.NONE
                     && share.holding(request.holder) == null) {
                 fail(
                         request,
@@ -310,7 +313,7 @@ final class Requests {
         if (missing.isEmpty() && usage.free() > 0) {
             missing = context.roster().missing().stream().map(peer -> peer.name).toList();
         }
-        if (usage.inQuarantine() > 0 || share.leftovers() > 0) {
+        if (usage.inQuarantine() > 0 || share.hasLeftovers()) {
             text += "; an address will be free soon";
         } else if (missing.isEmpty() && usage.free() > 0) {
             text += "; this node cannot get the others, which may be excluded here, or held by other hosts";
@@ -319,14 +322,14 @@ final class Requests {
                 ? text
                 : text + "; addresses are kept for the missing host " + missing.getFirst()
                         + (missing.size() > 1 ? " and " + (missing.size() - 1) + " more" : "") + ", for up to "
-                        + GoDuration.format(Duration.ofNanos(context.times().hour()))
+                        + GoDuration.format(Duration.ofNanos(context.times().staleAfter()))
                         + ". If it is gone for good, run \"overlay-node ipam reclaim " + missing.getFirst() + "\"";
     }
 
     /** Ends the calls that have waited for too long, and returns when the next will have. */
     long expire() {
         for (Request request : all()) {
-            long deadline = request.since + context.times().timeout();
+            long deadline = request.since + context.times().allocationTimeout();
             if (context.now() < deadline) {
                 return deadline;
             }
@@ -345,7 +348,7 @@ final class Requests {
                 .plus(sightings.announced(id.vni()))
                 .plus(sightings.absent(id.vni()))
                 .intersect(subnet);
-        AddressSet cooling = share.inQuarantine()
+        AddressSet quarantined = share.inQuarantine()
                 .plus(sightings.inQuarantine(id.vni()))
                 .intersect(subnet)
                 .minus(granted);
@@ -353,8 +356,8 @@ final class Requests {
                 id.range().toString(),
                 subnet.size(),
                 granted.size(),
-                cooling.size(),
-                subnet.minus(granted).minus(cooling).longestRun());
+                quarantined.size(),
+                subnet.minus(granted).minus(quarantined).longestRun());
     }
 
     void logTakeover(AddressSet addresses, List<Peer> absent) {

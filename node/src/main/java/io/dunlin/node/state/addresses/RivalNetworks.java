@@ -74,7 +74,7 @@ final class RivalNetworks {
         if (oldest.isCompatibleWith(own) || winner != null) {
             leadingSince.remove(name);
         } else if (context.now() - leadingSince.computeIfAbsent(name, _ -> context.now())
-                >= LEAD_PERIODS * context.times().settle()) {
+                >= LEAD_PERIODS * context.times().gossipDelay()) {
             leadingSince.remove(name);
             next = own.datedBefore(oldest);
             warnOnce(

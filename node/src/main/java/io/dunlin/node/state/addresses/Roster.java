@@ -15,8 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The hosts that a node knows, and since when each has been silent. A host is <em>missing</em> while gossip lists it as failed
- * or left, or after it has ignored a question for {@code patience}. It stays listed, because its share may still be in use,
- * until it retires, is reclaimed, or has been silent for {@code reclaimAfter}. Not thread-safe.
+ * or left, or after it has ignored a question for {@link AddressTimes#responseTimeout}. It stays listed, because its share
+ * may still be in use, until it retires, is reclaimed, or has been silent for {@code reclaimAfter}.
+ *
+ * <p>Each start of a host is an <em>incarnation</em>, whose number exceeds those of its earlier ones. A retirement applies to
+ * one incarnation, so a host that starts again is listed again. Not thread-safe.
  */
 final class Roster {
     /** The most hosts that are listed although they are missing or have retired. Those silent for longest go first. */
@@ -39,7 +42,7 @@ final class Roster {
 
     final class Peer {
         final String name;
-        long run;
+        long incarnation;
 
         /** Whether a question has shown that its list differs, as after a lost retirement. */
         boolean mayKnowMore;
@@ -50,8 +53,8 @@ final class Roster {
         private boolean hasFailed;
         private long returnedIn;
 
-        /** The run in the host's row, or 0 while gossip does not show one. */
-        private long rowRun;
+        /** The incarnation in the host's row, or 0 while gossip does not show one. */
+        private long rowIncarnation;
 
         private Peer(String name) {
             this.name = name;
@@ -62,7 +65,7 @@ final class Roster {
         }
 
         boolean isMissing() {
-            return !isRetired && (hasFailed || silence() >= times.patience());
+            return !isRetired && (hasFailed || silence() >= times.responseTimeout());
         }
 
         boolean isLive() {
@@ -71,16 +74,16 @@ final class Roster {
 
         /** Returns whether a question may reach the host, even if nothing waits for its answer. */
         boolean isWorthAsking() {
-            return isLive() || (!isRetired && rowRun != 0);
+            return isLive() || (!isRetired && rowIncarnation != 0);
         }
 
         /** Returns whether gossip shows a host that has yet to answer, or that must learn what others list for it. */
         boolean needsReminder() {
-            return rowRun != 0 && (silence() > 0 || mayKnowMore || isOutdated());
+            return rowIncarnation != 0 && (silence() > 0 || mayKnowMore || isOutdated());
         }
 
         boolean isOutdated() {
-            return isRetired || rowRun < run;
+            return isRetired || rowIncarnation < incarnation;
         }
 
         /** Returns the last epoch in which answers of this host became outdated. */
@@ -153,33 +156,36 @@ final class Roster {
         epochOfAll = ++epoch;
     }
 
-    /** Applies the runs that gossip shows. */
-    void onRows(Map<String, Long> runs) {
-        runs.forEach((name, run) -> merge(new Host(name, run, false, 0)));
+    /** Applies the incarnations that gossip shows, by host. */
+    void onRows(Map<String, Long> incarnations) {
+        incarnations.forEach((name, incarnation) -> merge(new Host(name, incarnation, false, 0)));
         for (Peer peer : peers.values()) {
-            long run = runs.getOrDefault(peer.name, 0L);
-            if (run == 0 && peer.rowRun == peer.run && peer.run != 0) {
+            long incarnation = incarnations.getOrDefault(peer.name, 0L);
+            if (incarnation == 0 && peer.rowIncarnation == peer.incarnation && peer.incarnation != 0) {
                 peer.hasFailed = true;
                 peer.onAsked();
-            } else if (run != peer.rowRun && run == peer.run && !peer.isRetired) {
+            } else if (incarnation != peer.rowIncarnation && incarnation == peer.incarnation && !peer.isRetired) {
                 peer.onHeard();
             }
-            peer.rowRun = run;
+            peer.rowIncarnation = incarnation;
         }
     }
 
-    /** Notes a message from a host. Returns false if it comes from a run that has ended or retired. */
-    boolean onMessage(String name, long run) {
-        merge(new Host(name, run, false, 0));
+    /** Notes a message from a host. Returns false if it comes from an incarnation that is outdated or has retired. */
+    boolean onMessage(String name, long incarnation) {
+        merge(new Host(name, incarnation, false, 0));
         Peer peer = peers.get(name);
-        if (peer == null || peer.run != run || peer.isRetired) {
+        if (peer == null || peer.incarnation != incarnation || peer.isRetired) {
             return false;
         }
         peer.onHeard();
         return true;
     }
 
-    /** Merges an entry of a list: the later run wins, and then a retirement. For a host not yet met, its silence is adopted. */
+    /**
+     * Merges an entry of another host's list. The later incarnation wins, and within one incarnation a retirement wins. If this
+     * node has not heard from the host, it adopts the entry's silence.
+     */
     void merge(Host host) {
         Peer peer = peers.get(host.name());
         if (peer == null) {
@@ -188,22 +194,23 @@ final class Roster {
             }
             peer = new Peer(host.name());
             peers.put(host.name(), peer);
-            if (clock.wallMillis() - host.run() > TimeUnit.NANOSECONDS.toMillis(times.minute())) {
+            if (clock.wallMillis() - host.incarnation() > TimeUnit.NANOSECONDS.toMillis(times.newHostAge())) {
                 peer.returnedIn = ++epoch; // It has been running for a while, so it may have been forgotten.
             }
             replace(peer, host);
-        } else if (host.run() > peer.run || (host.run() == peer.run && host.isRetired() && !peer.isRetired)) {
+        } else if (host.incarnation() > peer.incarnation
+                || (host.incarnation() == peer.incarnation && host.isRetired() && !peer.isRetired)) {
             if (!peer.isLive() && !host.isRetired()) {
                 peer.returnedIn = ++epoch;
             }
             replace(peer, host);
-        } else if (host.run() == peer.run && !peer.isHeard) {
+        } else if (host.incarnation() == peer.incarnation && !peer.isHeard) {
             peer.silentSince = Math.min(peer.silentSince, now - host.silence());
         }
     }
 
     private void replace(Peer peer, Host host) {
-        peer.run = host.run();
+        peer.incarnation = host.incarnation();
         peer.isRetired = host.isRetired();
         peer.silentSince = now - host.silence();
         peer.isHeard = false;
@@ -219,7 +226,7 @@ final class Roster {
 
     List<Host> list() {
         return peers.values().stream()
-                .map(peer -> new Host(peer.name, peer.run, peer.isRetired, peer.silence()))
+                .map(peer -> new Host(peer.name, peer.incarnation, peer.isRetired, peer.silence()))
                 .toList();
     }
 
@@ -227,13 +234,15 @@ final class Roster {
      * Returns a digest of the list, including this host's entry. It leaves out the hosts that have been silent for an hour,
      * because nodes forget those at different times.
      */
-    long digest(long ownRun) {
+    long digest(long ownIncarnation) {
         if (digest == 0) {
             for (Peer peer : peers.values()) {
-                digest += peer.silence() < times.hour() ? hash(peer.name, 2 * peer.run + (peer.isRetired ? 1 : 0)) : 0;
+                digest += peer.silence() < times.staleAfter()
+                        ? hash(peer.name, 2 * peer.incarnation + (peer.isRetired ? 1 : 0))
+                        : 0;
             }
         }
-        return (digest + (ownRun == 0 ? 0 : hash(self, 2 * ownRun))) >>> 16 | 1;
+        return (digest + (ownIncarnation == 0 ? 0 : hash(self, 2 * ownIncarnation))) >>> 16 | 1;
     }
 
     /** Mixes a name and a number, in the same way on every node. */
@@ -248,7 +257,7 @@ final class Roster {
         digest = 0;
         var silent = new ArrayList<Peer>();
         for (Peer peer : peers.values()) {
-            if (peer.rowRun == 0 && !peer.isLive()) {
+            if (peer.rowIncarnation == 0 && !peer.isLive()) {
                 silent.add(peer);
             }
         }
@@ -259,7 +268,7 @@ final class Roster {
             Peer peer = silent.get(i);
             if (i >= MAX_SILENT
                     || peer.silence() >= times.reclaimAfter()
-                    || (peer.run == 0 && isMember.test(peer.name))) {
+                    || (peer.incarnation == 0 && isMember.test(peer.name))) {
                 peers.remove(peer.name);
                 retired.remove(peer.name);
                 store.removeHost(peer.name);

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * A numbered question, which is repeated until it is answered. It is <em>complete</em> when the latest run of every live host in
- * its audience has answered, including the hosts that were learned meanwhile. Not thread-safe.
+ * A numbered question, which is repeated until it is answered. It is <em>complete</em> when the latest incarnation of every live
+ * host in its audience has answered, including the hosts that were learned meanwhile. Not thread-safe.
  */
 final class Round<A extends Body> {
     private static final long FIRST_RETRY = TimeUnit.MILLISECONDS.toNanos(100);
@@ -29,7 +29,7 @@ final class Round<A extends Body> {
     private int retries;
     private long retryAt;
 
-    private record Answer<A>(long run, long epoch, A body) {}
+    private record Answer<A>(long incarnation, long epoch, A body) {}
 
     Round(Context context, Predicate<Peer> audience) {
         this.context = context;
@@ -49,13 +49,13 @@ final class Round<A extends Body> {
         if (message.round() != id || peer == null) {
             return false;
         }
-        answers.put(peer.name, new Answer<>(message.run(), peer.epoch(), body));
+        answers.put(peer.name, new Answer<>(message.incarnation(), peer.epoch(), body));
         return true;
     }
 
     private boolean hasAnswered(Peer peer) {
         Answer<A> answer = answers.get(peer.name);
-        return answer != null && answer.run() == peer.run && answer.epoch() == peer.epoch();
+        return answer != null && answer.incarnation() == peer.incarnation && answer.epoch() == peer.epoch();
     }
 
     boolean isComplete() {
@@ -64,7 +64,7 @@ final class Round<A extends Body> {
     }
 
     boolean hasExpired() {
-        return context.now() - startedAt > AddressTimes.ROUND_LIMIT;
+        return context.now() - startedAt > AddressTimes.ROUND_TIMEOUT;
     }
 
     List<A> answers() {

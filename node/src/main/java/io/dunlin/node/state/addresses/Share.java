@@ -3,13 +3,11 @@ package io.dunlin.node.state.addresses;
 import io.dunlin.node.state.records.Precedence;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,26 +20,31 @@ final class Share {
     private final Map<String, Holding> holdings = new HashMap<>();
     private final Tally used = new Tally();
 
-    /** The holders from before the restart that have not come back yet. */
-    private final Set<String> leftovers = new HashSet<>();
-
-    /** The holders that still have their addresses from before the restart, and those of them that are expected back. */
-    private final Set<String> restored = new HashSet<>();
-
-    private final Set<String> expected = new HashSet<>();
-
-    /** The holders that have taken their addresses back out of quarantine. */
-    private final Set<String> returned = new HashSet<>();
+    private final Map<String, HolderState> states = new HashMap<>();
 
     /** The addresses in quarantine, by their last holder, in the order of their release. */
     private final SequencedMap<String, Released> released = new LinkedHashMap<>();
 
-    private final Tally cooling = new Tally();
+    private final Tally quarantined = new Tally();
     private AddressSet owned;
     private long stamp;
 
     /** A holder's addresses in the subnet. Only an allocated one has a precedence, and is stored. */
     record Holding(AddressSet numbers, @Nullable Precedence precedence) {}
+
+    /** Where a holder's addresses come from, which decides what a failed attach and the removal of leftovers do with them. */
+    private enum HolderState {
+        /** The holder has received them since the start. A failed attach frees them at once. */
+        NEW,
+        /** The holder has taken them back out of quarantine. A failed attach returns them there. */
+        REUSED,
+        /** They come from the state file, and the holder has not asked for them. They are released if it stays away. */
+        LEFTOVER,
+        /** They come from the state file, and the holder has asked for them. A failed attach makes them a leftover again. */
+        RESTORED,
+        /** They come from the state file, and are kept for a holder that will be attached later, even if an attach fails. */
+        EXPECTED
+    }
 
     private record Released(AddressSet numbers, long latest, long until, boolean isRestored) {}
 
@@ -52,8 +55,7 @@ final class Share {
         this.stamp = stored.stamp;
         stored.released.forEach((holder, numbers) -> quarantine(holder, numbers, true));
         stored.holdings.forEach(this::hold);
-        leftovers.addAll(holdings.keySet());
-        restored.addAll(leftovers);
+        states.replaceAll((_, _) -> HolderState.LEFTOVER);
     }
 
     AddressSet owned() {
@@ -72,7 +74,7 @@ final class Share {
         while (!released.isEmpty() && released.firstEntry().getValue().until() <= context.now()) {
             endQuarantine(released.firstEntry().getKey());
         }
-        return cooling.all();
+        return quarantined.all();
     }
 
     Map<String, Holding> holdings() {
@@ -114,8 +116,8 @@ final class Share {
         setOwned(owned.minus(addresses));
     }
 
-    /** Removes addresses for another host. Returns false, and keeps them, if that cannot be stored. */
-    boolean give(AddressSet addresses) {
+    /** Removes the addresses of a transfer. Returns false, and keeps them, if that cannot be stored. */
+    boolean transferOut(AddressSet addresses) {
         AddressSet before = owned;
         lose(addresses);
         if (!context.store().trySync()) {
@@ -142,10 +144,12 @@ final class Share {
             return;
         }
         release(holder, true);
-        if (released.containsKey(holder) && released.get(holder).numbers().equals(holding.numbers())) {
+        boolean isReused =
+                released.containsKey(holder) && released.get(holder).numbers().equals(holding.numbers());
+        if (isReused) {
             endQuarantine(holder);
-            returned.add(holder);
         }
+        states.put(holder, isReused ? HolderState.REUSED : HolderState.NEW);
         holdings.put(holder, holding);
         used.add(holding.numbers());
         file.putHolding(holder, holding);
@@ -156,7 +160,7 @@ final class Share {
 
     void release(String holder, boolean needsQuarantine) {
         Holding holding = holdings.remove(holder);
-        List.of(leftovers, restored, expected, returned).forEach(holders -> holders.remove(holder));
+        states.remove(holder);
         if (holding != null) {
             used.remove(holding.numbers());
             file.putHolding(holder, null);
@@ -180,33 +184,33 @@ final class Share {
                         numbers.first(),
                         context.now() + context.times().quarantine(),
                         isRestored));
-        cooling.add(numbers.minus(before));
+        quarantined.add(numbers.minus(before));
         file.putReleased(holder, before.plus(numbers));
     }
 
     private void endQuarantine(String holder) {
-        cooling.remove(Objects.requireNonNull(released.remove(holder)).numbers());
+        quarantined.remove(Objects.requireNonNull(released.remove(holder)).numbers());
         file.putReleased(holder, AddressSet.EMPTY);
     }
 
     /** Notes that the holder of a stored address has come back. */
     void keep(String holder) {
-        leftovers.remove(holder);
+        states.replace(holder, HolderState.LEFTOVER, HolderState.RESTORED);
     }
 
     /** Keeps a stored address for a holder that will be attached later. */
     void expect(String holder) {
-        if (leftovers.remove(holder)) {
-            expected.add(holder);
-        }
+        states.replace(holder, HolderState.LEFTOVER, HolderState.EXPECTED);
     }
 
     /** Undoes a failed attach. A new address is free at once, and a stored one stays the holder's. */
     void abandon(String holder) {
-        if (!restored.contains(holder)) {
-            release(holder, returned.contains(holder));
-        } else if (!expected.contains(holder)) {
-            leftovers.add(holder);
+        switch (states.get(holder)) {
+            case NEW -> release(holder, false);
+            case REUSED -> release(holder, true);
+            case RESTORED -> states.put(holder, HolderState.LEFTOVER);
+            case null -> {} // The attach has failed before it had an address.
+            case LEFTOVER, EXPECTED -> {}
         }
     }
 
@@ -216,19 +220,22 @@ final class Share {
         lose(owned);
     }
 
-    int leftovers() {
-        return leftovers.size();
+    boolean hasLeftovers() {
+        return states.containsValue(HolderState.LEFTOVER);
     }
 
     /** Releases the leftovers. The time since the start counts as their quarantine. */
     void releaseLeftovers() {
         boolean needsQuarantine = context.now() < context.times().quarantine();
-        List.copyOf(leftovers).forEach(holder -> release(holder, needsQuarantine));
+        List<String> leftovers = states.keySet().stream()
+                .filter(holder -> states.get(holder) == HolderState.LEFTOVER)
+                .toList();
+        leftovers.forEach(holder -> release(holder, needsQuarantine));
     }
 
     /** Releases the leftovers for a full subnet, once they have had a minute to come back. Returns whether there were any. */
     boolean yieldLeftovers() {
-        boolean isDue = !leftovers.isEmpty() && context.now() >= context.times().minute();
+        boolean isDue = hasLeftovers() && context.now() >= context.times().reattachGrace();
         if (isDue) {
             releaseLeftovers();
         }

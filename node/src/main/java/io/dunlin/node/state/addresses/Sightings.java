@@ -101,7 +101,7 @@ final class Sightings {
 
     /** Adopts what another host remembers, except for the addresses that are known to have a new holder. */
     void merge(Vni vni, Remembered theirs, AddressSet own) {
-        theirs.former()
+        theirs.previous()
                 .forEach((holder, addresses) -> remember(new Key(vni, context.self()), holder, addresses.minus(own)));
         theirs.absent().forEach((node, addresses) -> {
             Peer peer = context.roster().peer(node);
@@ -194,14 +194,14 @@ final class Sightings {
     /** Brings the absences up to date with the list of hosts. One that is back has a minute to announce its addresses again. */
     void expire() {
         long now = context.now();
-        long grace = Math.max(context.times().quarantine(), context.times().minute());
+        long grace = Math.max(context.times().quarantine(), context.times().reattachGrace());
         var ended = new ArrayList<Key>();
         absences.forEach((key, absence) -> {
             Peer peer = context.roster().peer(key.node());
             boolean isMissing = peer != null && peer.isMissing();
             boolean isStale = peer != null
                     && isMissing
-                    && peer.silence() >= context.times().hour();
+                    && peer.silence() >= context.times().staleAfter();
             if (isMissing != absence.isMissing || isStale != absence.isStale) {
                 absence.isMissing = isMissing;
                 absence.isStale = isStale;
@@ -271,13 +271,13 @@ final class Sightings {
                                 && !(HolderNames.isVips(holder) && holder.equals(row.getKey())));
     }
 
-    /** Returns the addresses that have vanished with a holder on a host. This host learns its own from the others. */
-    AddressSet former(Vni vni, String node, String holder) {
+    /** Returns the addresses that have vanished with a holder on a host. A host learns its own previous addresses from the others. */
+    AddressSet previousAddresses(Vni vni, String node, String holder) {
         Absence absence = absences.get(new Key(vni, node));
         return absence == null ? AddressSet.EMPTY : absence.byHolder.getOrDefault(holder, AddressSet.EMPTY);
     }
 
-    /** Summarizes the vanished addresses. The former ones are those of the given node, if there is one. */
+    /** Summarizes the vanished addresses. If a node is given, the summary includes the previous addresses of its holders. */
     Remembered remembered(Vni vni, @Nullable String node) {
         Network network = network(vni);
         Remembered summary = network.summary;
@@ -292,15 +292,15 @@ final class Sightings {
                     union(network, each -> !each.isMissing), absent, union(network, each -> each.isStale), Map.of());
             network.summary = summary;
         }
-        var former = new TreeMap<String, AddressSet>();
+        var previous = new TreeMap<String, AddressSet>();
         if (node != null) {
             var key = new Key(vni, node);
             withdrawn.stream()
                     .filter(each -> each.key().equals(key))
-                    .forEach(each -> former.put(each.holder(), each.addresses()));
-            Optional.ofNullable(absences.get(key)).ifPresent(each -> former.putAll(each.byHolder));
-            former.putAll(network.rows.getOrDefault(node, Map.of()));
+                    .forEach(each -> previous.put(each.holder(), each.addresses()));
+            Optional.ofNullable(absences.get(key)).ifPresent(each -> previous.putAll(each.byHolder));
+            previous.putAll(network.rows.getOrDefault(node, Map.of()));
         }
-        return new Remembered(summary.blocked().plus(inQuarantine(vni)), summary.absent(), summary.stale(), former);
+        return new Remembered(summary.blocked().plus(inQuarantine(vni)), summary.absent(), summary.stale(), previous);
     }
 }

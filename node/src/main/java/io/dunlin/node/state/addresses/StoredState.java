@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  * What a node keeps in its state file, as the entries of a {@link Journal}. Numbers are varints. Not thread-safe.
  * <pre>
  * key                                 value
- * self                                run │ founding
+ * self                                incarnation │ bootstrap time
  * self egress NETWORK                 the holders of an {@link EgressNotice}. Every reader of this version accepts the key
- * host NAME                           run │ is retired
+ * host NAME                           incarnation │ is retired
  * network NAME                        {@link NetworkRecord}
  * share NETWORK SUBNET owned          {@link AddressSet} │ stamp
- * share NETWORK SUBNET held HOLDER    {@link AddressSet} │ founding │ stamp
+ * share NETWORK SUBNET held HOLDER    {@link AddressSet} │ bootstrap time │ stamp
  * share NETWORK SUBNET released HOLDER  {@link AddressSet}, whose quarantine begins anew at each start
  * absent VNI NODE HOLDER              {@link AddressSet}
  * </pre>
@@ -47,8 +47,8 @@ final class StoredState {
 
     /** The contents at the start. */
     record Content(
-            long run,
-            long founding,
+            long incarnation,
+            long bootstrapTime,
             List<Host> hosts,
             Map<String, NetworkRecord> networks,
             Map<String, StoredShare> shares,
@@ -172,14 +172,19 @@ final class StoredState {
         return HolderNames.isHolder(holder) ? HolderNames.normalize(holder) : name(holder);
     }
 
-    void putSelf(long run, long founding) {
-        journal.put("self", new RecordWriter().varint(run).varint(founding).bytes());
+    void putSelf(long incarnation, long bootstrapTime) {
+        journal.put(
+                "self",
+                new RecordWriter().varint(incarnation).varint(bootstrapTime).bytes());
     }
 
     void putHost(Host host) {
         journal.put(
                 "host " + host.name(),
-                new RecordWriter().varint(host.run()).flag(host.isRetired()).bytes());
+                new RecordWriter()
+                        .varint(host.incarnation())
+                        .flag(host.isRetired())
+                        .bytes());
         syncBeforeSending(); // A host that this one has answered must still be listed after a crash.
     }
 
@@ -188,8 +193,8 @@ final class StoredState {
     }
 
     /** Erases what a host knows of its cluster, and keeps its networks. */
-    void retire(long run) {
-        putSelf(run, 0);
+    void retire(long incarnation) {
+        putSelf(incarnation, 0);
         journal.removeAll("host ");
         journal.removeAll("absent ");
     }
@@ -247,7 +252,7 @@ final class StoredState {
                     prefix + "held " + holder,
                     holding == null || rank == null
                             ? Bytes.EMPTY
-                            : encode(holding.numbers(), rank.founding(), rank.stamp()));
+                            : encode(holding.numbers(), rank.bootstrapTime(), rank.stamp()));
         }
 
         void putReleased(String holder, AddressSet addresses) {

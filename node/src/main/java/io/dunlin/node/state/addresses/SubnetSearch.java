@@ -136,7 +136,7 @@ final class SubnetSearch {
         }
         // Both sides of a partition then choose alike for one name, whatever else they have created.
         boolean maybeSplit = context.roster().missing().stream()
-                .anyMatch(peer -> peer.silence() < context.times().hour());
+                .anyMatch(peer -> peer.silence() < context.times().staleAfter());
         long derived = maybeSplit ? free.ceiling(hash(network) % Math.min(SPREAD, pool.size())) : AddressSet.NONE;
         return derived == AddressSet.NONE ? free.first() : derived;
     }

@@ -19,7 +19,7 @@ final class Unowned {
     private final AddressSet subnet;
     private final List<Peer> missing;
     private final Demand demand;
-    private final AddressSet formers;
+    private final AddressSet previous;
     private final AddressSet fresh;
     private final AddressSet stale;
     private final long free;
@@ -29,10 +29,10 @@ final class Unowned {
      * What the calls on this host are waiting for.
      *
      * @param count the number of calls that would take any address
-     * @param formers the addresses that the others had before
+     * @param previous the previous addresses that the other calls want back
      * @param mayBeNew whether the network can be one in which nobody has allocated yet
      */
-    record Demand(int count, AddressSet formers, boolean mayBeNew) {}
+    record Demand(int count, AddressSet previous, boolean mayBeNew) {}
 
     /** Looks at the states of all answering hosts, including this one. */
     Unowned(
@@ -51,18 +51,18 @@ final class Unowned {
                 remembered,
                 each -> each.blocked()
                         .plus(AddressSet.union(List.copyOf(each.absent().values()))));
-        this.formers = rest.intersect(demand.formers());
+        this.previous = rest.intersect(demand.previous());
         this.stale = rest.minus(blocked).intersect(union(remembered, Remembered::stale));
         this.fresh = rest.minus(blocked).minus(stale);
         this.free = union(states, State::free).size();
         long used = union(states, State::used).size();
         AddressTimes times = context.times();
-        if (formers.isEmpty() && demand.mayBeNew() && fresh.equals(subnet)) {
-            this.requiredSilence = times.takeoverIfNew();
-        } else if (formers.isEmpty() && union(states, State::share).size() - used - free > used + free) {
-            this.requiredSilence = times.takeoverIfCooling();
+        if (previous.isEmpty() && demand.mayBeNew() && fresh.equals(subnet)) {
+            this.requiredSilence = times.takeoverDelayIfNew();
+        } else if (previous.isEmpty() && union(states, State::share).size() - used - free > used + free) {
+            this.requiredSilence = times.takeoverDelayIfQuarantined();
         } else {
-            this.requiredSilence = times.takeover();
+            this.requiredSilence = times.takeoverDelay();
         }
     }
 
@@ -71,22 +71,24 @@ final class Unowned {
     }
 
     /** Returns the addresses that this host wants, whether or not it must still wait for them. */
-    AddressSet wanted() {
+    private AddressSet wanted() {
         boolean isShort = demand.count() > 0 && free == 0;
         if (isShort && fresh.isEmpty()) {
-            return formers.plus(stale.lowest(demand.count()));
+            return previous.plus(stale.lowest(demand.count()));
         }
         if (missing.isEmpty()) {
-            return formers.plus(fresh);
+            return previous.plus(fresh);
         }
-        return formers.isEmpty() && (isShort || isLow()) ? new Windows(context, missing, subnet).ours(fresh) : formers;
+        return previous.isEmpty() && (isShort || isLow())
+                ? new Windows(context, missing, subnet).ours(fresh)
+                : previous;
     }
 
     /** Where hosts keep being replaced, one has always just failed, so a takeover must not wait for the last address. */
     private boolean isLow() {
         return LOW_WATER * free < free + fresh.size()
                 && missing.stream()
-                        .anyMatch(peer -> peer.silence() >= context.times().hour());
+                        .anyMatch(peer -> peer.silence() >= context.times().staleAfter());
     }
 
     /** Returns how much longer the missing hosts must be silent. */
@@ -97,13 +99,23 @@ final class Unowned {
                 .orElse(0);
     }
 
+    /** Returns whether a missing host has not been silent for long enough to claim anything. */
+    boolean isTakeoverDelayed() {
+        return remainingWait() > 0;
+    }
+
+    /** Returns whether this host wants addresses that it can claim once the missing hosts have been silent for long enough. */
+    boolean awaitsTakeover() {
+        return !wanted().isEmpty() && isTakeoverDelayed();
+    }
+
     AddressSet claimable() {
-        return remainingWait() == 0 ? wanted() : AddressSet.EMPTY;
+        return isTakeoverDelayed() ? AddressSet.EMPTY : wanted();
     }
 
     /** Returns whether no address can be had within a minute, unless one is released. */
     boolean isExhausted() {
         return free == 0
-                && (wanted().isEmpty() || remainingWait() > context.times().takeover());
+                && (wanted().isEmpty() || remainingWait() > context.times().takeoverDelay());
     }
 }

@@ -78,7 +78,7 @@ final class Views {
     }
 
     private boolean isRecent(View view) {
-        return context.now() - view.at() < AddressTimes.MEMORY;
+        return context.now() - view.at() < AddressTimes.PROPOSAL_RETENTION;
     }
 
     /** Forgets the old views that no decision needs, and returns whether none is left. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The place of an endpoint or a virtual IP among the claims to one address. The lower rank wins. A row announces the rank
  * that its readers cannot derive:
  * <pre>
- * tier (1): 1 static, 2 allocated, 3 late static │ founding or time (6) │ stamp (6)
+ * tier (1): 1 static, 2 allocated, 3 late static │ bootstrap or attach time (6) │ stamp (6)
  * </pre>
  *
  * @param precedence the order within the tier. Except for allocated addresses, it is only a time, and the earlier wins
@@ -53,7 +53,7 @@ public record Rank(Tier tier, Precedence precedence) implements Comparable<Rank>
 
     void write(RecordWriter out) {
         out.number(1 + ANNOUNCED.indexOf(tier), 1)
-                .number(precedence.founding(), TIME_BYTES)
+                .number(precedence.bootstrapTime(), TIME_BYTES)
                 .number(precedence.stamp(), TIME_BYTES);
     }
 

@@ -70,7 +70,7 @@ public record AddressConflicts(
                 .filter(rank -> rank.tier() != Rank.Tier.MOVABLE)
                 .map(rank -> Rank.of(
                         Rank.Tier.LATE_STATIC,
-                        Math.max(nowMillis, rank.precedence().founding() + 1)))
+                        Math.max(nowMillis, rank.precedence().bootstrapTime() + 1)))
                 .max(Comparator.naturalOrder())
                 .orElse(Rank.of(Rank.Tier.STATIC, nowMillis));
     }

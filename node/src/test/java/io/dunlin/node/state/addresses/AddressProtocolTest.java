@@ -51,7 +51,7 @@ class AddressProtocolTest {
     }
 
     @Test
-    void theFirstSeedFoundsWithTheHostsThatItReaches() {
+    void theFirstSeedBootstrapsWithTheHostsThatItReaches() {
         List<String> seeds = List.of("h0", "h1", "never");
         List<SimulatedHost> hosts = List.of(world.start("h0", seeds), world.start("h1", seeds));
         hosts.forEach(host -> host.attach("a"));
@@ -217,7 +217,7 @@ class AddressProtocolTest {
     }
 
     @Test
-    void aFullDiskStopsAttachesAndGiftsOnlyOnItsHost() {
+    void aFullDiskStopsAttachesAndTransfersOnlyOnItsHost() {
         List<SimulatedHost> hosts = attached(2);
         hosts.get(0).disk.isFull = true;
         hosts.forEach(host -> IntStream.range(0, 130).forEach(_ -> host.attach("a")));

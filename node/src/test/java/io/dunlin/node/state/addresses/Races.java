@@ -29,7 +29,7 @@ final class Races {
         world.split(world.hosts.keySet(), name -> name.equals(host.name) ? 0 : 1);
     }
 
-    /** Makes a host claim its whole subnet, as after answers that have missed a gift. Safety must not depend on a good choice. */
+    /** Makes a host claim its whole subnet, as after answers that have missed a transfer. Safety must not depend on a good choice. */
     private static void forceClaim(SimulatedHost host) {
         Allocator allocator = host.protocol.subnets().all().iterator().next();
         var round = new Round<AddressMessage.Addresses>(host.protocol.context(), _ -> true);
@@ -65,16 +65,16 @@ final class Races {
         world.run(10);
     }
 
-    /** A host crashes just after a gift, and returns while it is cut off. */
-    static void crashAfterGift(World world) {
-        SimulatedHost giver = open(world, 1, 28).getFirst();
-        SimulatedHost taker = world.start("new", List.of(giver.name));
+    /** A host crashes just after it has transferred addresses, and returns while it is cut off. */
+    static void crashAfterTransfer(World world) {
+        SimulatedHost donor = open(world, 1, 28).getFirst();
+        SimulatedHost recipient = world.start("new", List.of(donor.name));
         world.run(6);
-        attachMany(taker);
+        attachMany(recipient);
         world.run(0.05);
-        isolate(world, giver);
-        world.kill(giver.name);
-        attachMany(world.restart(giver.name, true));
+        isolate(world, donor);
+        world.kill(donor.name);
+        attachMany(world.restart(donor.name, true));
         world.run(20);
     }
 

@@ -83,7 +83,7 @@ final class Referee {
                     continue;
                 }
                 if (isTakeover || isForgotten) {
-                    // The other host may be about to receive them as a gift, so its whole silence is covered.
+                    // The other host may be about to receive them in a transfer, so its whole silence is covered.
                     excused.merge(subnet, listed == null || !listed.isLive() ? gained : overlap, AddressSet::plus);
                 } else if (!overlap.minus(excused.getOrDefault(subnet, AddressSet.EMPTY))
                                 .isEmpty()

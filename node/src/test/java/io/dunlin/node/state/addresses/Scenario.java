@@ -22,7 +22,7 @@ enum Scenario {
     CHAOS_WITH_LOST_DISKS(world -> chaos(world, false, 0.5)),
     CHAOS_WITH_TAKEOVERS(world -> chaos(world, true, 0.5)),
     OVERTAKEN_CLAIM(Races::overtakenClaim),
-    CRASH_AFTER_GIFT(Races::crashAfterGift),
+    CRASH_AFTER_TRANSFER(Races::crashAfterTransfer),
     SERVICE_OUTLIVES_ITS_FIRST_HOST(Races::serviceOutlivesItsFirstHost),
     STALE_VIRTUAL_IP(Races::staleVirtualIp),
     QUIET_RETURN(Races::quietReturn),
@@ -35,7 +35,7 @@ enum Scenario {
     PARTITION(world -> partition(world, 20)),
     PARTITION_WITH_A_FULL_SUBNET(world -> partition(world, 260)),
     LONG_PAUSE(Scenario::longPause),
-    FOUNDED_AGAIN(Scenario::foundedAgain),
+    BOOTSTRAPPED_AGAIN(Scenario::bootstrappedAgain),
     BUSY_REPLACEMENT(world -> replaceHosts(world, 10, 22, 4));
 
     @SuppressWarnings("ImmutableEnumChecker") // The lambdas have no state.
@@ -71,19 +71,19 @@ enum Scenario {
         world.loss = world.anyOf(0.0, 0.05, 0.2);
         world.slowness = world.anyOf(0.0, 0.1, 0.3);
         world.referee.allowsForgetting = amnesia > 0;
-        List<String> founders = IntStream.range(0, world.random.nextInt(2, 6))
+        List<String> initialHosts = IntStream.range(0, world.random.nextInt(2, 6))
                 .mapToObj(i -> "h" + i)
                 .toList();
         int layout = world.random.nextInt(3);
         var unborn = new TreeMap<String, List<String>>();
-        for (int i = 0; i < founders.size(); i++) {
+        for (int i = 0; i < initialHosts.size(); i++) {
             unborn.put(
-                    founders.get(i),
+                    initialHosts.get(i),
                     layout == 0
-                            ? founders.subList(0, Math.min(i, 1))
-                            : layout == 1 ? founders.subList(0, 2) : founders.subList(Math.max(0, i - 1), i));
+                            ? initialHosts.subList(0, Math.min(i, 1))
+                            : layout == 1 ? initialHosts.subList(0, 2) : initialHosts.subList(Math.max(0, i - 1), i));
         }
-        var everyone = new TreeSet<>(founders);
+        var everyone = new TreeSet<>(initialHosts);
         List<String> networks = world.anyOf(List.of("a"), List.of("a", "b"));
         double pace = world.anyOf(0.01, 0.03, 0.1);
         for (int step = 0; step < 400; step++) {
@@ -97,7 +97,7 @@ enum Scenario {
                         ? world.start(name, seeds)
                         : world.restart(name, world.random.nextDouble() >= amnesia);
             } else if (host != null && world.random.nextDouble() < pace) {
-                injectFault(world, host, everyone, unborn, amnesia > 0 && !founders.contains(host.name));
+                injectFault(world, host, everyone, unborn, amnesia > 0 && !initialHosts.contains(host.name));
             } else if (host != null && !host.isPaused()) {
                 call(world, host, world.any(networks));
             }
@@ -304,7 +304,7 @@ enum Scenario {
         }
     }
 
-    /** A host is paused while the other fills the subnet. It must not allocate from its former share when it resumes. */
+    /** A host is paused while the other fills the subnet. It must not allocate from its old share when it resumes. */
     private static void longPause(World world) {
         List<SimulatedHost> hosts = cluster(world, 2);
         hosts.forEach(host -> fill(world, host, 1));
@@ -349,8 +349,8 @@ enum Scenario {
         world.referee.checkContact();
     }
 
-    /** The first seed loses its disk while it is cut off, and founds the cluster again. */
-    private static void foundedAgain(World world) {
+    /** The first seed loses its disk while it is cut off, and bootstraps the cluster again. */
+    private static void bootstrappedAgain(World world) {
         world.referee.allowsForgetting = true;
         List<SimulatedHost> hosts = cluster(world, 3);
         IntStream.range(0, 80).forEach(i -> hosts.get(1 + i % 2).attach("a"));

@@ -35,8 +35,8 @@ final class SimulatedGossip implements AddressCluster {
 
     record Held(IpAddress address, Precedence precedence) {}
 
-    /** All rows of one run of a node. */
-    record Rows(long generation, long run, Map<String, NetworkRecord> networks, Map<HolderKey, Held> holders) {}
+    /** All rows of one incarnation of a node. */
+    record Rows(long generation, long incarnation, Map<String, NetworkRecord> networks, Map<HolderKey, Held> holders) {}
 
     SimulatedGossip(World world, SimulatedHost host, List<String> seeds) {
         this.world = world;
@@ -104,8 +104,8 @@ final class SimulatedGossip implements AddressCluster {
         var none = new Rows(0, 0, Map.of(), Map.of());
         Rows before = Objects.requireNonNullElse(rows == null ? replicas.remove(name) : replicas.put(name, rows), none);
         Rows after = Objects.requireNonNullElse(rows, none);
-        boolean isSameRun = before.generation() == after.generation();
-        if (before.run() != after.run()) {
+        boolean isSameGeneration = before.generation() == after.generation();
+        if (before.incarnation() != after.incarnation()) {
             host.protocol.hostsChanged();
         }
         if (!before.networks().equals(after.networks())) {
@@ -116,12 +116,12 @@ final class SimulatedGossip implements AddressCluster {
                     .forEach(network -> host.protocol.networkChanged(network, name));
         }
         before.holders().forEach((key, held) -> {
-            if (!isSameRun || !held.equals(after.holders().get(key))) {
-                host.protocol.vanished(key.vni(), name, key.holder(), isSameRun);
+            if (!isSameGeneration || !held.equals(after.holders().get(key))) {
+                host.protocol.vanished(key.vni(), name, key.holder(), isSameGeneration);
             }
         });
         after.holders().forEach((key, held) -> {
-            if (!isSameRun || !held.equals(before.holders().get(key))) {
+            if (!isSameGeneration || !held.equals(before.holders().get(key))) {
                 host.protocol.announced(key.vni(), name, key.holder(), List.of(held.address()));
                 host.onRow(key, held);
             }
@@ -131,7 +131,7 @@ final class SimulatedGossip implements AddressCluster {
     void put(HolderKey key, @Nullable Held held) {
         var holders = new LinkedHashMap<>(own.holders());
         holders.compute(key, (_, _) -> held);
-        publish(new Rows(own.generation(), own.run(), own.networks(), holders));
+        publish(new Rows(own.generation(), own.incarnation(), own.networks(), holders));
     }
 
     private void publish(Rows rows) {
@@ -142,8 +142,8 @@ final class SimulatedGossip implements AddressCluster {
     }
 
     @Override
-    public void announceHost(long run) {
-        publish(new Rows(own.generation(), run, own.networks(), own.holders()));
+    public void announceHost(long incarnation) {
+        publish(new Rows(own.generation(), incarnation, own.networks(), own.holders()));
     }
 
     @Override
@@ -159,14 +159,15 @@ final class SimulatedGossip implements AddressCluster {
     private void setNetwork(String network, @Nullable NetworkRecord record) {
         var networks = new TreeMap<>(own.networks());
         networks.compute(network, (_, _) -> record);
-        publish(new Rows(own.generation(), own.run(), networks, own.holders()));
+        publish(new Rows(own.generation(), own.incarnation(), networks, own.holders()));
     }
 
     @Override
     public Map<String, Long> hosts() {
-        var runs = new TreeMap<String, Long>();
-        replicas.forEach((name, rows) -> runs.compute(name, (_, _) -> rows.run() == 0 ? null : rows.run()));
-        return runs;
+        var incarnations = new TreeMap<String, Long>();
+        replicas.forEach((name, rows) ->
+                incarnations.compute(name, (_, _) -> rows.incarnation() == 0 ? null : rows.incarnation()));
+        return incarnations;
     }
 
     @Override

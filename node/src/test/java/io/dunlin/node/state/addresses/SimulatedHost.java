@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a node: the real protocol, and a runtime that repeats refused calls and attaches the loser of a conflict again. */
+/** One incarnation of a node: the real protocol, and a runtime that repeats refused calls and attaches the loser of a conflict again. */
 final class SimulatedHost {
     private static final long FIRST_MILLIS = 1_800_000_000_000L;
 
@@ -59,10 +59,10 @@ final class SimulatedHost {
         this.disk = disk;
         this.gossip = new SimulatedGossip(world, this, seeds);
         long skew = world.random.nextLong(-2000, 2000);
-        long patience = 5 * World.SECOND;
+        long responseTimeout = 5 * World.SECOND;
         var times = new AddressTimes(
-                patience,
-                world.allowsTakeovers ? patience : 100_000 * patience,
+                responseTimeout,
+                world.allowsTakeovers ? responseTimeout : 100_000 * responseTimeout,
                 World.SECOND,
                 world.pools.quarantine().toNanos(),
                 Duration.ofDays(30).toNanos());
