@@ -18,9 +18,11 @@ import java.util.stream.Stream;
 /** The seeded scenarios of address allocation. Each leaves its findings with the world's {@link Referee}. */
 enum Scenario {
     /** Every fault at once, in tiny subnets. Without takeovers and lost disks, nothing excuses a duplicate. */
-    CHAOS(world -> chaos(world, false, 0)),
-    CHAOS_WITH_LOST_DISKS(world -> chaos(world, false, 0.5)),
-    CHAOS_WITH_TAKEOVERS(world -> chaos(world, true, 0.5)),
+    CHAOS(world -> chaos(world, false, 0, 0)),
+    CHAOS_WITH_LOST_DISKS(world -> chaos(world, false, 0.5, 0)),
+    CHAOS_WITH_TAKEOVERS(world -> chaos(world, true, 0.5, 0)),
+    /** JVMs create networks, take addresses out of the hosts' shares, and suffer the same faults. Nothing excuses the hosts. */
+    CHAOS_WITH_JVMS(world -> chaos(world, false, 0, 3)),
     OVERTAKEN_CLAIM(Races::overtakenClaim),
     CRASH_AFTER_TRANSFER(Races::crashAfterTransfer),
     SERVICE_OUTLIVES_ITS_FIRST_HOST(Races::serviceOutlivesItsFirstHost),
@@ -65,7 +67,7 @@ enum Scenario {
         return hosts;
     }
 
-    private static void chaos(World world, boolean allowsTakeovers, double amnesia) {
+    private static void chaos(World world, boolean allowsTakeovers, double amnesia, int jvms) {
         world.pools = IpamConfig.of().pool("10.0.0.0/26", 28).quarantine(Duration.ofMillis(world.anyOf(0, 1000)));
         world.allowsTakeovers = allowsTakeovers;
         world.loss = world.anyOf(0.0, 0.05, 0.2);
@@ -83,7 +85,8 @@ enum Scenario {
                             ? initialHosts.subList(0, Math.min(i, 1))
                             : layout == 1 ? initialHosts.subList(0, 2) : initialHosts.subList(Math.max(0, i - 1), i));
         }
-        var everyone = new TreeSet<>(initialHosts);
+        IntStream.range(0, jvms).forEach(i -> unborn.put("j" + i, List.of(world.any(initialHosts))));
+        var everyone = new TreeSet<>(unborn.keySet());
         List<String> networks = world.anyOf(List.of("a"), List.of("a", "b"));
         double pace = world.anyOf(0.01, 0.03, 0.1);
         for (int step = 0; step < 400; step++) {
@@ -94,7 +97,7 @@ enum Scenario {
                         .toList());
                 List<String> seeds = unborn.remove(name);
                 var _ = seeds != null
-                        ? world.start(name, seeds)
+                        ? start(world, name, seeds)
                         : world.restart(name, world.random.nextDouble() >= amnesia);
             } else if (host != null && world.random.nextDouble() < pace) {
                 injectFault(world, host, everyone, unborn, amnesia > 0 && !initialHosts.contains(host.name));
@@ -105,7 +108,7 @@ enum Scenario {
         world.loss = 0;
         world.slowness = 0;
         world.heal();
-        unborn.forEach(world::start);
+        unborn.forEach((name, seeds) -> start(world, name, seeds));
         List.copyOf(world.down.keySet()).forEach(name -> world.restart(name, true));
         world.hosts.values().forEach(host -> host.disk.isFull = false);
         world.run(100);
@@ -121,6 +124,10 @@ enum Scenario {
         world.hosts.values().forEach(host -> host.attach("a"));
         world.run(80);
         world.referee.checkNobodyWaits();
+    }
+
+    private static SimulatedHost start(World world, String name, List<String> seeds) {
+        return name.startsWith("j") ? world.startJvm(name, seeds) : world.start(name, seeds);
     }
 
     private static void injectFault(
@@ -149,7 +156,7 @@ enum Scenario {
                 world.at(0, host, () -> host.gossip.declareDead(victim));
             }
             case 8 -> {
-                if (everyone.size() < 6) {
+                if (everyone.stream().filter(name -> !name.startsWith("j")).count() < 6) {
                     String name = "n" + world.nextSerial();
                     everyone.add(name);
                     unborn.put(name, List.of(host.name.startsWith("h") ? host.name : "h0"));
@@ -165,7 +172,8 @@ enum Scenario {
             return;
         }
         if (call < 0.5 && host.waitingIn(network).size() < 2) {
-            host.attach(network, world.anyOf("e" + world.nextSerial(), "e" + world.nextSerial(), "vip:one", "vip:two"));
+            String holder = world.anyOf("e" + world.nextSerial(), "e" + world.nextSerial(), "vip:one", "vip:two");
+            host.attach(network, host.isHost || !HolderNames.isVips(holder) ? holder : "e" + world.nextSerial());
         } else if (call < 0.93 && !host.heldIn(network).isEmpty()) {
             host.detach(network, world.any(host.heldIn(network).keySet()));
         } else if (call >= 0.93) {

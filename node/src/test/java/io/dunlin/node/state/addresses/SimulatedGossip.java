@@ -106,6 +106,9 @@ final class SimulatedGossip implements AddressCluster {
         Rows after = Objects.requireNonNullElse(rows, none);
         boolean isSameGeneration = before.generation() == after.generation();
         if (before.incarnation() != after.incarnation()) {
+            if (after.incarnation() != 0) {
+                world.referee.history.onRow(host.name, name);
+            }
             host.protocol.hostsChanged();
         }
         if (!before.networks().equals(after.networks())) {
@@ -116,13 +119,15 @@ final class SimulatedGossip implements AddressCluster {
                     .forEach(network -> host.protocol.networkChanged(network, name));
         }
         before.holders().forEach((key, held) -> {
-            if (!isSameGeneration || !held.equals(after.holders().get(key))) {
+            if (host.isHost && (!isSameGeneration || !held.equals(after.holders().get(key)))) {
                 host.protocol.vanished(key.vni(), name, key.holder(), isSameGeneration);
             }
         });
         after.holders().forEach((key, held) -> {
             if (!isSameGeneration || !held.equals(before.holders().get(key))) {
-                host.protocol.announced(key.vni(), name, key.holder(), List.of(held.address()));
+                if (host.isHost) {
+host.protocol.announced(key.vni(), name, key.holder(), List.of(held.address()));
+}
                 host.onRow(key, held);
             }
         });
@@ -143,6 +148,7 @@ final class SimulatedGossip implements AddressCluster {
 
     @Override
     public void announceHost(long incarnation) {
+        world.referee.history.onIncarnation(host.name, incarnation);
         publish(new Rows(own.generation(), incarnation, own.networks(), own.holders()));
     }
 

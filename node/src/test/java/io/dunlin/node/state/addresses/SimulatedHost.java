@@ -1,5 +1,7 @@
 package io.dunlin.node.state.addresses;
 
+import io.dunlin.vxlan.wire.Cidr;
+import io.dunlin.node.state.addresses.AddressMessage.SubnetId;
 import io.dunlin.node.AllocationTimeoutException;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
@@ -31,7 +33,11 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedHost {
     private static final long FIRST_MILLIS = 1_800_000_000_000L;
 
+    /** The rank of a JVM's address, which loses against any that a host has allocated. */
+    private static final Precedence SELF_ASSIGNED = new Precedence(Long.MAX_VALUE, 0);
+
     final String name;
+    final boolean isHost;
     final MemoryDisk disk;
     final SimulatedGossip gossip;
     final AddressProtocol protocol;
@@ -56,6 +62,7 @@ final class SimulatedHost {
     SimulatedHost(World world, String name, List<String> seeds, MemoryDisk disk, boolean isHost) {
         this.world = world;
         this.name = name;
+        this.isHost = isHost;
         this.disk = disk;
         this.gossip = new SimulatedGossip(world, this, seeds);
         long skew = world.random.nextLong(-2000, 2000);
@@ -91,7 +98,7 @@ final class SimulatedHost {
         tick();
         if (before != null) {
             before.held.forEach((network, holders) -> holders.forEach((holder, each) -> {
-                if (!HolderNames.isVips(holder)) {
+                if (isHost && !HolderNames.isVips(holder)) {
                     devices.put(List.of(network, holder), each.address());
                 }
                 attach(network, holder);
@@ -118,6 +125,10 @@ final class SimulatedHost {
 
     Set<String> waitingIn(String network) {
         return waiting.computeIfAbsent(network, _ -> new TreeSet<>());
+    }
+
+    Optional<Allocator> allocator(SubnetId subnet) {
+        return protocol.subnets().all().stream().filter(each -> each.id().equals(subnet)).findAny();
     }
 
     boolean isWaiting() {
@@ -179,25 +190,48 @@ final class SimulatedHost {
         if (record == null || !waitingIn(network).contains(holder)) {
             return;
         }
+        if (!isHost) {
+            selfAssign(network, record, holder);
+            return;
+        }
         Optional.ofNullable(devices.get(List.of(network, holder)))
                 .ifPresent(address -> protocol.prefer(network, holder, List.of(address)));
         var _ = protocol.attach(network, holder).whenComplete((allocation, failure) -> {
             if (failure != null) {
                 retry(failure, () -> request(network, holder));
-            } else if (waitingIn(network).remove(holder)) {
+            } else {
                 var result = new Held(allocation.addresses().getFirst(), allocation.precedence());
-                var key = new HolderKey(record.vni(), holder);
-                heldIn(network).put(holder, result);
-                world.referee.onAllocated(
-                        this, network, holder, world.now - since, devices.remove(List.of(network, holder)));
-                gossip.put(key, result);
-                world.at(
-                        0,
-                        this,
-                        () -> List.copyOf(gossip.replicas.values())
-                                .forEach(rows -> rows.holders().forEach(this::onRow)));
+                onAllocated(network, record, holder, result, since);
             }
         });
+    }
+
+    /** Derives an address from the holder's name as a JVM does, and skips those that this node or any row shows. */
+    private void selfAssign(String network, NetworkRecord record, String holder) {
+        Cidr subnet = record.subnets().getFirst();
+        Stream<Held> announced = gossip.replicas.values().stream()
+                .flatMap(rows -> rows.holders().entrySet().stream())
+                .filter(row -> row.getKey().vni().equals(record.vni()))
+                .map(Map.Entry::getValue);
+        List<IpAddress> taken = Stream.concat(announced, heldIn(network).values().stream()).map(Held::address).toList();
+        AddressSet free = AddressSet.allocatable(subnet).minus(AddressSet.within(subnet, taken));
+        if (free.isEmpty()) {
+            world.at(1, this, () -> request(network, holder));
+            return;
+        }
+        long number = free.lowest(1 + Math.floorMod(holder.hashCode(), free.size())).highest(1).first();
+        IpAddress address = AddressSet.address(subnet, number);
+        protocol.claim(network, holder, List.of(address));
+        onAllocated(network, record, holder, new Held(address, SELF_ASSIGNED), world.now);
+    }
+
+    private void onAllocated(String network, NetworkRecord record, String holder, Held result, long since) {
+        if (waitingIn(network).remove(holder)) {
+            heldIn(network).put(holder, result);
+            world.referee.onAllocated(this, network, holder, world.now - since, devices.remove(List.of(network, holder)));
+            gossip.put(new HolderKey(record.vni(), holder), result);
+            world.at(0, this, () -> List.copyOf(gossip.replicas.values()).forEach(rows -> rows.holders().forEach(this::onRow)));
+        }
     }
 
     /** Applies the node's rule for conflicts. */

@@ -1,5 +1,6 @@
 package io.dunlin.node.state.addresses;
 
+import java.util.stream.Stream;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipam.IpamConfig;
 import java.util.Arrays;
@@ -94,6 +95,11 @@ final class World {
         now = end;
     }
 
+    /** Returns the running and the stopped nodes. */
+    Stream<SimulatedHost> all() {
+        return Stream.concat(hosts.values().stream(), down.values().stream());
+    }
+
     SimulatedHost host(String name) {
         return Objects.requireNonNull(hosts.get(name));
     }
@@ -109,8 +115,12 @@ final class World {
     /** Starts a stopped host, which attaches its surviving devices again. */
     SimulatedHost restart(String name, boolean hasDisk) {
         SimulatedHost before = Objects.requireNonNull(down.remove(name));
+        if (before.isHost && !hasDisk) {
+            referee.history.onStateLost(name);
+        }
+        referee.history.onRestart(name);
         return launch(
-                new SimulatedHost(this, name, before.gossip.seeds, hasDisk ? before.disk : new MemoryDisk(), true),
+                new SimulatedHost(this, name, before.gossip.seeds, hasDisk ? before.disk : new MemoryDisk(), before.isHost),
                 before);
     }
 
@@ -132,6 +142,9 @@ final class World {
         SimulatedHost host = host(name);
         List.copyOf(host.open.keySet()).forEach(host::close);
         host.protocol.stop(false);
+        if (host.isHost) {
+            referee.history.onStateLost(name);
+        }
         hosts.values().forEach(other -> at(0.002, other, () -> other.gossip.sync(host)));
         at(0.003, null, () -> {
             hosts.remove(name, host);
@@ -179,6 +192,7 @@ final class World {
     void send(String from, String to, Bytes message) {
         tap.accept(message);
         messages++;
+        Runnable onDelivered = referee.onSent(message);
         bytes += message.length();
         longestMessage = Math.max(longestMessage, message.length());
         for (int copies = random.nextDouble() < loss ? 2 : 1; copies > 0; copies--) {
@@ -189,7 +203,10 @@ final class World {
                 at(delay + delays.getOrDefault(List.of(from, to), 0.0), null, () -> {
                     SimulatedHost target = hosts.get(to);
                     if (target != null) {
-                        at(0, target, () -> target.protocol.onMessage(message));
+                        at(0, target, () -> {
+                            onDelivered.run();
+                            target.protocol.onMessage(message);
+                        });
                     }
                 });
             }
