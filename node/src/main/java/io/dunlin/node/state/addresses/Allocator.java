@@ -71,14 +71,27 @@ final class Allocator {
      */
     record Settings(AddressSet excluded, Policy policy, boolean isRestored) {}
 
-    /** The current round, and what it proposes. */
+    /**
+     * The current round, and what it proposes.
+     *
+     * @param claim the addresses that the round would gain
+     * @param donor the host that is asked to transfer them, or null if the round is not a transfer
+     */
     record Proposal(
             Round<Addresses> round,
             AddressSet claim,
-            boolean isTransfer,
+            @Nullable String donor,
             @Nullable Binding binding) {
+        boolean isTransfer() {
+            return donor != null;
+        }
+
         boolean isRefresh() {
             return claim.isEmpty() && binding == null;
+        }
+
+        Proposal without(AddressSet addresses) {
+            return new Proposal(round, claim.minus(addresses), donor, binding);
         }
     }
 
@@ -126,7 +139,7 @@ final class Allocator {
     /** Drops the current round after the host has joined a cluster. If it has moved to an older one, its share is void. */
     void onBootstrapTimeChanged(boolean isVoid) {
         if (isVoid) {
-            share.lose(subnet);
+            share.surrender(subnet);
         }
         proposal = null;
         step();
@@ -155,7 +168,7 @@ final class Allocator {
     Addresses answer(AddressMessage message, Addresses question, boolean isLatest, Remembered remembered) {
         State theirs = question.state();
         if (isLatest) {
-            removeOverlap(theirs);
+            removeOverlap(message.from(), theirs);
         }
         if (theirs != null && theirs.free().isEmpty() && free().isEmpty()) {
             share.yieldLeftovers();
@@ -201,7 +214,7 @@ final class Allocator {
 
     void onAnswer(AddressMessage message, Addresses answer, boolean isLatest) {
         if (isLatest) {
-            removeOverlap(answer.state());
+            removeOverlap(message.from(), answer.state());
         }
         if (check != null && check.accept(message, answer)) {
             sightings.merge(id.vni(), answer.remembered(), share.owned().plus(share.used()));
@@ -226,10 +239,16 @@ final class Allocator {
         }
     }
 
-    private void removeOverlap(@Nullable State theirs) {
-        if (theirs != null) {
-            share.lose(theirs.share().plus(theirs.used()));
-            sightings.forget(id.vni(), theirs.share());
+    /** Gives up the addresses that another host owns or uses, including those that a donor may be about to transfer. */
+    private void removeOverlap(String host, @Nullable State theirs) {
+        if (theirs == null) {
+            return;
+        }
+        AddressSet taken = theirs.share().plus(theirs.used());
+        share.surrender(taken);
+        sightings.forget(id.vni(), theirs.share());
+        if (proposal != null && proposal.isTransfer() && !host.equals(proposal.donor())) {
+            proposal = proposal.without(taken);
         }
     }
 
@@ -411,10 +430,10 @@ final class Allocator {
         AddressSet claim = unowned.claimable().minus(claimedByOthers);
         Proposal transfer = planTransfer(views.states(refusedAt), claimedByOthers);
         if (binding != null) {
-            return new Proposal(new Round<>(context, _ -> true), AddressSet.EMPTY, false, binding);
+            return new Proposal(new Round<>(context, _ -> true), AddressSet.EMPTY, null, binding);
         }
         if (!claim.isEmpty()) {
-            return new Proposal(new Round<>(context, _ -> true), claim, false, null);
+            return new Proposal(new Round<>(context, _ -> true), claim, null, null);
         }
         if (transfer != null) {
             return transfer;
@@ -441,7 +460,7 @@ final class Allocator {
         boolean areViewsOutdated = now >= refreshAt || requests.hasArrivedSince(viewedAt);
         if (areViewsOutdated) {
             refreshAt = AddressTimes.NEVER;
-            return new Proposal(new Round<>(context, views::isInvolved), AddressSet.EMPTY, false, null);
+            return new Proposal(new Round<>(context, views::isInvolved), AddressSet.EMPTY, null, null);
         }
         boolean awaitsFirstAddresses = isOtherHostClaiming && share.owned().isEmpty();
         if (!requests.isEmpty() || awaitsFirstAddresses) {
@@ -484,7 +503,7 @@ final class Allocator {
     }
 
     private Proposal transferFrom(String donor, AddressSet addresses) {
-        return new Proposal(new Round<>(context, peer -> peer.name.equals(donor)), addresses, true, null);
+        return new Proposal(new Round<>(context, peer -> peer.name.equals(donor)), addresses, donor, null);
     }
 
     // Allocation.

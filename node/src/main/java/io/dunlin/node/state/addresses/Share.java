@@ -116,6 +116,17 @@ final class Share {
         setOwned(owned.minus(addresses));
     }
 
+    /**
+     * Removes addresses that other hosts may have, and stores that at once. Those hosts keep the addresses when they see this
+     * share, so a crash must not bring them back.
+     */
+    void surrender(AddressSet addresses) {
+        if (!owned.intersect(addresses).isEmpty()) {
+            lose(addresses);
+            context.store().trySync();
+        }
+    }
+
     /** Removes the addresses of a transfer. Returns false, and keeps them, if that cannot be stored. */
     boolean transferOut(AddressSet addresses) {
         AddressSet before = owned;

@@ -326,6 +326,26 @@ class AddressProtocolTest {
         assertThat(world.referee.failures).isEmpty();
     }
 
+    @Test
+    void aHostThatReachesOnlyAJvmBootstrapsASecondClusterWhichMergesLater() {
+        SimulatedHost first = world.start("h0", List.of());
+        first.attach("a", "h0.web");
+        world.run(8);
+        IpAddress address = address(first, "h0.web");
+        world.startJvm("jvm", List.of("h0"));
+        world.run(3);
+        world.split(List.of("h0", "jvm", "late"), name -> name.equals("h0") ? 0 : 1);
+        SimulatedHost late = world.start("late", List.of("jvm"));
+        late.attach("a", "db");
+        world.run(15);
+        assertThat(address(late, "db")).isEqualTo(address);
+
+        world.heal();
+        world.run(15);
+        assertThat(address(first, "h0.web")).isEqualTo(address);
+        assertThat(address(late, "db")).isNotEqualTo(address);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void ofTwoRivalNetworksTheLargerWins(boolean isLargerOlder) {

@@ -68,7 +68,8 @@ final class Excuses {
             if (excuse.concerns(subnet, from, to) && message > excuse.since) {
                 excuse.checked.add(to);
                 if (excuse.checked.equals(excuse.hosts)) {
-                    excuse.addresses = excuse.addresses.intersect(used(from, subnet)).intersect(used(to, subnet));
+                    excuse.addresses =
+                            excuse.addresses.intersect(used(from, subnet)).intersect(used(to, subnet));
                 }
             }
         }

@@ -34,7 +34,7 @@ final class Races {
         Allocator allocator = host.protocol.subnets().all().iterator().next();
         var round = new Round<AddressMessage.Addresses>(host.protocol.context(), _ -> true);
         allocator.propose(new Allocator.Proposal(
-                round, AddressSet.allocatable(allocator.id().range()), false, null));
+                round, AddressSet.allocatable(allocator.id().range()), null, null));
         allocator.step();
     }
 
@@ -110,17 +110,78 @@ final class Races {
         world.run(10);
     }
 
-    /** One side of a partition takes over the other's share. Nobody attaches after they have met. */
-    static void quietReturn(World world) {
+    /** Starts two hosts in a /24, and partitions them until the first has taken over a part of the second one's share. */
+    private static List<SimulatedHost> takeOver(World world) {
         List<SimulatedHost> hosts = Scenario.cluster(world, 2);
         hosts.forEach(host -> host.attach("a"));
         world.run(5);
-        isolate(world, hosts.get(0));
+        isolate(world, hosts.get(1));
         IntStream.range(0, 150).forEach(_ -> hosts.get(0).attach("a"));
         world.run(100);
+        return hosts;
+    }
+
+    /** One side of a partition takes over the other's share. Nobody attaches after they have met. */
+    static void quietReturn(World world) {
+        takeOver(world);
         world.heal();
         world.run(5);
         world.referee.checkContact();
+    }
+
+    /** Addresses that were taken over are on their way to a third host while that checks its share with their returning owner. */
+    static void transferOutlastsCheck(World world) {
+        List<SimulatedHost> hosts = takeOver(world);
+        SimulatedHost donor = hosts.get(0);
+        SimulatedHost owner = hosts.get(1);
+        SimulatedHost recipient = world.start("new", List.of(donor.name));
+        isolate(world, owner);
+        world.run(10);
+        world.delays.put(List.of(donor.name, recipient.name), 2.5);
+        Share share = donor.protocol.subnets().all().iterator().next().share();
+        AddressSet before = share.owned();
+        recipient.open("a");
+        for (int i = 0; i < 1000 && share.owned().equals(before); i++) {
+            world.run(0.01);
+        }
+        world.heal();
+        world.run(3);
+        attachAll(world, List.of(recipient, owner));
+    }
+
+    /** After a takeover, two hosts check their shares, crash before their next periodic write, and return apart. */
+    static void crashAfterCheck(World world) {
+        crashAfterMeeting(world, takeOver(world));
+    }
+
+    /** The same happens to a host that has just abandoned its share, because it has found an older cluster. */
+    static void crashAfterMerge(World world) {
+        world.referee.allowsForgetting = true;
+        List<SimulatedHost> hosts = Scenario.cluster(world, 2);
+        hosts.get(1).attach("a");
+        world.run(2);
+        isolate(world, hosts.get(0));
+        world.kill("h0");
+        SimulatedHost again = world.restart("h0", false);
+        again.attach("a");
+        world.run(10);
+        crashAfterMeeting(world, List.of(again, hosts.get(1)));
+    }
+
+    private static void crashAfterMeeting(World world, List<SimulatedHost> hosts) {
+        world.heal();
+        world.run(1.5);
+        isolate(world, hosts.getFirst());
+        hosts.forEach(host -> world.kill(host.name));
+        List<SimulatedHost> restarted =
+                hosts.stream().map(host -> world.restart(host.name, true)).toList();
+        attachAll(world, restarted);
+    }
+
+    /** Lets hosts use up their shares of a /24 at the same instant, and stops before any of them may take over more. */
+    private static void attachAll(World world, List<SimulatedHost> hosts) {
+        hosts.forEach(host -> IntStream.range(0, 253).forEach(_ -> host.attach("a")));
+        world.run(8);
     }
 
     /** A host is reclaimed, and returns without its state, but with a device whose address another host has allocated. */

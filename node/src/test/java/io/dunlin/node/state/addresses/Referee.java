@@ -1,12 +1,12 @@
 package io.dunlin.node.state.addresses;
 
 import io.dunlin.gossip.wire.Bytes;
-import io.dunlin.node.state.addresses.SimulatedGossip.Rows;
-import io.dunlin.node.state.addresses.SimulatedGossip.HolderKey;
-import io.dunlin.node.state.addresses.AddressMessage.Binding;
 import io.dunlin.node.state.addresses.AddressMessage.Addresses;
+import io.dunlin.node.state.addresses.AddressMessage.Binding;
 import io.dunlin.node.state.addresses.AddressMessage.SubnetId;
 import io.dunlin.node.state.addresses.SimulatedGossip.Held;
+import io.dunlin.node.state.addresses.SimulatedGossip.HolderKey;
+import io.dunlin.node.state.addresses.SimulatedGossip.Rows;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.util.HashMap;
@@ -64,7 +64,8 @@ final class Referee {
         long number = world.messages;
         if (message.isAnswer() && message.body() instanceof Addresses body && body.state() != null) {
             Binding declared = body.state().declared();
-            AddressSet passed = body.transfer().plus(AddressSet.of(declared == null ? AddressSet.NONE : declared.number()));
+            AddressSet passed =
+                    body.transfer().plus(AddressSet.of(declared == null ? AddressSet.NONE : declared.number()));
             excuses.pass(body.subnet(), message.from(), message.to(), passed);
         }
         return () -> {
@@ -170,7 +171,8 @@ final class Referee {
     /** Returns the running nodes that have a network open with the given VNI and subnets. */
     private List<SimulatedHost> members(String network, NetworkRecord record) {
         return world.hosts.values().stream()
-                .filter(each -> each.open.get(network) instanceof NetworkRecord theirs && theirs.hasSameAddresses(record))
+                .filter(each ->
+                        each.open.containsKey(network) && each.open.get(network).hasSameAddresses(record))
                 .toList();
     }
 
@@ -180,11 +182,13 @@ final class Referee {
         for (SimulatedHost host : world.hosts.values()) {
             host.open.forEach((network, record) -> {
                 var holders = new HashMap<IpAddress, String>();
-                members(network, record).forEach(member -> member.heldIn(network).forEach((holder, held) -> {
-                    if (!holders.computeIfAbsent(held.address(), _ -> holder).equals(holder)) {
-                        fail("lasting duplicate");
-                    }
-                }));
+                members(network, record)
+                        .forEach(member -> member.heldIn(network).forEach((holder, held) -> {
+                            if (!holders.computeIfAbsent(held.address(), _ -> holder)
+                                    .equals(holder)) {
+                                fail("lasting duplicate");
+                            }
+                        }));
                 for (Allocator allocator : Objects.requireNonNull(
                                 host.protocol.networks().find(network))
                         .allocators()) {

@@ -45,6 +45,13 @@ class SafeguardsTest {
                         Scenario.CHAOS,
                         "duplicate"),
                 new Removal(
+                        "a restart keeps the list of hosts",
+                        "Roster",
+                        "stored.forEach(this::merge);",
+                        "",
+                        Scenario.CHAOS_WITH_LOST_DISKS,
+                        "two shares"),
+                new Removal(
                         "only the first seed bootstraps alone",
                         "Bootstrap",
                         "context.cluster().isFirstSeed() &&",
@@ -150,6 +157,13 @@ class SafeguardsTest {
                         Scenario.ROLLING_LOST_DISKS,
                         "old workload"),
                 new Removal(
+                        "a JVM's address is skipped",
+                        "Allocator",
+                        ".minus(share.inQuarantine()).minus(sightings.announced(id.vni()))",
+                        ".minus(share.inQuarantine())",
+                        Scenario.CHAOS_WITH_JVMS,
+                        "announced address"),
+                new Removal(
                         "a missing host's addresses wait an hour",
                         "Sightings",
                         "isWithdrawn ||",
@@ -159,10 +173,31 @@ class SafeguardsTest {
                 new Removal(
                         "overlaps are removed",
                         "Allocator",
-                        "share.lose(theirs.share().plus(theirs.used()));",
+                        "share.surrender(taken);",
                         "",
                         Scenario.PARTITION_WITH_A_FULL_SUBNET,
                         "lasting overlap"),
+                new Removal(
+                        "the removal of an overlap is stored",
+                        "Allocator",
+                        "share.surrender(taken);",
+                        "share.lose(taken);",
+                        Scenario.CRASH_AFTER_CHECK,
+                        "duplicate"),
+                new Removal(
+                        "an abandoned share is stored",
+                        "Allocator",
+                        "share.surrender(subnet);",
+                        "share.lose(subnet);",
+                        Scenario.CRASH_AFTER_MERGE,
+                        "duplicate"),
+                new Removal(
+                        "a check covers a pending transfer",
+                        "Allocator",
+                        "proposal = proposal.without(taken);",
+                        "",
+                        Scenario.TRANSFER_OUTLASTS_CHECK,
+                        "two shares"),
                 new Removal(
                         "a returning host is checked",
                         "Roster",

@@ -119,15 +119,16 @@ final class SimulatedGossip implements AddressCluster {
                     .forEach(network -> host.protocol.networkChanged(network, name));
         }
         before.holders().forEach((key, held) -> {
-            if (host.isHost && (!isSameGeneration || !held.equals(after.holders().get(key)))) {
+            if (host.isHost
+                    && (!isSameGeneration || !held.equals(after.holders().get(key)))) {
                 host.protocol.vanished(key.vni(), name, key.holder(), isSameGeneration);
             }
         });
         after.holders().forEach((key, held) -> {
             if (!isSameGeneration || !held.equals(before.holders().get(key))) {
                 if (host.isHost) {
-host.protocol.announced(key.vni(), name, key.holder(), List.of(held.address()));
-}
+                    host.protocol.announced(key.vni(), name, key.holder(), List.of(held.address()));
+                }
                 host.onRow(key, held);
             }
         });

@@ -1,16 +1,16 @@
 package io.dunlin.node.state.addresses;
 
-import io.dunlin.vxlan.wire.Cidr;
-import io.dunlin.node.state.addresses.AddressMessage.SubnetId;
 import io.dunlin.node.AllocationTimeoutException;
 import io.dunlin.node.NetworkOptions;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.RefusedException;
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.state.addresses.AddressMessage.SubnetId;
 import io.dunlin.node.state.addresses.SimulatedGossip.Held;
 import io.dunlin.node.state.addresses.SimulatedGossip.HolderKey;
 import io.dunlin.node.state.records.NetworkRecord;
 import io.dunlin.node.state.records.Precedence;
+import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -128,7 +128,9 @@ final class SimulatedHost {
     }
 
     Optional<Allocator> allocator(SubnetId subnet) {
-        return protocol.subnets().all().stream().filter(each -> each.id().equals(subnet)).findAny();
+        return protocol.subnets().all().stream()
+                .filter(each -> each.id().equals(subnet))
+                .findAny();
     }
 
     boolean isWaiting() {
@@ -213,13 +215,17 @@ final class SimulatedHost {
                 .flatMap(rows -> rows.holders().entrySet().stream())
                 .filter(row -> row.getKey().vni().equals(record.vni()))
                 .map(Map.Entry::getValue);
-        List<IpAddress> taken = Stream.concat(announced, heldIn(network).values().stream()).map(Held::address).toList();
+        List<IpAddress> taken = Stream.concat(announced, heldIn(network).values().stream())
+                .map(Held::address)
+                .toList();
         AddressSet free = AddressSet.allocatable(subnet).minus(AddressSet.within(subnet, taken));
         if (free.isEmpty()) {
             world.at(1, this, () -> request(network, holder));
             return;
         }
-        long number = free.lowest(1 + Math.floorMod(holder.hashCode(), free.size())).highest(1).first();
+        long number = free.lowest(1 + Math.floorMod(holder.hashCode(), free.size()))
+                .highest(1)
+                .first();
         IpAddress address = AddressSet.address(subnet, number);
         protocol.claim(network, holder, List.of(address));
         onAllocated(network, record, holder, new Held(address, SELF_ASSIGNED), world.now);
@@ -228,9 +234,14 @@ final class SimulatedHost {
     private void onAllocated(String network, NetworkRecord record, String holder, Held result, long since) {
         if (waitingIn(network).remove(holder)) {
             heldIn(network).put(holder, result);
-            world.referee.onAllocated(this, network, holder, world.now - since, devices.remove(List.of(network, holder)));
+            world.referee.onAllocated(
+                    this, network, holder, world.now - since, devices.remove(List.of(network, holder)));
             gossip.put(new HolderKey(record.vni(), holder), result);
-            world.at(0, this, () -> List.copyOf(gossip.replicas.values()).forEach(rows -> rows.holders().forEach(this::onRow)));
+            world.at(
+                    0,
+                    this,
+                    () -> List.copyOf(gossip.replicas.values())
+                            .forEach(rows -> rows.holders().forEach(this::onRow)));
         }
     }
 

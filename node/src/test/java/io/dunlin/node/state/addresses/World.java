@@ -1,6 +1,5 @@
 package io.dunlin.node.state.addresses;
 
-import java.util.stream.Stream;
 import io.dunlin.gossip.wire.Bytes;
 import io.dunlin.ipam.IpamConfig;
 import java.util.Arrays;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The underlay of simulated hosts, with its faults and virtual time. A round trip takes 2 ms. Times are in seconds. */
@@ -120,7 +120,8 @@ final class World {
         }
         referee.history.onRestart(name);
         return launch(
-                new SimulatedHost(this, name, before.gossip.seeds, hasDisk ? before.disk : new MemoryDisk(), before.isHost),
+                new SimulatedHost(
+                        this, name, before.gossip.seeds, hasDisk ? before.disk : new MemoryDisk(), before.isHost),
                 before);
     }
 
