@@ -32,6 +32,16 @@ def until(condition):
         time.sleep(0.1)
 
 
+def leave():
+    """Leaves the swarm. Docker also does, but reports an error, if it writes a certificate while it deletes their directory."""
+    try:
+        return api.leave_swarm(force=True)
+    except docker.errors.APIError as error:
+        if "certificates: directory not empty" not in str(error):
+            raise
+        return True
+
+
 def change(model, action):
     """Applies an action to the newest version of an object, and returns whether its version advanced."""
     while True:
@@ -298,14 +308,14 @@ def init():
     }
     results = {}
     for name, options in groups.items():
-        api.leave_swarm(force=True)
+        leave()
         results[name] = status(api.init_swarm, "127.0.0.1", "0.0.0.0:12377", **options)
         if results[name] == "ok" and name not in ("raft", "autolock"):
             shown = api.inspect_swarm()
             results[name + " shows"] = {key: shown[key] for key in ("Spec", "DefaultAddrPool", "SubnetSize")}
             results[name + " twice"] = status(api.init_swarm, "127.0.0.1", "0.0.0.0:12378")
             until(has_final_certificates)
-    results["left"] = [api.leave_swarm(force=True), status(api.inspect_swarm), api.leave_swarm(force=True)]
+    results["left"] = [leave(), status(api.inspect_swarm), api.leave_swarm(force=True)]
     return results
 
 
