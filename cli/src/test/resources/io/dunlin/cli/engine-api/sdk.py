@@ -33,7 +33,10 @@ def until(condition):
 
 
 def leave():
-    """Leaves the swarm. Docker also does, but reports an error, if it writes a certificate while it deletes their directory."""
+    """Leaves the swarm, and ignores one race in Docker itself.
+
+    Right after an init, Docker may still write a certificate while it deletes their directory, and then reports an error.
+    """
     try:
         return api.leave_swarm(force=True)
     except docker.errors.APIError as error:
