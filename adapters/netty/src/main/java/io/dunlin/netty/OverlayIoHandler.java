@@ -16,6 +16,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -41,10 +42,10 @@ public final class OverlayIoHandler implements IoHandler {
     private final Queue<Registration> changed = new ConcurrentLinkedQueue<>();
 
     /**
-     * The event loop's thread. The loop writes this field before polling the {@code changed} queue, and other threads
-     * read this field after adding to that queue. This ordering prevents lost wakeups.
+     * The event loop's thread while it sleeps. The loop writes this field before it checks for events and tasks, and other
+     * threads read it after adding one. This ordering prevents lost wakeups.
      */
-    private volatile @Nullable Thread thread;
+    private final AtomicReference<@Nullable Thread> sleeper = new AtomicReference<>();
 
     private long round;
 
@@ -63,14 +64,14 @@ public final class OverlayIoHandler implements IoHandler {
 
     @Override
     public int run(IoHandlerContext context) {
-        if (thread == null) {
-            thread = Thread.currentThread();
-        }
         Ticker clock = Ticker.systemTicker();
+        sleeper.set(Thread.currentThread());
         if (context.canBlock() && changed.isEmpty()) {
             LockSupport.parkNanos(this, context.delayNanos(clock.initialNanoTime() + clock.nanoTime()));
             var _ = Thread.interrupted(); // Clear the interrupt status, or parkNanos would always return immediately.
+            host.callerRuns().wakeOthers();
         }
+        sleeper.set(null);
         if (!context.shouldReportActiveIoTime()) {
             return handleChanged();
         }
@@ -100,9 +101,9 @@ public final class OverlayIoHandler implements IoHandler {
 
     @Override
     public void wakeup() {
-        Thread sleeper = thread;
-        if (sleeper != null && !loop.isExecutorThread(Thread.currentThread())) {
-            LockSupport.unpark(sleeper);
+        Thread thread = sleeper.get() == null ? null : sleeper.getAndSet(null);
+        if (thread != null) {
+            host.callerRuns().wake(thread); // A worker does this only when it has released the stack's lock.
         }
     }
 
