@@ -80,7 +80,6 @@ public final class OutboundPath {
     private final PolicyFilter policy;
     private final FlowRecorder recorder;
     private final Counters counters;
-    private final PathMtus mtus;
     private final PeerMtus peerMtus;
     private final OutboundRouter router;
     private final Senders senders;
@@ -113,7 +112,6 @@ public final class OutboundPath {
         this.esp = esp;
         this.services = services;
         this.counters = counters;
-        this.mtus = mtus;
         this.senders = new Senders(batch);
         this.peerMtus = new PeerMtus(mtus, transit, underlay.localAddress().getAddress() instanceof Inet4Address);
         this.egress = new Egress(worker, underlay, transit, new EspOutbound(esp, counters), counters, batch.capacity());
@@ -348,10 +346,12 @@ public final class OutboundPath {
 
     private void flush() {
         egress.flush(batch);
-        if (egress.hadTooBig()) {
+        if (egress.hadTooBig() || egress.hadBundles()) {
             for (int i = 0; i < batch.count(); i++) {
                 if (batch.dropReason(i) == DropReason.UNDERLAY_TOO_BIG) {
-                    mtus.rejected(batch.peerHigh(i), batch.peerLow(i));
+                    peerMtus.rejected(batch.peerHigh(i), batch.peerLow(i));
+                } else if (!batch.isDropped(i) && !batch.isPart(i) && egress.isBundled(batch, i)) {
+                    peerMtus.onSend(batch.peerHigh(i), batch.peerLow(i), batch.totalLength(i));
                 }
             }
         }

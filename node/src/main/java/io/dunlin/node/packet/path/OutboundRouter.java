@@ -314,7 +314,7 @@ final class OutboundRouter {
         if (egress.toBulkLink(batch, i, fromMac, remote, network)) {
             return;
         }
-        peerMtus.onSend(remote.vtep(), batch.length(i));
+        peerMtus.onSend(remote.vtep().high(), remote.vtep().low(), batch.length(i));
         encapsulate(i, fromMac, remote);
         if (needsFragments) {
             fragments.split(batch, i, peerMtus.mtu());

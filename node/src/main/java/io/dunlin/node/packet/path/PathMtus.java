@@ -64,8 +64,8 @@ public final class PathMtus {
     }
 
     /** Records that a large packet is sent to a VTEP. Thread-safe, and writes shared memory only once per period. */
-    void markLargePacket(IpAddress vtep) {
-        int mark = mark(vtep);
+    void markLargePacket(long high, long low) {
+        int mark = mark(high, low);
         int current = period;
         if (marks.getOpaque(mark) != current) {
             marks.setOpaque(mark, current);
@@ -76,11 +76,11 @@ public final class PathMtus {
     public Predicate<IpAddress> drainMarked() {
         int ended = period;
         period = ended + 1;
-        return vtep -> marks.getOpaque(mark(vtep)) >= ended;
+        return vtep -> marks.getOpaque(mark(vtep.high(), vtep.low())) >= ended;
     }
 
-    private static int mark(IpAddress vtep) {
-        return (int) ((vtep.high() ^ vtep.low()) * GOLDEN >>> Long.SIZE - MARK_BITS);
+    private static int mark(long high, long low) {
+        return (int) ((high ^ low) * GOLDEN >>> Long.SIZE - MARK_BITS);
     }
 
     /** Replaces all path MTU entries. Calls must not overlap. */

@@ -77,10 +77,10 @@ final class PeerMtus {
         return ipv6Mtu > mtu && IpHeader.version(batch.memory(), batch.start(index)) == 6 ? ipv6Mtu : mtu;
     }
 
-    /** Reports that an inner packet of the given length is sent to a VTEP. */
-    void onSend(IpAddress vtep, int length) {
+    /** Reports that an inner packet, or bundles, of the given length are sent to a VTEP. */
+    void onSend(long vtepHigh, long vtepLow, int length) {
         if (length >= LARGE_PACKET) {
-            mtus.markLargePacket(vtep);
+            mtus.markLargePacket(vtepHigh, vtepLow);
         }
     }
 

@@ -18,6 +18,7 @@ import io.dunlin.testkit.Ipv6Packet;
 import io.dunlin.testkit.Transport;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.DropReason;
+import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.Memory;
 import io.dunlin.vxlan.wire.internal.Ecn;
 import java.io.IOException;
@@ -119,6 +120,16 @@ class BundlesTest {
                 .containsEntry(Counter.ESP_OPENED, 3L)
                 .containsEntry(Counter.BUNDLED_RECEIVED_PACKETS, 10L)
                 .containsEntry(Counter.DEVICE_SENT_PACKETS, 10L);
+    }
+
+    @Test
+    void fullBundlesHaveThePathsMtuVerifiedAsLargePacketsDo() {
+        IpAddress peer = nodes.eastHost.address();
+        var _ = nodes.send(packetsOf(3, 100));
+        assertThat(nodes.west.mtus.drainMarked()).rejects(peer);
+
+        var _ = nodes.send(packetsOf(10, 100));
+        assertThat(nodes.west.mtus.drainMarked()).accepts(peer);
     }
 
     @Test
