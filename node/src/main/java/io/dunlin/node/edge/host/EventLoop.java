@@ -59,6 +59,12 @@ public interface EventLoop extends AutoCloseable {
     void execute(Runnable task);
 
     /**
+     * Runs a task after the next poll, behind the tasks and ready sockets that have come up by then. Must be called on the
+     * event loop's thread.
+     */
+    void executeLast(Runnable task);
+
+    /**
      * Runs a task on the event loop and waits for its result. Once the loop is closed, the task runs on the calling
      * thread. Must not be called on the event loop's thread.
      */

@@ -65,6 +65,7 @@ public final class HostSockets implements EventLoop {
     // Confined to the event loop's thread.
     private final Memory memory = Memory.allocate(BUFFER_SIZE);
     private final ByteBuffer buffer = memory.segment().asByteBuffer();
+    private final Queue<Runnable> lastTasks = new ArrayDeque<>();
     private final Queue<Signal> deferredSignals = new ArrayDeque<>();
     private final Queue<TimerTask> timers = new PriorityQueue<>(Comparator.comparingLong(TimerTask::nanos));
 
@@ -156,6 +157,11 @@ public final class HostSockets implements EventLoop {
         if (!isCurrentThread() && isWakeupPending.compareAndSet(false, true)) {
             selector.wakeup();
         }
+    }
+
+    @Override
+    public void executeLast(Runnable task) {
+        lastTasks.add(task);
     }
 
     @Override
@@ -319,12 +325,17 @@ public final class HostSockets implements EventLoop {
     }
 
     private synchronized void runTasks() {
+        int last = lastTasks.size();
         for (int i = tasks.size(); i > 0; i--) { // Tasks that are submitted during this loop run after the next select.
             Runnable task = tasks.poll();
             if (task != null) {
                 runSafely(task);
                 raiseDeferredSignals();
             }
+        }
+        for (; last > 0; last--) {
+            runSafely(lastTasks.remove());
+            raiseDeferredSignals();
         }
     }
 
@@ -349,7 +360,7 @@ public final class HostSockets implements EventLoop {
     }
 
     private void select() throws IOException {
-        if (tasks.isEmpty()) {
+        if (tasks.isEmpty() && lastTasks.isEmpty()) {
             isAsleep = true;
             long now = now();
             long wait = Math.min(

@@ -1,6 +1,7 @@
 package io.dunlin.node.edge.host;
 
 import io.dunlin.common.pacing.FairPool;
+import io.dunlin.node.edge.shares.Contention;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -10,19 +11,19 @@ import java.util.function.LongSupplier;
 
 /**
  * One network's tasks and {@linkplain WatchedSocket ready sockets} in an {@link EventLoop}. The lanes take turns, so a network
- * waits for one short turn of each other network, however much work those have. Thread-safe.
+ * waits for one short turn of each other network, however much work those have. A lane that was idle goes ahead of those
+ * that could not finish in their last turn. Thread-safe.
  */
 public final class TaskLane {
     private static final int TASKS_PER_TURN = 64;
-
-    /** The time after which no further task of a turn starts, in nanoseconds. */
-    private static final long TURN_NANOS = 250_000;
 
     /** The per-datagram overhead that counts toward the queue's byte limit, in bytes. */
     private static final int DATAGRAM_OVERHEAD = 64;
 
     private final EventLoop loop;
     private final LongSupplier nanoClock;
+    private final Contention contention;
+    private final int number;
     private final FairPool.Share queuedBytes;
 
     /** The tasks of other threads. */
@@ -35,16 +36,18 @@ public final class TaskLane {
     private final Runnable turn = this::runTurn;
     private boolean prefersLocal; // confined to the loop's thread
 
-    TaskLane(EventLoop loop, LongSupplier nanoClock, FairPool.Share queuedBytes) {
+    TaskLane(EventLoop loop, LongSupplier nanoClock, Contention contention, int number, FairPool.Share queuedBytes) {
         this.loop = loop;
         this.nanoClock = nanoClock;
+        this.contention = contention;
+        this.number = number;
         this.queuedBytes = queuedBytes;
     }
 
     /** Submits a task. The queue is unbounded, so the caller must limit its pending tasks. */
     public void execute(Runnable task) {
         (loop.isCurrentThread() ? local : submitted).add(task);
-        schedule();
+        schedule(/* isLast= */ false);
     }
 
     /** Returns how many tasks of the loop's own thread are waiting. Must be called on that thread. */
@@ -72,14 +75,18 @@ public final class TaskLane {
         });
         queuedBytes.take(cost); // This follows the allocations, so that their failure leaks nothing.
         ofSender.addAndGet(cost);
-        schedule();
+        schedule(/* isLast= */ false);
         return true;
     }
 
-    private void schedule() {
+    private void schedule(boolean isLast) {
         if (!isScheduled.get() && isScheduled.compareAndSet(false, true)) {
             try {
-                loop.execute(turn);
+                if (isLast) {
+                    loop.executeLast(turn);
+                } else {
+                    loop.execute(turn);
+                }
             } catch (Error e) {
                 isScheduled.set(false); // The next task tries again.
                 throw e;
@@ -89,7 +96,9 @@ public final class TaskLane {
 
     private void runTurn() {
         long began = nanoClock.getAsLong();
-        for (int i = 0; i == 0 || (i < TASKS_PER_TURN && nanoClock.getAsLong() - began < TURN_NANOS); i++) {
+        contention.onTurn(number, began);
+        long turnNanos = contention.turnNanos(began);
+        for (int i = 0; i == 0 || (i < TASKS_PER_TURN && nanoClock.getAsLong() - began < turnNanos); i++) {
             // The queues alternate, so that neither starves the other.
             Runnable task = ((prefersLocal && !local.isEmpty()) || submitted.isEmpty() ? local : submitted).poll();
             prefersLocal = !prefersLocal;
@@ -100,7 +109,7 @@ public final class TaskLane {
         }
         isScheduled.set(false); // Clear the flag first, so that a task submitted meanwhile is not missed.
         if (!local.isEmpty() || !submitted.isEmpty()) {
-            schedule();
+            schedule(/* isLast= */ true);
         }
     }
 }

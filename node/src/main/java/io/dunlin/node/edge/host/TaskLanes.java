@@ -1,6 +1,7 @@
 package io.dunlin.node.edge.host;
 
 import io.dunlin.common.pacing.FairPool;
+import io.dunlin.node.edge.shares.Contention;
 import io.dunlin.node.edge.shares.NetworkShares;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -15,16 +16,21 @@ public final class TaskLanes {
     private final LongSupplier nanoClock;
     private final FairPool queuedBytes = new FairPool(MAX_QUEUED_BYTES);
 
+    private final Contention contention;
+    private int created; // guarded by this
+
     /** A lane is forgotten with its network. Guarded by this. */
     private final Map<NetworkShares, TaskLane> lanes = new WeakHashMap<>();
 
     public TaskLanes(EventLoop loop, LongSupplier nanoClock) {
         this.loop = loop;
         this.nanoClock = nanoClock;
+        this.contention = new Contention(nanoClock.getAsLong());
     }
 
     /** Implements {@link EventLoop#laneOf}. */
     public synchronized TaskLane of(NetworkShares network) {
-        return lanes.computeIfAbsent(network, _ -> new TaskLane(loop, nanoClock, queuedBytes.newShare()));
+        return lanes.computeIfAbsent(
+                network, _ -> new TaskLane(loop, nanoClock, contention, ++created, queuedBytes.newShare()));
     }
 }

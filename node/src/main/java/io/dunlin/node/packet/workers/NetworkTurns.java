@@ -1,5 +1,6 @@
 package io.dunlin.node.packet.workers;
 
+import io.dunlin.node.edge.shares.Contention;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.internal.Poller;
 import java.io.IOException;
@@ -16,14 +17,18 @@ import java.util.function.LongSupplier;
 /**
  * Divides a worker's time among networks rather than devices. In each duty cycle, a network's ready devices run until they
  * have used one time slice, and the others go first in the next cycle. A network's packet therefore waits for one slice of each
- * other network, however many devices those keep busy.
+ * other network, however many devices those keep busy. Under {@link Contention}, the slices are short, and busy networks run
+ * only after the packets of the others have been sent.
  *
  * <p>Consecutive devices of any networks may leave their packets in one batch, which is sent before another source runs and at the
  * end of the cycle. A network that fills the batch pays for sending it. Confined to the worker's thread.
  */
 final class NetworkTurns {
-    /** The time after which no further device of a network starts in the same cycle, in nanoseconds. */
-    static final long SLICE_NANOS = 250_000;
+    /** A network that takes this long in an average cycle is busy, in nanoseconds. */
+    static final long BUSY_NANOS = 40_000;
+
+    /** The number of cycles over which that average is taken, roughly. */
+    private static final int AVERAGED_CYCLES = 8;
 
     /** Runs a duty without throwing. */
     interface Runner {
@@ -37,6 +42,9 @@ final class NetworkTurns {
         private boolean isBacklogged;
         private long cycle;
         private long spentNanos;
+
+        /** A moving average of the time spent in the earlier cycles in which the network ran. */
+        private long averageNanos;
 
         Network(int vni) {
             this.vni = vni;
@@ -62,6 +70,7 @@ final class NetworkTurns {
     private final LongSupplier nanoClock;
     private final Runner runner;
     private final LongConsumer sendGathered;
+    private final Contention contention;
     private final Starvation starvation;
     private final Map<Integer, Network> networks = new HashMap<>();
     private final IdentityHashMap<Pollable, Device> devices = new IdentityHashMap<>();
@@ -70,12 +79,14 @@ final class NetworkTurns {
     private final List<Network> backlog = new ArrayList<>();
 
     private long cycle;
+    private long sliceNanos;
 
     /** Creates the turns of a worker. {@code sendGathered} takes the time, and sends the devices' batch without throwing. */
     NetworkTurns(LongSupplier nanoClock, Runner runner, LongConsumer sendGathered) {
         this.nanoClock = nanoClock;
         this.runner = runner;
         this.sendGathered = sendGathered;
+        this.contention = new Contention(nanoClock.getAsLong());
         this.starvation = new Starvation(nanoClock.getAsLong());
     }
 
@@ -111,14 +122,19 @@ final class NetworkTurns {
 
     private void runInTurns(Poller poller, int ready, long nowNanos) {
         cycle++;
+        boolean isContended = contention.isRecent(nowNanos);
+        sliceNanos = contention.turnNanos(nowNanos);
         for (int i = 0; i < ready; i++) {
             Poller.Duty duty = poller.ready(i);
             if (duty instanceof Device device) {
-                offer(device, nowNanos);
+                offer(device, isContended, nowNanos);
             } else {
                 sendGathered.accept(nowNanos);
                 runner.run(duty, nowNanos);
             }
+        }
+        if (!backlog.isEmpty()) {
+            sendGathered.accept(nowNanos);
         }
         for (int i = backlog.size() - 1; i >= 0; i--) {
             Network network = backlog.get(i);
@@ -134,13 +150,13 @@ final class NetworkTurns {
 
     /** Returns whether the worker should {@linkplain Starvation give up the processor} after this cycle. */
     boolean shouldYield(long nowNanos) {
-        return !backlog.isEmpty() && starvation.shouldYield(nowNanos);
+        return !backlog.isEmpty() && starvation.shouldYield(nowNanos) && contention.isRecent(nowNanos);
     }
 
-    private void offer(Device device, long nowNanos) {
+    private void offer(Device device, boolean isContended, long nowNanos) {
         Network network = device.network;
         if (!network.isBacklogged) {
-            if (hasTime(network)) {
+            if (hasTime(network) && !(isContended && network.averageNanos >= BUSY_NANOS)) {
                 runTimed(device, nowNanos);
                 return;
             }
@@ -156,9 +172,11 @@ final class NetworkTurns {
     private boolean hasTime(Network network) {
         if (network.cycle != cycle) {
             network.cycle = cycle;
+            network.averageNanos +=
+                    (Math.min(network.spentNanos, Contention.LONG_TURN_NANOS) - network.averageNanos) / AVERAGED_CYCLES;
             network.spentNanos = 0;
         }
-        return network.spentNanos < SLICE_NANOS;
+        return network.spentNanos < sliceNanos;
     }
 
     private void runTimed(Device device, long nowNanos) {
@@ -167,6 +185,7 @@ final class NetworkTurns {
         runner.run(device, nowNanos);
         long ended = nanoClock.getAsLong();
         device.network.spentNanos += ended - began;
-        starvation.onTurn(device.network.vni, began, ended);
+        contention.onTurn(device.network.vni, ended);
+        starvation.onTurn(began, ended);
     }
 }

@@ -9,29 +9,22 @@ final class Starvation {
     /** A device's turn that takes this long was interrupted by other threads. */
     static final long STARVED_NANOS = 10_000_000;
 
-    /** How long such a turn, and the turn of a second network, are remembered. */
+    /** How long such a turn is remembered. */
     static final long MEMORY_NANOS = 1_000_000_000;
 
     /** The time between two yields. It is about Linux's time slice, of which a thread that yields loses the rest. */
     static final long RUN_NANOS = 1_250_000;
 
     private long starvedNanos;
-    private long contendedNanos;
-    private int lastVni;
 
     /** The time that devices have taken since the last yield. */
     private long runNanos;
 
     Starvation(long nowNanos) {
         starvedNanos = nowNanos - MEMORY_NANOS;
-        contendedNanos = nowNanos - MEMORY_NANOS;
     }
 
-    void onTurn(int vni, long beganNanos, long endedNanos) {
-        if (vni != lastVni && lastVni != 0) {
-            contendedNanos = endedNanos;
-        }
-        lastVni = vni;
+    void onTurn(long beganNanos, long endedNanos) {
         if (endedNanos - beganNanos >= STARVED_NANOS) {
             starvedNanos = endedNanos;
         } else {
@@ -45,6 +38,6 @@ final class Starvation {
             return false;
         }
         runNanos = 0;
-        return nowNanos - starvedNanos < MEMORY_NANOS && nowNanos - contendedNanos < MEMORY_NANOS;
+        return nowNanos - starvedNanos < MEMORY_NANOS;
     }
 }

@@ -89,7 +89,7 @@ public final class WorkerLoop implements EventLoop {
     private WorkerLoop register() throws IOException {
         try {
             worker.add(DESCRIPTION, descriptors, this::serveSockets);
-            worker.add(DESCRIPTION, tasks, tasks::run);
+            worker.add(DESCRIPTION, tasks, this::serveTasks);
             worker.addAlarm(timers);
             return this;
         } catch (IOException | RuntimeException e) {
@@ -100,11 +100,23 @@ public final class WorkerLoop implements EventLoop {
 
     /** Queues the ready sockets in their networks' lanes, and gives the lanes a turn. */
     private int serveSockets(long startNanos) throws IOException {
+        queueReadySockets(startNanos);
+        return tasks.run(nanoClock.getAsLong());
+    }
+
+    private int serveTasks(long startNanos) throws IOException {
+        if (!tasks.last.isEmpty()) {
+            queueReadySockets(startNanos);
+            tasks.queueLast();
+        }
+        return tasks.run(nanoClock.getAsLong());
+    }
+
+    private void queueReadySockets(long startNanos) throws IOException {
         boolean hasMore;
         do {
             hasMore = sockets.queueReady();
         } while (hasMore && hasTime(startNanos));
-        return tasks.run(nanoClock.getAsLong());
     }
 
     private boolean hasTime(long startNanos) {
@@ -142,6 +154,11 @@ public final class WorkerLoop implements EventLoop {
             tasks.submitted.add(task);
             tasks.signal.raise();
         }
+    }
+
+    @Override
+    public void executeLast(Runnable task) {
+        tasks.last.add(task);
     }
 
     @Override
@@ -224,13 +241,27 @@ public final class WorkerLoop implements EventLoop {
         /** Confined to the worker's thread. Adding a task to this queue does not allocate. */
         private final Queue<Runnable> local = new ArrayDeque<>();
 
+        /** The tasks that wait until the sockets have been polled. */
+        private final Queue<Runnable> last = new ArrayDeque<>();
+
         private volatile Signal signal = () -> {};
 
-        /** Runs the pending tasks. Those that they submit run in the next cycle. */
-        int run(long startNanos) {
+        private void queueSubmitted() {
             for (Runnable task = submitted.poll(); task != null; task = submitted.poll()) {
                 local.add(task);
             }
+        }
+
+        void queueLast() {
+            queueSubmitted();
+            for (; !last.isEmpty(); last.remove()) {
+                local.add(last.element());
+            }
+        }
+
+        /** Runs the pending tasks. Those that they submit run in the next cycle. */
+        int run(long startNanos) {
+            queueSubmitted();
             int pending = local.size();
             int before = tasksRun;
             int done = 0;
@@ -248,7 +279,7 @@ public final class WorkerLoop implements EventLoop {
 
         @Override
         public boolean isReady() {
-            return !local.isEmpty() || !submitted.isEmpty();
+            return !local.isEmpty() || !last.isEmpty() || !submitted.isEmpty();
         }
 
         @Override

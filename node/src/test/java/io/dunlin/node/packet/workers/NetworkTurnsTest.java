@@ -4,6 +4,7 @@ import static io.dunlin.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dunlin.node.background.ErrorLog;
+import io.dunlin.node.edge.shares.Contention;
 import io.dunlin.vxlan.io.Pollable;
 import io.dunlin.vxlan.io.Signal;
 import io.dunlin.vxlan.io.internal.NioPoller;
@@ -25,7 +26,7 @@ class NetworkTurnsTest {
 
         @Override
         public int run(long nowNanos) {
-            clock.addAndGet(NetworkTurns.SLICE_NANOS);
+            clock.addAndGet(Contention.LONG_TURN_NANOS);
             turns.incrementAndGet();
             return 64;
         }
@@ -89,6 +90,84 @@ class NetworkTurnsTest {
         }
 
         assertThat(steps).containsExactly("first", "second", "send", "socket", "third", "send");
+    }
+
+    /** Runs cycles over devices that are always ready, and records their turns and the sends. */
+    private final class Cycles implements AutoCloseable {
+        private final List<String> steps = new ArrayList<>();
+        private final NetworkTurns turns = new NetworkTurns(clock::get, (duty, _) -> run(duty), _ -> steps.add("send"));
+        private final NioPoller poller = new NioPoller();
+
+        Cycles() throws IOException {}
+
+        Pollable add(String name, int vni, long nanos) throws IOException {
+            var source = new Flood();
+            poller.add(source, turns.add(source, vni, _ -> {
+                clock.addAndGet(nanos);
+                return steps.add(name) ? 1 : 0;
+            }));
+            return source;
+        }
+
+        void remove(Pollable source) throws IOException {
+            turns.remove(source);
+            poller.remove(source);
+        }
+
+        /** Returns the steps of the last of some cycles. */
+        List<String> lastOf(int count) throws IOException {
+            for (int i = 0; i < count; i++) {
+                steps.clear();
+                turns.run(poller, poller.poll(0), clock.get());
+            }
+            return List.copyOf(steps);
+        }
+
+        @Override
+        public void close() {
+            poller.close();
+        }
+    }
+
+    @Test
+    void aQuietNetworksPacketsAreSentBeforeABusyNetworkRuns() throws IOException {
+        try (var cycles = new Cycles()) {
+            cycles.add("busy", 1, 2 * NetworkTurns.BUSY_NANOS);
+            cycles.add("quiet", 2, NetworkTurns.BUSY_NANOS / 2);
+
+            assertThat(cycles.lastOf(20)).containsExactly("quiet", "send", "busy", "send");
+        }
+    }
+
+    @Test
+    void slicesAreShortOnlyWhileAnotherNetworkIsActive() throws IOException {
+        try (var cycles = new Cycles()) {
+            for (int i = 0; i < 30; i++) {
+                cycles.add("busy", 1, 10_000);
+            }
+            assertThat(cycles.lastOf(2)).filteredOn("busy"::equals).hasSize(25);
+
+            Pollable quiet = cycles.add("quiet", 2, 10_000);
+            assertThat(cycles.lastOf(2)).filteredOn("busy"::equals).hasSize(6);
+
+            cycles.remove(quiet);
+            clock.addAndGet(Contention.MEMORY_NANOS);
+            assertThat(cycles.lastOf(1)).filteredOn("busy"::equals).hasSize(25);
+        }
+    }
+
+    @Test
+    void aStarvedWorkerYieldsOnlyWhileTwoNetworksAreActive() throws IOException {
+        try (var cycles = new Cycles()) {
+            cycles.add("interrupted", 1, Starvation.STARVED_NANOS);
+            cycles.add("busy", 1, Starvation.RUN_NANOS);
+            cycles.lastOf(2);
+            assertThat(cycles.turns.shouldYield(clock.get())).isFalse();
+
+            cycles.add("quiet", 2, 10_000);
+            cycles.lastOf(2);
+            assertThat(cycles.turns.shouldYield(clock.get())).isTrue();
+        }
     }
 
     private static int run(Poller.Duty duty) {

@@ -7,6 +7,7 @@ import io.dunlin.node.edge.host.ClientSocket;
 import io.dunlin.node.edge.host.EventLoop;
 import io.dunlin.node.edge.host.HostSockets;
 import io.dunlin.node.edge.host.ListeningSocket;
+import io.dunlin.node.edge.host.TaskLane;
 import io.dunlin.node.edge.shares.NetworkShares;
 import io.dunlin.node.edge.shares.SharedResources;
 import io.dunlin.tcp.BufferBudget;
@@ -93,12 +94,39 @@ class ReadySocketTurnsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aTenantWithTwentyBusyEndpointsDelaysAnotherOnlyByAFewTurns(boolean isOnWorker) throws Exception {
+    private void start(boolean isOnWorker) throws IOException {
         loop = isOnWorker
                 ? WorkerLoop.standalone("test", clock::get, errors)
                 : HostSockets.start("test", HostSockets.NamespaceRunner.CURRENT, clock::get, errors);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSocketThatBecomesReadyWaitsOnlyForTheShortTurnInProgress(boolean isOnWorker) throws Exception {
+        start(isOnWorker);
+        TaskLane tenant = loop.laneOf(SharedResources.alone("tenant", BufferBudget.ofHeap()));
+        ClientSocket caller = readyConnections(SharedResources.alone("other", BufferBudget.ofHeap()), 1)
+                .getFirst();
+        var served = new ArrayList<Long>();
+        var done = new CountDownLatch(1);
+        loop.execute(() -> {
+            tenant.execute(() -> watch(caller, () -> served.add(clock.get() / HANDLER_NANOS)));
+            for (int i = 0; i < 100; i++) {
+                tenant.execute(() -> clock.addAndGet(HANDLER_NANOS));
+            }
+            tenant.execute(done::countDown);
+        });
+        done.await();
+
+        assertThat(loop.call(() -> served.stream().distinct().toList()))
+                .as("the tenant's tasks before each turn of the socket")
+                .startsWith(25L, 31L, 37L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTenantWithTwentyBusyEndpointsDelaysAnotherOnlyByAFewTurns(boolean isOnWorker) throws Exception {
+        start(isOnWorker);
         NetworkShares tenant = SharedResources.alone("tenant", BufferBudget.ofHeap());
         var busy = new ArrayList<ClientSocket>();
         for (int i = 0; i < ENDPOINTS; i++) {

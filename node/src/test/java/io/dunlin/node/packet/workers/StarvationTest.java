@@ -11,33 +11,27 @@ class StarvationTest {
     private long now = -5;
     private final Starvation starvation = new Starvation(now);
 
-    private boolean yieldsAfterTurn(int vni, long nanos) {
+    private boolean yieldsAfterTurn(long nanos) {
         long began = now;
         now += nanos;
-        starvation.onTurn(vni, began, now);
+        starvation.onTurn(began, now);
         return starvation.shouldYield(now);
     }
 
     @Test
     void aWorkerWithAProcessorOfItsOwnNeverYields() {
-        assertThat(yieldsAfterTurn(1, RUN_NANOS)).isFalse();
-        assertThat(yieldsAfterTurn(2, RUN_NANOS)).isFalse();
+        assertThat(yieldsAfterTurn(RUN_NANOS)).isFalse();
+        assertThat(yieldsAfterTurn(RUN_NANOS)).isFalse();
     }
 
     @Test
-    void oneActiveNetworkKeepsAllOfAStarvedWorkersTime() {
-        assertThat(yieldsAfterTurn(1, STARVED_NANOS)).isFalse();
-        assertThat(yieldsAfterTurn(1, RUN_NANOS)).isFalse();
-    }
+    void aStarvedWorkerYieldsAfterEachRunUntilItHasForgotten() {
+        assertThat(yieldsAfterTurn(STARVED_NANOS)).isFalse();
+        assertThat(yieldsAfterTurn(RUN_NANOS / 2)).isFalse();
+        assertThat(yieldsAfterTurn(RUN_NANOS / 2)).isTrue();
+        assertThat(yieldsAfterTurn(RUN_NANOS / 2)).isFalse();
 
-    @Test
-    void aStarvedWorkerYieldsAfterEachRunWhileTwoNetworksAreActive() {
-        assertThat(yieldsAfterTurn(1, STARVED_NANOS)).isFalse();
-        assertThat(yieldsAfterTurn(2, RUN_NANOS / 2)).isFalse();
-        assertThat(yieldsAfterTurn(1, RUN_NANOS / 2)).isTrue();
-        assertThat(yieldsAfterTurn(1, RUN_NANOS / 2)).isFalse();
-
-        assertThat(yieldsAfterTurn(1, MEMORY_NANOS)).isFalse();
-        assertThat(yieldsAfterTurn(1, RUN_NANOS)).as("once the other is idle").isFalse();
+        now += MEMORY_NANOS;
+        assertThat(yieldsAfterTurn(RUN_NANOS)).isFalse();
     }
 }
