@@ -45,12 +45,12 @@
     <dependency>
       <groupId>org.eclipse.jetty</groupId>
       <artifactId>jetty-server</artifactId>
-      <version>12.1.17</version>
+      <version>12.1.16</version>
     </dependency>
     <dependency>
       <groupId>org.eclipse.jetty</groupId>
       <artifactId>jetty-client</artifactId>
-      <version>12.1.17</version>
+      <version>12.1.16</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
