@@ -65,7 +65,7 @@ class JvmHosts(Hosts):
         output = self.jvms[name].stdout
         line = output.readline() if select.select([output], [], [], seconds)[0] else ""
         if not line:
-            raise RuntimeError(f"{name} exited, or did not answer within {seconds} s: {self.log(f'{name}.log')[-600:]}")
+            raise RuntimeError(f"{name} exited, or did not answer within {seconds} s: {self.log(f'{name}.log')[-2000:]}")
         return line
 
     def ask(self, client, command, secs):

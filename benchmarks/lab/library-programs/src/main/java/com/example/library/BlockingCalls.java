@@ -12,15 +12,21 @@ import java.util.List;
 record BlockingCalls(Network network, int port, Threads threads) implements Load {
     @Override
     public void serve() throws IOException {
-        threads.serve(network.listeners().createServerSocket(port, BACKLOG), BlockingCalls::respond);
+        serve(Long.MAX_VALUE);
     }
 
-    private static void respond(Socket socket) throws IOException {
+    /** Closes each connection after the given number of calls, unless the client does so first. */
+    void serve(long calls) throws IOException {
+        threads.serve(network.listeners().createServerSocket(port, BACKLOG), socket -> respond(socket, calls));
+    }
+
+    private static void respond(Socket socket, long calls) throws IOException {
         socket.setTcpNoDelay(true);
         InputStream in = socket.getInputStream();
         OutputStream out = socket.getOutputStream();
         var buffer = new byte[Messages.MAX_LENGTH];
-        for (int read; (read = in.read(buffer)) > 0; ) {
+        int read;
+        for (long left = calls; left > 0 && (read = in.read(buffer)) > 0; left--) {
             readFully(in, buffer, read, Messages.requestLength(buffer));
             out.write(buffer, 0, Messages.responseLength(buffer));
         }
