@@ -11,6 +11,9 @@ final class Lifecycle {
      */
     private static final long TIME_WAIT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+    /** The time in TIME-WAIT after which a new connection may take its place, as with Linux's tcp_tw_reuse. */
+    private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final long NEVER = Long.MAX_VALUE;
 
     private TcpState state;
@@ -45,6 +48,10 @@ final class Lifecycle {
     /** Returns when the connection closes by itself, in TIME-WAIT or FIN-WAIT-2. */
     long closeDeadline() {
         return closeDeadline;
+    }
+
+    boolean hasWaitedForReuse(long nowNanos) {
+        return state == TcpState.TIME_WAIT && closeDeadline - nowNanos <= TIME_WAIT_NANOS - REUSE_NANOS;
     }
 
     boolean isConnected() {

@@ -51,6 +51,10 @@ final class NegotiatedOptions {
         return isKnown;
     }
 
+    boolean hasTimestamps() {
+        return hasTimestamps;
+    }
+
     /** Returns whether selective acknowledgments (SACK) were negotiated. */
     boolean isSackEnabled() {
         return isSackEnabled;

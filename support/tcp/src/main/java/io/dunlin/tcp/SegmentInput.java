@@ -145,6 +145,11 @@ final class SegmentInput {
                 && (options.isNewer(segment) || Sequence.isAfter(segment.sequence, receiver.next()));
     }
 
+    /** Returns whether this side may reopen a connection in TIME-WAIT. Timestamps then tell the old segments from the new. */
+    boolean mayReopen(long now) {
+        return lifecycle.hasWaitedForReuse(now) && options.hasTimestamps();
+    }
+
     // ------------------------------------------------------------------ synchronized states
 
     private void onSegmentAfterSyn(Segment segment, long now) {

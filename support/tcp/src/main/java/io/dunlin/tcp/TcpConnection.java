@@ -488,6 +488,10 @@ public final class TcpConnection {
         return input.reopens(segment);
     }
 
+    boolean mayReopen() {
+        return input.mayReopen(stack.now());
+    }
+
     void onSegment(Segment segment) {
         boolean isProbe = isConnected() && receiver.isKeepAliveProbe(segment);
         if (isProbe) {

@@ -175,9 +175,10 @@ public final class TcpStack {
             IpAddress local, int ownPort, IpAddress remote, int port, Runnable changed) {
         FourTuple tuple =
                 ownPort == 0 ? findFreePort(local, remote, port) : new FourTuple(local, ownPort, remote, port);
-        if (tuple == null || connections.get(tuple) != null || !budget.admitsConnection()) {
+        if (tuple == null || !isFree(tuple) || !budget.admitsConnection()) {
             return null;
         }
+        endTimeWait(local, tuple.localPort(), remote, port);
         var connection = new TcpConnection(this, tuple, null, sequenceNumbers.timestampOffset(tuple), changed);
         if (!isDialingFrom(tuple.localPort())) {
             outgoing.put(tuple.localPort(), connection);
@@ -209,13 +210,19 @@ public final class TcpStack {
         return user != null && user.state() != TcpState.TIME_WAIT;
     }
 
+    /** A client would otherwise be limited to one connection per port and minute, which is 470 per second to one server. */
+    private boolean isFree(FourTuple tuple) {
+        TcpConnection previous = connections.get(tuple);
+        return previous == null || previous.mayReopen();
+    }
+
     /** Returns a four-tuple with a free, randomized ephemeral port (RFC 6056), or null if no port is free. */
     private @Nullable FourTuple findFreePort(IpAddress local, IpAddress remote, int port) {
         int first = random.nextInt(EphemeralPorts.COUNT);
         for (int i = 0; i < EphemeralPorts.COUNT; i++) {
             int localPort = EphemeralPorts.FIRST + (first + i) % EphemeralPorts.COUNT;
             var tuple = new FourTuple(local, localPort, remote, port);
-            if (connections.get(tuple) == null && !listeners.containsKey(localPort)) {
+            if (isFree(tuple) && !listeners.containsKey(localPort)) {
                 return tuple;
             }
         }

@@ -99,6 +99,20 @@ class ClosingRulesTest {
                 .isEqualTo(isAccepted);
     }
 
+    @ParameterizedTest
+    @CsvSource({"100, 1000, true", "100, 999, false", "0, 59000, false"})
+    void aClientReusesAPortInTimeWaitAfterASecondIfItHasTimestamps(int timestamp, int millis, boolean isReused) {
+        script.timestamp = timestamp;
+        TcpConnection previous = inTimeWait();
+        script.advanceTime(millis);
+
+        TcpConnection next = script.tcp.connect(ScriptedPeer.PEER, ScriptedPeer.PEER_PORT, ScriptedPeer.PORT, () -> {});
+
+        assertThat(next != null).isEqualTo(isReused);
+        assertThat(previous.state()).isEqualTo(isReused ? TcpState.CLOSED : TcpState.TIME_WAIT);
+        assertThat(script.tcp.connections()).containsExactly(isReused ? next : previous);
+    }
+
     @Test
     void unansweredRetransmissionsEndAConnectionAfterAQuarterOfAnHour() {
         TcpConnection connection = script.establish(1000, 1);
