@@ -99,7 +99,7 @@ PARTS = [
     }),
     Part("gateway", "--rows download,udp,upload,neighbor --warm-up 6", 3, {"gateway": [
         Figure("One download, Gbit/s", "download", "dunlin", "pasta"),
-        Figure("UDP requests, thousand/s", "udp", "dunlin", "pasta", "User space takes 3.9 µs, and pasta's 1.7"),
+        Figure("UDP requests, thousand/s", "udp", "dunlin", "pasta", "Twice pasta's time in user space"),
         Figure("One upload against the kernel's NAT, Gbit/s", "upload", "dunlin", "nat"),
         Figure("Calls/s beside another network's 4,000 busy connections, likewise", "neighbor", "dunlin", "nat", "Turns between networks", 126),
     ]}),
