@@ -1,11 +1,13 @@
 package io.dunlin.node;
 
+import java.util.List;
+
 /**
- * Receives the state of the other nodes and their endpoints, and then its changes. Register it with
+ * Receives the state of the other nodes, of their endpoints and of the members of services, and then its changes. Register it with
  * {@link NodePeers#subscribe}, and override the methods that you need.
  *
  * <p><b>Order.</b> The current state comes first, as calls of {@link #nodeJoined}, {@link #nodeFailed},
- * {@link #endpointAdded} and {@link #endpointRefused}, and ends with {@link #initialized}. The changes follow in the order in which the local node has
+ * {@link #endpointAdded}, {@link #endpointRefused} and {@link #membersChanged}, and ends with {@link #initialized}. The changes follow in the order in which the local node has
  * applied them, with no gap and no duplicate. A node joins before its endpoints are added, and they are removed before it
  * leaves or restarts. The node's own views, such as {@link NodePeers#all}, may be ahead of the calls.
  *
@@ -16,7 +18,7 @@ package io.dunlin.node;
  * may block, and may call or close the node. Whatever it throws is logged, appears in {@link OverlayNode#health} if it
  * recurs, and does not end the subscription.
  *
- * <p><b>Slow listeners.</b> Once 4,096 changes are queued, further ones are coalesced into their net effect. The listener
+ * <p><b>Slow listeners.</b> Once 4,096 changes or members are queued, further ones are coalesced into their net effect. The listener
  * may then miss an endpoint that came and went, or a failure that has ended. It still reaches the current state, and learns
  * of the restart of every node that it knows.
  *
@@ -59,6 +61,15 @@ public interface ClusterListener {
      * @since 0.8.0
      */
     default void endpointRefused(String network, String endpoint, String reason) {}
+
+    /**
+     * Called with all {@linkplain NetworkServices#members members} of a service, including the local ones, when any of them
+     * has changed. The list is empty when the last one has gone.
+     *
+     * @param service the service's name, in lower case
+     * @since 0.9.0
+     */
+    default void membersChanged(String network, String service, List<ServiceMember> members) {}
 
     /**
      * Called once, when the state at the time of subscription has been reported. A node that has just started may not know

@@ -4,12 +4,14 @@ import io.dunlin.node.diagnosis.NodeExplainAdapter;
 import io.dunlin.node.network.AttachedNetwork;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.DeviceFault;
+import io.dunlin.node.state.records.Metadata;
 import io.dunlin.tcp.sockets.OverlayDatagramSocket;
 import io.dunlin.tcp.sockets.SocketHost;
 import io.dunlin.vxlan.io.MemoryDevice;
 import io.dunlin.vxlan.io.Traffic;
 import java.io.IOException;
 import java.net.BindException;
+import java.util.Map;
 import java.util.Optional;
 import javax.net.ServerSocketFactory;
 import javax.net.SocketFactory;
@@ -186,6 +188,19 @@ public final class Endpoint implements AutoCloseable {
      */
     public Explanation explain(String target) throws InterruptedException {
         return explainer.explain(network, attachment, target);
+    }
+
+    /**
+     * Replaces what the workload says about itself, such as the shards that it owns. Other nodes read it from a
+     * {@link ServiceMember}. It has the syntax and the limits of {@linkplain EndpointOptions#label labels}, but no access rule
+     * matches it. The change applies to this node at once. Others get at most ten changes a second, and always the last one.
+     *
+     * @throws IllegalArgumentException if an entry is invalid, or exceeds a limit
+     * @throws RefusedException if the endpoint is closed
+     * @since 0.9.0
+     */
+    public void setMetadata(Map<String, String> metadata) {
+        network.backends().setMetadata(attachment, Metadata.of(metadata));
     }
 
     /** Returns the traffic counters of the endpoint's workload. After {@link #close}, they are final. */

@@ -1,7 +1,7 @@
 package io.dunlin.node;
 
 import io.dunlin.lb.internal.LegalName;
-import io.dunlin.node.syntax.EndpointLabels;
+import io.dunlin.node.syntax.EndpointPairs;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +24,7 @@ public final class EndpointOptions {
             null,
             false,
             false,
-            Map.of(),
+            new Pairs(Map.of(), Map.of()),
             Lifetime.NODE,
             false,
             new Device(false, 0, 0));
@@ -37,13 +37,15 @@ public final class EndpointOptions {
     private final @Nullable String reservation;
     private final boolean interceptsAllDns;
     private final boolean isIsolated;
-    private final Map<String, String> labels;
+    private final Pairs pairs;
     private final Lifetime lifetime;
     private final boolean awaitsServices;
     private final Device device;
 
     private record Gateway(
             Use use, boolean reachesHost, @Nullable GatewayRules rules) {}
+
+    private record Pairs(Map<String, String> labels, Map<String, String> metadata) {}
 
     private record Device(boolean isTap, long sendRate, long receiveRate) {}
 
@@ -65,7 +67,7 @@ public final class EndpointOptions {
             @Nullable String reservation,
             boolean interceptsAllDns,
             boolean isIsolated,
-            Map<String, String> labels,
+            Pairs pairs,
             Lifetime lifetime,
             boolean awaitsServices,
             Device device) {
@@ -74,7 +76,7 @@ public final class EndpointOptions {
         this.reservation = reservation;
         this.interceptsAllDns = interceptsAllDns;
         this.isIsolated = isIsolated;
-        this.labels = labels;
+        this.pairs = pairs;
         this.lifetime = lifetime;
         this.awaitsServices = awaitsServices;
         this.device = device;
@@ -93,7 +95,7 @@ public final class EndpointOptions {
                 reservation,
                 interceptsAllDns,
                 isIsolated,
-                labels,
+                pairs,
                 lifetime,
                 awaitsServices,
                 device);
@@ -107,7 +109,7 @@ public final class EndpointOptions {
                 reservation,
                 interceptsAllDns,
                 isIsolated,
-                labels,
+                pairs,
                 lifetime,
                 awaitsServices,
                 device);
@@ -127,7 +129,7 @@ public final class EndpointOptions {
                 reservation,
                 interceptsAllDns,
                 isIsolated,
-                labels,
+                pairs,
                 lifetime,
                 awaitsServices,
                 device);
@@ -156,7 +158,7 @@ public final class EndpointOptions {
                 reservation,
                 interceptsAllDns,
                 isIsolated,
-                labels,
+                pairs,
                 lifetime,
                 awaitsServices,
                 device);
@@ -169,7 +171,7 @@ public final class EndpointOptions {
     public EndpointOptions reservation(String name) {
         LegalName.check("reservation", name);
         return new EndpointOptions(
-                gateway, looseDevice, name, interceptsAllDns, isIsolated, labels, lifetime, awaitsServices, device);
+                gateway, looseDevice, name, interceptsAllDns, isIsolated, pairs, lifetime, awaitsServices, device);
     }
 
     /**
@@ -180,7 +182,7 @@ public final class EndpointOptions {
      */
     public EndpointOptions interceptAllDns() {
         return new EndpointOptions(
-                gateway, looseDevice, reservation, true, isIsolated, labels, lifetime, awaitsServices, device);
+                gateway, looseDevice, reservation, true, isIsolated, pairs, lifetime, awaitsServices, device);
     }
 
     /**
@@ -189,7 +191,7 @@ public final class EndpointOptions {
      */
     public EndpointOptions isolated() {
         return new EndpointOptions(
-                gateway, looseDevice, reservation, interceptsAllDns, true, labels, lifetime, awaitsServices, device);
+                gateway, looseDevice, reservation, interceptsAllDns, true, pairs, lifetime, awaitsServices, device);
     }
 
     /**
@@ -210,7 +212,7 @@ public final class EndpointOptions {
                 reservation,
                 interceptsAllDns,
                 isIsolated,
-                labels,
+                pairs,
                 isPersistent() ? lifetime : Lifetime.OUTLIVING,
                 awaitsServices,
                 device);
@@ -240,7 +242,7 @@ public final class EndpointOptions {
                 reservation,
                 interceptsAllDns,
                 isIsolated,
-                labels,
+                pairs,
                 Lifetime.PERSISTENT,
                 awaitsServices,
                 device);
@@ -265,7 +267,7 @@ public final class EndpointOptions {
      */
     public EndpointOptions awaitingServices() {
         return new EndpointOptions(
-                gateway, looseDevice, reservation, interceptsAllDns, isIsolated, labels, lifetime, true, device);
+                gateway, looseDevice, reservation, interceptsAllDns, isIsolated, pairs, lifetime, true, device);
     }
 
     /**
@@ -296,7 +298,7 @@ public final class EndpointOptions {
                 reservation,
                 interceptsAllDns,
                 isIsolated,
-                labels,
+                pairs,
                 lifetime,
                 awaitsServices,
                 device);
@@ -393,7 +395,7 @@ public final class EndpointOptions {
      * @throws IllegalArgumentException if the label is invalid, or exceeds a limit
      */
     public EndpointOptions label(String key, String value) {
-        var all = new HashMap<>(labels);
+        var all = new HashMap<>(labels());
         all.put(key, value);
         return labels(all);
     }
@@ -404,13 +406,36 @@ public final class EndpointOptions {
      * @throws IllegalArgumentException as for {@link #label}
      */
     public EndpointOptions labels(Map<String, String> labels) {
+        return with(new Pairs(EndpointPairs.LABELS.checked(labels), metadata()));
+    }
+
+    /**
+     * Sets the endpoint's first {@linkplain Endpoint#setMetadata metadata}, which is announced together with the endpoint.
+     *
+     * @throws IllegalArgumentException if an entry is invalid, or exceeds a limit
+     * @since 0.9.0
+     */
+    public EndpointOptions metadata(Map<String, String> metadata) {
+        return with(new Pairs(labels(), EndpointPairs.METADATA.checked(metadata)));
+    }
+
+    /**
+     * Returns the endpoint's first metadata, as an immutable map.
+     *
+     * @since 0.9.0
+     */
+    public Map<String, String> metadata() {
+        return pairs.metadata();
+    }
+
+    private EndpointOptions with(Pairs pairs) {
         return new EndpointOptions(
                 gateway,
                 looseDevice,
                 reservation,
                 interceptsAllDns,
                 isIsolated,
-                EndpointLabels.checked(labels),
+                pairs,
                 lifetime,
                 awaitsServices,
                 device);
@@ -418,7 +443,7 @@ public final class EndpointOptions {
 
     /** Returns the endpoint's labels, as an immutable map. */
     public Map<String, String> labels() {
-        return labels;
+        return pairs.labels();
     }
 
     /** Returns whether the endpoint is isolated from the rest of its network. */
@@ -468,7 +493,7 @@ public final class EndpointOptions {
                 && lifetime == that.lifetime
                 && awaitsServices == that.awaitsServices
                 && device.equals(that.device)
-                && labels.equals(that.labels);
+                && pairs.equals(that.pairs);
     }
 
     @Override
@@ -479,7 +504,7 @@ public final class EndpointOptions {
                 reservation,
                 interceptsAllDns,
                 isIsolated,
-                labels,
+                pairs,
                 lifetime,
                 awaitsServices,
                 device);
@@ -505,6 +530,7 @@ public final class EndpointOptions {
                 + egress().map(rules -> ", egress " + rules).orElse("")
                 + (sendRate() == 0 ? "" : ", sending " + sendRate() + " bit/s")
                 + (receiveRate() == 0 ? "" : ", receiving " + receiveRate() + " bit/s")
-                + (labels.isEmpty() ? "" : ", labels " + new TreeMap<>(labels));
+                + (labels().isEmpty() ? "" : ", labels " + new TreeMap<>(labels()))
+                + (metadata().isEmpty() ? "" : ", metadata " + new TreeMap<>(metadata()));
     }
 }

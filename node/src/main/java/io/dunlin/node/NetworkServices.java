@@ -3,15 +3,23 @@ package io.dunlin.node;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.dns.Zone;
 import io.dunlin.lb.internal.AvoidedPort;
+import io.dunlin.lb.internal.LegalName;
+import io.dunlin.node.assembly.NodeAssembly;
+import io.dunlin.node.network.AttachedNetwork;
+import io.dunlin.node.network.endpoints.NetworkState;
+import io.dunlin.node.network.events.MembersFilter;
 import io.dunlin.node.network.services.LocalBackends;
 import io.dunlin.node.network.services.LocalServices;
 import io.dunlin.node.network.services.ServiceCatalog;
 import io.dunlin.node.state.records.BackendAdmission;
+import io.dunlin.node.state.services.NameInNetwork;
+import java.io.Closeable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -25,14 +33,18 @@ import java.util.function.Function;
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a member can be hidden.
 public final class NetworkServices {
+    private final NodeAssembly node;
+    private final NetworkState network;
     private final ServiceCatalog catalog;
     private final LocalServices local;
     private final LocalBackends backends;
 
-    NetworkServices(ServiceCatalog catalog, LocalServices local, LocalBackends backends) {
-        this.catalog = catalog;
-        this.local = local;
-        this.backends = backends;
+    NetworkServices(NodeAssembly node, AttachedNetwork network) {
+        this.node = node;
+        this.network = network.state();
+        this.catalog = network.catalog();
+        this.local = network.services();
+        this.backends = network.backends();
     }
 
     /** Returns the service with the given name, ignoring case, if this node announces it. */
@@ -58,6 +70,35 @@ public final class NetworkServices {
     /** Returns the status of the service with the given name, ignoring case, or empty if the service is unknown. */
     public Optional<ServiceStatus> status(String name) {
         return catalog.status(name);
+    }
+
+    /**
+     * Returns the members of a service in all states, including the local ones, sorted by name. The list is empty if no
+     * endpoint is a backend of that service. This takes the node's lock, so route each call by the last list from
+     * {@link #watchMembers} instead.
+     *
+     * @throws IllegalArgumentException if the name is invalid
+     * @since 0.9.0
+     */
+    public List<ServiceMember> members(String service) {
+        LegalName.check("service", service);
+        synchronized (node.lock) {
+            return node.members().of(NameInNetwork.of(network.vni(), service));
+        }
+    }
+
+    /**
+     * Calls a listener with the current {@link #members} of a service, and then with each changed list. It is a
+     * {@link ClusterListener}, so it has a thread of its own and may block. If it falls behind, it skips lists, but never the last.
+     *
+     * @return a handle that ends the subscription, as closing the node also does
+     * @throws IllegalArgumentException if the name is invalid
+     * @throws RefusedException if the node is closed
+     * @since 0.9.0
+     */
+    public Closeable watchMembers(String service, Consumer<List<ServiceMember>> listener) {
+        LegalName.check("service", service);
+        return node.subscribe(new MembersFilter(network.name(), service, Objects.requireNonNull(listener, "listener")));
     }
 
     /**

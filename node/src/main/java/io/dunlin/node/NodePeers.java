@@ -31,7 +31,7 @@ public final class NodePeers {
 
     /**
      * Reports the other nodes and their endpoints to a listener: first the current state, and then each change. The calls
-     * are made on a new thread, and may begin before this method returns. Without gossip, the state is always empty.
+     * are made on a new thread, and may begin before this method returns. Without gossip, there are no other nodes.
      *
      * @return a handle that ends the subscription, as closing the node also does. Closing it discards the queued events,
      *     neither waits for a call in progress nor interrupts it, and throws nothing

@@ -38,7 +38,7 @@ public final class OverlayNetwork implements AutoCloseable {
         this.node = node;
         this.network = network;
         this.state = network.state();
-        this.services = new NetworkServices(network.catalog(), network.services(), network.backends());
+        this.services = new NetworkServices(node, network);
         this.policies = new NetworkPolicies(network.policies());
         this.ports = new NetworkPorts(network.ports());
     }

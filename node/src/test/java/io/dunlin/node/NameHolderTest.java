@@ -98,7 +98,8 @@ class NameHolderTest {
                     true,
                     false,
                     old.rank(),
-                    since);
+                    since,
+                    old.metadata());
             synchronized (node.parts().lock) {
                 try (var _ = node.parts().lock.change()) {
                     db.setRecord(record);

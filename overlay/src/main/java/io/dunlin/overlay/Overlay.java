@@ -2,8 +2,12 @@ package io.dunlin.overlay;
 
 import io.dunlin.common.log.DefaultListener;
 import io.dunlin.common.log.PrintableLog;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.lb.Backend;
+import io.dunlin.lb.Strategy;
 import io.dunlin.nio.OverlaySelectorProvider;
 import io.dunlin.node.AccessPolicy;
 import io.dunlin.node.AccessRule;
@@ -12,10 +16,12 @@ import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.Explanation;
+import io.dunlin.node.MemoryCluster;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.ServiceMember;
 import io.dunlin.node.background.NodeClosing;
 import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.node.settings.Settings;
@@ -52,6 +58,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -137,6 +144,43 @@ public final class Overlay implements Closeable {
      */
     public Explanation explain(String target) throws InterruptedException {
         return endpoint().explain(target);
+    }
+
+    /**
+     * Returns the members of a service in all states, sorted by name. They include this program, if it is one. To route
+     * each call, keep the last list from {@link #watchMembers} instead, because this method takes a lock.
+     *
+     * @throws IllegalArgumentException if the name is invalid
+     * @since 0.9.0
+     */
+    public List<ServiceMember> members(String service) {
+        return network().services().members(service);
+    }
+
+    /**
+     * Calls a listener with the current {@link #members} of a service, and then with each changed list, until the result or
+     * this overlay is closed. Each listener has a thread of its own, and may block.
+     *
+     * @throws IllegalArgumentException if the name is invalid
+     * @since 0.9.0
+     */
+    public Closeable watchMembers(String service, Consumer<List<ServiceMember>> listener) {
+        return network().services().watchMembers(service, listener);
+    }
+
+    /**
+     * Replaces what the program says about itself, as {@link Endpoint#setMetadata} describes.
+     *
+     * @throws IllegalArgumentException if an entry is invalid, or exceeds a limit
+     * @throws IllegalStateException if the program has no {@linkplain Builder#service(String) service}, or this overlay is closed
+     * @since 0.9.0
+     */
+    public void setMetadata(Map<String, String> metadata) {
+        if (!member.hasService()) {
+            throw new IllegalStateException(
+                    "metadata describes a member of a service: add service(NAME) to the builder");
+        }
+        endpoint().setMetadata(metadata);
     }
 
     /** Returns the answers for a liveness and a readiness probe. */
@@ -250,8 +294,11 @@ public final class Overlay implements Closeable {
         private final List<String> join = new ArrayList<>();
         private final List<Cidr> subnets = new ArrayList<>();
         private final List<AccessRule> rules = new ArrayList<>();
-        private final Map<String, String> labels = new HashMap<>();
 
+        private EndpointOptions pairs = EndpointOptions.DEFAULT;
+        private OptionalInt weight = OptionalInt.empty();
+        private Optional<Strategy> strategy = Optional.empty();
+        private Optional<MemoryCluster> memory = Optional.empty();
         private RuleMode ruleMode = RuleMode.SHARED;
         private Optional<String> network = Optional.empty();
         private Optional<String> service = Optional.empty();
@@ -340,6 +387,40 @@ public final class Overlay implements Closeable {
         }
 
         /**
+         * Sets the program's share of its {@linkplain #service(String) service's} load, relative to the other backends. It
+         * is 1 by default, and at most {@value Backend#MAX_WEIGHT}.
+         *
+         * @since 0.9.0
+         */
+        public Builder weight(int share) {
+            weight = OptionalInt.of(EndpointSpec.named(name).weight(share).weight());
+            return this;
+        }
+
+        /**
+         * Sets how the {@linkplain #service(String) service's} virtual IP picks a backend for a connection. The start fails
+         * if the service exists with another strategy. By default, an existing service keeps its own, and a new one has round robin.
+         *
+         * @since 0.9.0
+         */
+        public Builder strategy(Strategy balancing) {
+            strategy = Optional.of(balancing);
+            return this;
+        }
+
+        /**
+         * Adds an entry to the program's first {@linkplain Overlay#setMetadata metadata}, which arrives together with the member.
+         *
+         * @since 0.9.0
+         */
+        public Builder metadata(String entryKey, String value) {
+            var entries = new HashMap<>(pairs.metadata());
+            entries.put(entryKey, value);
+            pairs = pairs.metadata(entries);
+            return this;
+        }
+
+        /**
          * Adds {@linkplain AccessRule#parse access rules}, such as {@code api:5432}. The program enforces exactly these, in
          * place of its {@linkplain #service(String) service's}. They affect no other replica. Not for a swarm.
          */
@@ -394,8 +475,7 @@ public final class Overlay implements Closeable {
 
         /** Adds a label, which access rules can match and servers can {@linkplain Caller#labels() read}. */
         public Builder label(String labelKey, String value) {
-            labels.putAll(
-                    EndpointOptions.DEFAULT.labels(Map.of(labelKey, value)).labels());
+            pairs = pairs.label(labelKey, value);
             return this;
         }
 
@@ -453,6 +533,27 @@ public final class Overlay implements Closeable {
             return this;
         }
 
+        /**
+         * Sets the timing of gossip, and with it how soon a failure is detected. Give all members the same. Not for a swarm.
+         *
+         * @since 0.9.0
+         */
+        public Builder gossipProfile(Profile profile) {
+            GossipConfig gossip = GossipConfig.named(name).profile(profile);
+            return nodeConfig(before -> before.gossip(gossip));
+        }
+
+        /**
+         * Makes the program a member of a cluster in memory, for a test. That cluster supplies the key, the address and the
+         * members to join through, so these must not be set. Closing the cluster stops the overlay too.
+         *
+         * @since 0.9.0
+         */
+        public Builder inMemory(MemoryCluster cluster) {
+            memory = Optional.of(cluster);
+            return this;
+        }
+
         /** Sets the options of the underlying node, such as its buffer limit, port policy and proxy. */
         public Builder nodeOptions(NodeOptions nodeOptions) {
             options = Objects.requireNonNull(nodeOptions, "nodeOptions");
@@ -460,8 +561,9 @@ public final class Overlay implements Closeable {
         }
 
         /**
-         * Changes the configuration of the underlying node, such as its single worker or its data-path port. Its address
-         * and gossip settings are replaced afterwards. Several changes apply in order.
+         * Changes the configuration of the underlying node, such as its single worker or its data-path port. Several
+         * changes apply in order, and each may be called more than once. {@link #start} refuses an address, and any gossip
+         * setting but the profile, because other methods of this builder decide on these.
          */
         public Builder nodeConfig(UnaryOperator<NodeConfig> change) {
             Objects.requireNonNull(change, "change");
@@ -505,16 +607,19 @@ public final class Overlay implements Closeable {
                     false,
                     wording,
                     log);
-            EndpointSpec spec = EndpointSpec.named(name);
+            EndpointSpec spec = EndpointSpec.named(name).weight(weight.orElse(1));
             var endpoint = new EndpointSettings(
                     service.map(spec::service).orElse(spec),
-                    EndpointOptions.DEFAULT.labels(labels).labels(),
+                    pairs.labels(),
+                    pairs.metadata(),
+                    strategy,
                     rules.isEmpty() ? AccessPolicy.OPEN : AccessPolicy.of(rules),
                     rules.isEmpty() ? ruleMode : RuleMode.OWN,
                     state.isPresent());
             var progress = Progress.limited(
                     timeout, wording, System::nanoTime, line -> LOG.info(log, line), line -> LOG.warn(log, line));
             var member = new Member(settings, endpoint, progress);
+            memory.ifPresent(member::runIn);
             ready.map(CallbackCheck::new).ifPresent(member.readiness()::use);
             try {
                 return new Overlay(member, member.start());
@@ -532,6 +637,19 @@ public final class Overlay implements Closeable {
         }
 
         private void checkCombination() {
+            NodeConfigCheck.check(config.apply(NodeConfig.named(name)));
+            if (service.isEmpty()
+                    && (weight.isPresent()
+                            || strategy.isPresent()
+                            || !pairs.metadata().isEmpty())) {
+                throw new IllegalArgumentException(
+                        "weight, strategy and metadata describe a member of a service: add service(NAME)");
+            }
+            boolean findsCluster = key.isPresent() || token.isPresent() || address.isPresent() || !join.isEmpty();
+            if (memory.isPresent() && (findsCluster || node.has(NodeSettings.ADVERTISE_HOST))) {
+                throw new IllegalArgumentException(
+                        "inMemory cannot be combined with a key, token, join, address or advertise: the MemoryCluster decides these");
+            }
             if (token.isPresent() && (key.isPresent() || !subnets.isEmpty() || !rules.isEmpty())) {
                 throw new IllegalArgumentException(
                         "a token cannot be combined with a key, subnet or allowFrom: a swarm's managers decide these");

@@ -8,7 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dunlin.gossip.transport.HostPort;
+import io.dunlin.gossip.GossipConfig;
+import io.dunlin.gossip.Profile;
 import io.dunlin.node.LinkOptions;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.Problem;
@@ -110,13 +111,14 @@ class OverlayMisuseTest {
 
     @Test
     @Tag("slow")
-    void theGossipSettingsOfNodeConfigAreReplaced() throws IOException {
-        builder.key(key).nodeConfig(config -> config.maxFlows(2048)).nodeConfig(config -> config.join("127.0.0.1:1"));
+    void theGossipProfileOfNodeConfigTakesEffect() throws IOException {
+        builder.key(key)
+                .nodeConfig(config -> config.maxFlows(2048))
+                .nodeConfig(config ->
+                        config.gossip(GossipConfig.named(config.name()).profile(Profile.wan())));
         try (Overlay web = builder.start()) {
             assertThat(web.node().config().maxFlows()).isEqualTo(2048);
-            assertThat(web.node().config().gossip().seeds())
-                    .extracting(HostPort::port)
-                    .doesNotContain(1);
+            assertThat(web.node().config().gossip().profile()).isEqualTo(Profile.wan());
         }
     }
 

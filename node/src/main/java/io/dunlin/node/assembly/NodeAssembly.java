@@ -105,6 +105,7 @@ import io.dunlin.node.state.services.AddressConflicts;
 import io.dunlin.node.state.services.HealthChecks;
 import io.dunlin.node.state.services.KnownServices;
 import io.dunlin.node.state.services.PolicyStore;
+import io.dunlin.node.state.services.ServiceMembers;
 import io.dunlin.tcp.BufferBudget;
 import io.dunlin.tcp.sockets.internal.SocketHosts;
 import io.dunlin.vxlan.ForwardingTable;
@@ -611,7 +612,8 @@ public final class NodeAssembly {
         synchronized (lock) {
             requireOpen();
             if (events == null) {
-                events = new ClusterEvents(env.name(), lock, peers, this::networkName, env.errors());
+                var members = new ClusterEvents.Members(members(), services, identityUpdates);
+                events = new ClusterEvents(env.name(), lock, peers, members, this::networkName, env.errors());
             }
             List<Refusal> refused = networks.snapshot().stream()
                     .map(AttachedNetwork::state)
@@ -620,6 +622,16 @@ public final class NodeAssembly {
                                     each.loss().map(loss -> new Refusal(network.name(), each.name(), loss)).stream()))
                     .toList();
             return events.subscribe(listener, refused);
+        }
+    }
+
+    /** Returns a reader of the services' members, which may be used only under the node's lock. */
+    public ServiceMembers members() {
+        synchronized (lock) {
+            return new ServiceMembers(
+                    services,
+                    (vni, address) -> identities.get().caller(vni.value(), address.toInetAddress()),
+                    () -> membership.member().map(ClusterMember::generation).orElse(0L));
         }
     }
 

@@ -5,6 +5,7 @@ import io.dunlin.gossip.RowChange;
 import io.dunlin.gossip.RowChange.Cause;
 import io.dunlin.node.state.peers.ClusterMember.Update;
 import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.Metadata;
 import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.node.state.records.NodeRecordSigner;
 import io.dunlin.node.state.records.RowKey;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Filters out endpoint and service announcements (gossip table rows) that contradict the managers' allocations
  * (docs/adr/0039), and reduces each endpoint to the identity that it has been granted. It also filters out
- * the node records that lack their node's signature.
+ * the node records and the metadata that lack their node's signature.
  * <ol>
  *   <li>{@link #filter} checks each row when it arrives, and stores it regardless of the result.
  *   <li>{@link #update} rechecks the rows whose allocations have changed, and adds or removes those whose result differs.
@@ -132,7 +134,7 @@ final class AllocationFilter {
      * announcements and remove the newly rejected ones.
      */
     List<Update> update(Allocations latest, long nowNanos) {
-        List<Entry> affected = affectedBy(latest);
+        Set<Entry> affected = affectedBy(latest);
         allocations = latest;
         var changes = new ArrayList<Update>();
         var additions = new ArrayList<Update>();
@@ -150,14 +152,19 @@ final class AllocationFilter {
         return changes;
     }
 
-    private List<Entry> affectedBy(Allocations latest) {
-        var affected = new ArrayList<Entry>();
+    private Set<Entry> affectedBy(Allocations latest) {
+        var affected = new LinkedHashSet<Entry>();
         rows.forEach((source, entries) -> {
             if (source.table().equals(NodeRecord.TABLE)) {
                 // The record of a node that is being upgraded stays valid until its signed successor arrives.
-                entries.values().stream()
-                        .filter(entry -> entry.verdict().admitted() == null)
-                        .forEach(affected::add);
+                for (Entry entry : entries.values()) {
+                    if (entry.verdict().admitted() == null) {
+                        affected.add(entry);
+                        // Its metadata may have been refused for the same reason.
+                        affected.addAll(rows.getOrDefault(new Source(EndpointRecord.TABLE, source.owner()), Map.of())
+                                .values());
+                    }
+                }
             } else if (source.table().equals(ServiceRecord.TABLE)) {
                 for (Entry entry : entries.values()) {
                     ServiceName service = entry.verdict().service();
@@ -285,7 +292,8 @@ final class AllocationFilter {
                             + ", which the managers have not allocated to such an endpoint of that node");
         }
         String refused = refusedPart(announced, granted);
-        if (refused.isEmpty()) {
+        boolean isSigned = signatures.forMetadata().accepts(row, endpoint.metadata());
+        if (refused.isEmpty() && isSigned) {
             return new Verdict(row, "", null, granted);
         }
         // The addresses are allocated to the announcing node, so the endpoint stays reachable.
@@ -294,15 +302,15 @@ final class AllocationFilter {
                 RowKey.of(endpoint.vni(), granted.name()),
                 backendOf(granted.services(), endpoint)
                         .withLabels(granted.labels())
+                        .withMetadata(isSigned ? endpoint.metadata() : Metadata.NONE)
                         .encode(),
                 row.owner(),
                 row.generation(),
                 row.version());
-        return new Verdict(
-                reduced,
-                "its endpoint \"" + row.key() + "\" claims " + refused + ", which the managers have not granted to it",
-                null,
-                granted);
+        String reason = refused.isEmpty()
+                ? "has metadata without its node's signature, so another member may have written it"
+                : "claims " + refused + ", which the managers have not granted to it";
+        return new Verdict(reduced, "its endpoint \"" + row.key() + "\" " + reason, null, granted);
     }
 
     private static String refusedPart(Admission announced, Admission granted) {
@@ -319,9 +327,6 @@ final class AllocationFilter {
         ServiceRole role = endpoint.role();
         return role == null || services.isEmpty()
                 ? endpoint.withServices(null, List.of())
-                : endpoint.withServices(
-                        new ServiceRole(
-                                services.getFirst(), role.weight(), role.state(), role.drain(), role.readiness()),
-                        services.subList(1, services.size()));
+                : endpoint.withServices(role.service(services.getFirst()), services.subList(1, services.size()));
     }
 }

@@ -24,6 +24,7 @@ import io.dunlin.node.runtime.NodeEnvironment;
 import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.Metadata;
 import io.dunlin.node.state.records.ServiceRole;
 import io.dunlin.node.state.services.KnownServices;
 import io.dunlin.vxlan.io.MemoryDevice;
@@ -284,18 +285,20 @@ public final class LocalEndpoints {
             try (var _ = lock.change()) {
                 network.requireFree(endpoint.name(), endpoint.addresses());
                 var record = new EndpointRecord(
-                        network.vni(),
-                        membership.member().isEmpty() ? 0 : request.identityMac(),
-                        endpoint.addresses(),
-                        ServiceRole.of(endpoint),
-                        List.of(),
-                        options.reservation().orElse(""),
-                        options.labels(),
-                        request.isForSockets() && opened.device() instanceof MemoryDevice,
-                        request.canMove(env.name()) && reservations.assignment().isEnabled(),
-                        reservations
-                                .assignment()
-                                .rankOf(request, env.wallClock().getAsLong()));
+                                network.vni(),
+                                membership.member().isEmpty() ? 0 : request.identityMac(),
+                                endpoint.addresses(),
+                                ServiceRole.of(endpoint),
+                                List.of(),
+                                options.reservation().orElse(""),
+                                options.labels(),
+                                request.isForSockets() && opened.device() instanceof MemoryDevice,
+                                request.canMove(env.name())
+                                        && reservations.assignment().isEnabled(),
+                                reservations
+                                        .assignment()
+                                        .rankOf(request, env.wallClock().getAsLong()))
+                        .withMetadata(Metadata.of(options.metadata()));
                 EndpointGroups groups = multicast.groupsOf(network, endpoint, opened.routed());
                 var attached = new Attachment(
                         lock,

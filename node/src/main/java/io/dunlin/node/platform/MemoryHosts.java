@@ -21,8 +21,8 @@ public final class MemoryHosts {
     private static final int MAX_HOSTS = 1000;
 
     private final Set<InetAddress> cutOff = ConcurrentHashMap.newKeySet();
-    private final MemoryPlatform platform =
-            new MemoryPlatform((from, to) -> !cutOff.contains(from) && !cutOff.contains(to));
+    private final Map<InetAddress, Set<InetAddress>> cutLinks = new ConcurrentHashMap<>();
+    private final MemoryPlatform platform = new MemoryPlatform(this::isReachable);
 
     @GuardedBy("this")
     private final Map<String, IpAddress> addresses = new LinkedHashMap<>();
@@ -39,15 +39,40 @@ public final class MemoryHosts {
         return addresses.computeIfAbsent(name, _ -> IpAddress.ofIpv4((int) (FIRST_ADDRESS + addresses.size() + 1)));
     }
 
-    public synchronized void setCutOff(String name, boolean isCutOff) {
+    /** Cuts a host off from all others, or reconnects it. Returns whether it was cut off before. */
+    public synchronized boolean setCutOff(String name, boolean isCutOff) {
+        return isCutOff ? !cutOff.add(addressOf(name)) : cutOff.remove(addressOf(name));
+    }
+
+    /** Cuts the link between two hosts in both directions, or restores it. */
+    public synchronized void setLinkCut(String one, String other, boolean isCut) {
+        InetAddress first = addressOf(one);
+        InetAddress second = addressOf(other);
+        if (first.equals(second)) {
+            throw new IllegalArgumentException("a link connects two nodes, but both are " + one);
+        }
+        setCut(first, second, isCut);
+        setCut(second, first, isCut);
+    }
+
+    private void setCut(InetAddress from, InetAddress to, boolean isCut) {
+        Set<InetAddress> unreachable = cutLinks.computeIfAbsent(from, _ -> ConcurrentHashMap.newKeySet());
+        var _ = isCut ? unreachable.add(to) : unreachable.remove(to);
+    }
+
+    private boolean isReachable(InetAddress from, InetAddress to) {
+        return !cutOff.contains(from)
+                && !cutOff.contains(to)
+                && !cutLinks.getOrDefault(from, Set.of()).contains(to);
+    }
+
+    @GuardedBy("this")
+    private InetAddress addressOf(String name) {
         IpAddress address = addresses.get(name);
         if (address == null) {
             throw new IllegalStateException("there is no node " + name + ": the nodes are " + addresses.keySet());
-        } else if (isCutOff) {
-            cutOff.add(address.toInetAddress());
-        } else {
-            cutOff.remove(address.toInetAddress());
         }
+        return address.toInetAddress();
     }
 
     /** Closes nodes in parallel, because each waits for its connections to drain. Throws the first failure. */

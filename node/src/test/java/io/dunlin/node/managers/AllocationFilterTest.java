@@ -15,6 +15,7 @@ import io.dunlin.node.state.peers.GossipedPeers;
 import io.dunlin.node.state.peers.PeerVteps;
 import io.dunlin.node.state.records.DigestAuthenticator;
 import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.Metadata;
 import io.dunlin.node.state.records.NodeRecord;
 import io.dunlin.node.state.records.NodeRecordSigner;
 import io.dunlin.node.state.records.RowKey;
@@ -129,6 +130,32 @@ class AllocationFilterTest {
         var own = new NodeRecordSigner(new DigestAuthenticator("a"));
         hear(new RowChange.Added(new Row(NodeRecord.TABLE, "a", own.encode("a", 3, record), "a", 3, 1)));
         assertThat(peers.vtepOf("a")).isEqualTo(moved);
+    }
+
+    @Test
+    void metadataNeedsItsNodesSignatureForThisRowAndRun() {
+        listed.add("a");
+        allocateTo("a");
+        var endpoint = new EndpointRecord(VNI, 0, List.of(ADDRESS));
+        Metadata shards = Metadata.of(Map.of("shards", "1"));
+        var own = new NodeRecordSigner(new DigestAuthenticator("a")).forMetadata();
+        var other = new NodeRecordSigner(new DigestAuthenticator("b")).forMetadata();
+        Metadata signed = own.sign("a", 1, "7/web", shards);
+
+        for (Metadata forged : List.of(
+                shards,
+                other.sign("a", 1, "7/web", shards),
+                own.sign("a", 0, "7/web", shards),
+                own.sign("a", 1, "7/db", shards),
+                new Metadata(Map.of("shards", "2"), signed.proof()))) {
+            hear(new RowChange.Added(row("a", 1, endpoint.withMetadata(forged))));
+            assertThat(known()).extracting(Claim::endpoint).containsExactly(endpoint);
+        }
+        advance(GRACE);
+        assertThat(reported).singleElement().asString().contains("has metadata without its node's signature");
+
+        hear(new RowChange.Added(row("a", 1, endpoint.withMetadata(signed))));
+        assertThat(known()).extracting(Claim::endpoint).containsExactly(endpoint.withMetadata(signed));
     }
 
     @Test

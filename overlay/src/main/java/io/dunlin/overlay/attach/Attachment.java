@@ -1,5 +1,6 @@
 package io.dunlin.overlay.attach;
 
+import io.dunlin.lb.Strategy;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Attachment implements Closeable {
     private final OverlayNetwork network;
     private final EndpointOptions options;
+    private final Optional<Strategy> strategy;
     private final boolean hasManagers;
     private final boolean keepsAddress;
     private final boolean isGuest;
@@ -37,6 +39,7 @@ final class Attachment implements Closeable {
     /**
      * Prepares an attachment.
      *
+     * @param strategy the strategy that the service must have, if any
      * @param hasManagers whether the managers of a swarm allocate the addresses
      * @param keepsAddress whether the address stays allocated after the exit, for the next JVM with the same name
      * @param isGuest whether to fail if the network refuses the endpoint, instead of waiting for a remedy
@@ -44,12 +47,14 @@ final class Attachment implements Closeable {
     Attachment(
             OverlayNetwork network,
             EndpointOptions options,
+            Optional<Strategy> strategy,
             boolean hasManagers,
             boolean keepsAddress,
             boolean isGuest,
             Progress progress) {
         this.network = network;
         this.options = options;
+        this.strategy = strategy;
         this.hasManagers = hasManagers;
         this.keepsAddress = keepsAddress;
         this.isGuest = isGuest;
@@ -64,6 +69,7 @@ final class Attachment implements Closeable {
                         : "network " + network.spec().name() + " has not allocated an address");
         String service = wanted.service();
         if (service != null) {
+            checkStrategy(network.services().status(service));
             // The service's rules guard the JVM from now on, and servers recognize it, although it gets no flows yet.
             network.services().expect(wanted.name(), List.of(service));
         }
@@ -142,21 +148,43 @@ final class Attachment implements Closeable {
      */
     private void define(String name) throws IOException {
         Optional<ServiceStatus> existing = network.services().status(name);
-        if (existing.isPresent()
-                && (hasManagers
-                        || network.services().own(name).isPresent()
-                        || !isPlain(existing.get().spec()))) {
-            return;
+        checkStrategy(existing);
+        ServiceSpec spec = ServiceSpec.named(name);
+        spec = strategy.or(() -> existing.filter(Attachment::isAnnouncedByJvm)
+                        .map(each -> each.spec().strategy()))
+                .map(spec::strategy)
+                .orElse(spec);
+        if (existing.isEmpty()
+                || !hasManagers
+                        && network.services().own(name).isEmpty()
+                        && fits(spec, existing.get().spec())) {
+            var _ = network.service(spec);
         }
-        var _ = network.service(ServiceSpec.named(name));
     }
 
-    private static boolean isPlain(ServiceSpec existing) {
-        ServiceSpec plain = ServiceSpec.named(existing.name());
-        for (IpAddress vip : existing.vips()) {
-            plain = plain.vip(vip.toString());
+    private void checkStrategy(Optional<ServiceStatus> existing) {
+        ServiceSpec spec = existing.map(ServiceStatus::spec).orElse(null);
+        if (spec != null && strategy.isPresent() && strategy.get() != spec.strategy()) {
+            throw new BadInput("service \"" + spec.name() + "\" has the strategy "
+                    + spec.strategy().text() + ", not "
+                    + strategy.get().text() + ": remove the setting, or "
+                    + (hasManagers ? "update the service on a manager" : "stop all of the service's nodes first"));
         }
-        return plain.equals(existing);
+    }
+
+    /** Returns whether the service would end with another program like this one, whose node is named after its endpoint. */
+    private static boolean isAnnouncedByJvm(ServiceStatus service) {
+        return service.backends().stream()
+                .anyMatch(backend ->
+                        backend.name().equals(backend.node()) && service.nodes().contains(backend.node()));
+    }
+
+    private static boolean fits(ServiceSpec wanted, ServiceSpec existing) {
+        ServiceSpec same = ServiceSpec.named(existing.name()).strategy(wanted.strategy());
+        for (IpAddress vip : existing.vips()) {
+            same = same.vip(vip.toString());
+        }
+        return same.equals(existing);
     }
 
     private Stream<PeerEndpoint> livePeers() {

@@ -8,6 +8,7 @@ import io.dunlin.ipam.Refusal;
 import io.dunlin.ipam.Subnet;
 import io.dunlin.node.Endpoint;
 import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.MemoryCluster;
 import io.dunlin.node.NetworkSpec;
 import io.dunlin.node.OverlayNetwork;
 import io.dunlin.node.OverlayNode;
@@ -90,6 +91,7 @@ public final class Member implements Closeable {
     private final Resources resources = new Resources();
     private final ProgramReadiness readiness = new ProgramReadiness();
 
+    private volatile Optional<MemoryCluster> memory = Optional.empty();
     private volatile @Nullable Attachment attachment;
     private volatile @Nullable Attached running;
 
@@ -121,6 +123,15 @@ public final class Member implements Closeable {
         this.wanted = wanted;
         this.progress = progress;
         this.rules = new MemberRules(wanted);
+    }
+
+    /** Makes the node join a cluster in memory. Call this before the start. */
+    public void runIn(MemoryCluster cluster) {
+        memory = Optional.of(cluster);
+    }
+
+    public boolean hasService() {
+        return wanted.spec().service() != null;
     }
 
     /**
@@ -173,7 +184,7 @@ public final class Member implements Closeable {
 
     /** Takes the first four steps on this thread, without a time limit. Call {@link #close} even if this method fails. */
     public Attached attach(Networks networks) throws IOException, InterruptedException {
-        Cluster cluster = Cluster.of(settings, progress, resources);
+        Cluster cluster = Cluster.of(settings, memory, progress, resources);
         if (cluster.hasManagers() && wanted.ruleMode() != RuleMode.SHARED) {
             throw new BadInput(settings.state().map(Path::toString).orElse("the token")
                     + " belongs to a member of a swarm, whose managers decide on access rules: remove "
@@ -199,7 +210,8 @@ public final class Member implements Closeable {
 
         var started = new Attachment(
                 network,
-                EndpointOptions.DEFAULT.labels(labels),
+                EndpointOptions.DEFAULT.labels(labels).metadata(wanted.metadata()),
+                wanted.strategy(),
                 cluster.hasManagers(),
                 wanted.keepsAddress(),
                 settings.isGuest(),

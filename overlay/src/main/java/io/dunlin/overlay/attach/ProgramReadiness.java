@@ -99,10 +99,10 @@ public final class ProgramReadiness {
     /** Silence only suggests that the application hangs, so it never leaves a service without a backend. */
     static BackendAdmission admission(CheckResults results, BooleanSupplier hasHealthyPeer) {
         if (results.whyNotReady().isPresent()) {
-            return BackendAdmission.NONE;
+            return BackendAdmission.UNREADY;
         }
         return results.isUnresponsive() && hasHealthyPeer.getAsBoolean()
-                ? BackendAdmission.LAST_RESORT
+                ? BackendAdmission.UNRESPONSIVE
                 : BackendAdmission.ALL;
     }
 

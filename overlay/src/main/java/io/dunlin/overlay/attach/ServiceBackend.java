@@ -100,11 +100,10 @@ final class ServiceBackend {
     void withdraw(BackendAdmission remaining) {
         lock.lock();
         try {
-            if (isRegistered
-                    && admission != BackendAdmission.NONE
-                    && !endpoint.socketHost().isClosed()) {
-                network.services().setAdmission(endpoint.spec().name(), remaining);
-                admission = remaining;
+            BackendAdmission last = admission.isNone() ? BackendAdmission.NONE : remaining;
+            if (isRegistered && last != admission && !endpoint.socketHost().isClosed()) {
+                network.services().setAdmission(endpoint.spec().name(), last);
+                admission = last;
             }
             isExiting = true;
         } finally {

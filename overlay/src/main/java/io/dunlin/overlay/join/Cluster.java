@@ -3,7 +3,10 @@ package io.dunlin.overlay.join;
 import io.dunlin.common.host.JdkModule;
 import io.dunlin.common.host.PrivateFiles;
 import io.dunlin.common.threads.Resources;
+import io.dunlin.node.MemoryCluster;
+import io.dunlin.node.NodeConfig;
 import io.dunlin.node.OverlayNode;
+import io.dunlin.node.settings.NodeSettings;
 import io.dunlin.node.settings.Settings;
 import io.dunlin.overlay.input.BadInput;
 import io.dunlin.overlay.input.OneLine;
@@ -14,6 +17,7 @@ import io.dunlin.overlay.settings.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** What a program's node joins: a cluster that has only gossip, or a swarm. The methods are called in this order. */
 public sealed interface Cluster permits GossipCluster, SwarmCluster {
@@ -21,9 +25,11 @@ public sealed interface Cluster permits GossipCluster, SwarmCluster {
      * Returns a swarm if the settings have a token or the state directory has a membership, and else a cluster without
      * managers.
      *
+     * @param memory the cluster in memory to join instead of one on the network, if any
      * @param resources takes ownership of what the cluster opens
      */
-    static Cluster of(JoinSettings settings, Progress progress, Resources resources) throws IOException {
+    static Cluster of(JoinSettings settings, Optional<MemoryCluster> memory, Progress progress, Resources resources)
+            throws IOException {
         JdkModule.NET.require("an overlay");
         boolean isSwarm = settings.token().isPresent();
         if (isSwarm) {
@@ -43,9 +49,14 @@ public sealed interface Cluster permits GossipCluster, SwarmCluster {
                 }
             }
         }
+        if (isSwarm
+                && (memory.isPresent()
+                        || settings.applyTo(NodeConfig.named(settings.name())).has(NodeSettings.GOSSIP))) {
+            throw new BadInput("a member of a swarm can neither run in memory nor choose its gossip profile");
+        }
         return isSwarm
                 ? new SwarmCluster(settings, progress, resources)
-                : new GossipCluster(settings, progress, resources);
+                : new GossipCluster(settings, memory, progress, resources);
     }
 
     /** Returns whether managers allocate the addresses, and decide on services and access rules. */

@@ -1,11 +1,11 @@
 package io.dunlin.overlay.join;
 
-import io.dunlin.common.log.PrintableLog;
 import io.dunlin.common.threads.Resources;
 import io.dunlin.gossip.GossipConfig;
 import io.dunlin.gossip.Profile;
 import io.dunlin.gossip.transport.HostPort;
 import io.dunlin.gossip.wire.KeyRing;
+import io.dunlin.node.MemoryCluster;
 import io.dunlin.node.NodeConfig;
 import io.dunlin.node.NodeOptions;
 import io.dunlin.node.OverlayNode;
@@ -28,13 +28,12 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster without managers, which the node joins through its seeds or founds. */
 final class GossipCluster implements Cluster {
-    private static final PrintableLog LOG = PrintableLog.of(GossipCluster.class);
-
     private static final String DEFAULT_NETWORK = "overlay";
 
     /**
@@ -54,6 +53,7 @@ final class GossipCluster implements Cluster {
     private static final long NETWORK_POLL_MILLIS = 50;
 
     private final JoinSettings settings;
+    private final Optional<MemoryCluster> memory;
     private final Progress progress;
     private final Resources resources;
 
@@ -61,7 +61,8 @@ final class GossipCluster implements Cluster {
     private boolean isSeed;
     private @Nullable SeedSearch search;
 
-    GossipCluster(JoinSettings settings, Progress progress, Resources resources) {
+    GossipCluster(JoinSettings settings, Optional<MemoryCluster> memory, Progress progress, Resources resources) {
+        this.memory = memory;
         this.settings = settings;
         this.progress = progress;
         this.resources = resources;
@@ -117,6 +118,9 @@ final class GossipCluster implements Cluster {
     }
 
     private Settings findFromSettings() throws IOException, InterruptedException {
+        if (memory.isPresent()) {
+            return settings.applyTo(NodeConfig.named(settings.name()).pools(DefaultPools.OF_PROGRAMS));
+        }
         GossipConfig gossip = gossip();
         NodeOptions options = NodeOptions.of(settings.node());
         Optional<InetAddress> given = settings.address().isPresent()
@@ -148,12 +152,13 @@ final class GossipCluster implements Cluster {
             node = node.pools(DefaultPools.OF_PROGRAMS);
         }
         Settings setup = settings.applyTo(node);
-        if (setup.has(NodeSettings.GOSSIP)) { // The seed search has run without them.
-            LOG.warn(
-                    settings.log(),
-                    "the gossip settings of nodeConfig are ignored: use the builder's keyFile and join");
-        }
+        gossip = gossip.profile(profileOf(setup, gossip.profile()));
         return setup.parse(NodeSettings.DATA_PATH, address).with(NodeSettings.GOSSIP, gossip);
+    }
+
+    private static Profile profileOf(Settings setup, Profile otherwise) {
+        GossipConfig chosen = setup.getOrNull(NodeSettings.GOSSIP);
+        return chosen == null ? otherwise : chosen.profile();
     }
 
     /** Refuses a node without a key, unless it has opted out of encryption, or only this host can reach it. */
@@ -196,9 +201,13 @@ final class GossipCluster implements Cluster {
     @Override
     public OverlayNode start(Settings setup) throws IOException {
         NodeOptions options = NodeOptions.of(setup).selfAssigning().sharedHeap();
-        return OverlayNode.start(
-                NodeConfig.of(setup),
-                settings.clusterName().map(options::clusterName).orElse(options));
+        options = settings.clusterName().map(options::clusterName).orElse(options);
+        if (memory.isEmpty()) {
+            return OverlayNode.start(NodeConfig.of(setup), options);
+        }
+        OverlayNode node = memory.get().node(NodeConfig.of(setup), options, profileOf(setup, Profile.local()));
+        isFirst = Objects.requireNonNull(node.config().gossip()).seeds().isEmpty();
+        return node;
     }
 
     @Override

@@ -12,17 +12,17 @@ class ProgramReadinessTest {
     /** In a history, {@code y} and {@code n} are answers, {@code .} is a silent round, and {@code _} is 29 of them. */
     @ParameterizedTest
     @CsvSource({
-        "., NONE, NONE",
-        "n, NONE, NONE",
+        "., UNREADY, UNREADY",
+        "n, UNREADY, UNREADY",
         "ny, ALL, ALL",
         "ynnynn, ALL, ALL",
-        "ynnn, NONE, NONE",
+        "ynnn, UNREADY, UNREADY",
         "ynnny, ALL, ALL",
         "y_y_, ALL, ALL",
-        "y_., ALL, LAST_RESORT",
-        "y___, ALL, LAST_RESORT",
+        "y_., ALL, UNRESPONSIVE",
+        "y___, ALL, UNRESPONSIVE",
         "y__y, ALL, ALL",
-        "ynnn__, NONE, NONE"
+        "ynnn__, UNREADY, UNREADY"
     })
     void onlyAnAnswerExcludesABackend(String history, BackendAdmission alone, BackendAdmission withPeer) {
         CheckResults results = CheckResults.NONE;

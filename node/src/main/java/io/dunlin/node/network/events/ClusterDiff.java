@@ -2,25 +2,30 @@ package io.dunlin.node.network.events;
 
 import io.dunlin.node.ClusterListener;
 import io.dunlin.node.PeerEndpoint;
+import io.dunlin.node.ServiceMember;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The difference between two states of the other nodes and their endpoints. It has at most one entry for each node and
- * endpoint of those two states, however many changes lie between them, and for each local endpoint that has been refused. Not thread-safe.
+ * The difference between two states of the other nodes, their endpoints, and the members of services. It has at most one entry for
+ * each node, endpoint and service of those two states, however many changes lie between them, and for each local endpoint that has been refused. Not thread-safe.
  */
 final class ClusterDiff {
     private final Map<String, Change<NodeState>> nodes = new LinkedHashMap<>();
     private final Map<EndpointId, Change<EndpointState>> endpoints = new LinkedHashMap<>();
     private final Map<EndpointId, Refusal> refusals = new LinkedHashMap<>();
+    private final Map<ServiceId, Change<List<ServiceMember>>> services = new LinkedHashMap<>();
 
     /** The state of a node. Each run of a node has another gossip generation. */
     record NodeState(long generation, boolean hasFailed) {}
 
     record EndpointId(String network, String node, String name) {}
+
+    record ServiceId(String network, String service) {}
 
     /** The state of an endpoint, with the generation of the run that has announced it. */
     record EndpointState(long generation, PeerEndpoint endpoint) {}
@@ -36,6 +41,10 @@ final class ClusterDiff {
         put(endpoints, id, before, now);
     }
 
+    void putMembers(ServiceId id, List<ServiceMember> before, List<ServiceMember> now) {
+        put(services, id, before.isEmpty() ? null : before, now.isEmpty() ? null : now);
+    }
+
     void putRefusal(Refusal refusal) {
         refusals.put(new EndpointId(refusal.network(), "", refusal.endpoint()), refusal);
     }
@@ -45,6 +54,7 @@ final class ClusterDiff {
         later.nodes.forEach((name, change) -> put(nodes, name, change.before(), change.now()));
         later.endpoints.forEach((id, change) -> put(endpoints, id, change.before(), change.now()));
         refusals.putAll(later.refusals);
+        later.services.forEach((id, change) -> put(services, id, change.before(), change.now()));
     }
 
     private static <K, T> void put(Map<K, Change<T>> changes, K key, @Nullable T before, @Nullable T now) {
@@ -57,13 +67,22 @@ final class ClusterDiff {
         }
     }
 
+    /** Returns the number of changes. Each member of a changed service counts too, because it takes memory. */
     int size() {
-        return nodes.size() + endpoints.size() + refusals.size();
+        int size = nodes.size() + endpoints.size() + refusals.size();
+        for (Change<List<ServiceMember>> change : services.values()) {
+            size += 1 + membersAfter(change).size();
+        }
+        return size;
+    }
+
+    private static List<ServiceMember> membersAfter(Change<List<ServiceMember>> change) {
+        return Objects.requireNonNullElse(change.now(), List.of());
     }
 
     /**
      * Passes the listener calls that describe this difference to {@code calls}: removed endpoints, nodes, changed
-     * endpoints, added endpoints, and refusals. An endpoint is thus only known while its node is, and an address that has moved
+     * endpoints, added endpoints, refusals, and members. An endpoint is thus only known while its node is, and an address that has moved
      * to a new endpoint is released first.
      */
     void describe(Consumer<Consumer<ClusterListener>> calls) {
@@ -90,6 +109,8 @@ final class ClusterDiff {
         refusals.values()
                 .forEach(each -> calls.accept(
                         listener -> listener.endpointRefused(each.network(), each.endpoint(), each.reason())));
+        services.forEach((id, change) ->
+                calls.accept(listener -> listener.membersChanged(id.network(), id.service(), membersAfter(change))));
     }
 
     private static boolean isSameRun(Change<EndpointState> change) {

@@ -4,7 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.dunlin.node.ClusterListener;
 import io.dunlin.node.background.ErrorLog;
 import io.dunlin.node.runtime.NodeLock;
+import io.dunlin.node.state.identity.Identities;
 import io.dunlin.node.state.peers.GossipedPeers;
+import io.dunlin.node.state.services.KnownServices;
+import io.dunlin.node.state.services.ServiceMembers;
 import io.dunlin.vxlan.wire.Vni;
 import java.io.Closeable;
 import java.util.ArrayDeque;
@@ -16,11 +19,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the other nodes and their endpoints to {@link ClusterListener}s (docs/adr/0098). Thread-safe.
+ * Reports the other nodes, their endpoints, and the members of services to {@link ClusterListener}s (docs/adr/0098). Thread-safe.
  *
  * <ol>
  *   <li>{@link GossipedPeers} notes which nodes a batch of gossip updates has touched.
  *   <li>At the end of the change, {@link ClusterView} compares those nodes with what was last published.
+ *       {@link MembersView} does the same for the services whose backends or identities the change has touched.
  *   <li>The resulting {@link ClusterDiff} is added to the {@link DiffQueue} of each {@link Subscription}.
  *   <li>The subscription's thread turns it into calls, without any lock.
  * </ol>
@@ -40,9 +44,12 @@ public final class ClusterEvents {
     @GuardedBy("lock")
     private final GossipedPeers peers;
 
+    @GuardedBy("lock")
+    private final Members members;
+
     /** Null while nobody listens. */
     @GuardedBy("lock")
-    private @Nullable ClusterView view;
+    private @Nullable Views views;
 
     /** The latest difference, while a shortage of memory keeps it from the {@link #waiting} subscriptions. */
     @GuardedBy("lock")
@@ -50,6 +57,11 @@ public final class ClusterEvents {
 
     @GuardedBy("lock")
     private final Deque<Subscription> waiting = new ArrayDeque<>();
+
+    /** The source of the members, and the two registries that say when they may have changed. */
+    public record Members(ServiceMembers members, KnownServices services, Identities identities) {}
+
+    private record Views(ClusterView cluster, MembersView members) {}
 
     /**
      * Creates an instance without subscriptions.
@@ -60,11 +72,13 @@ public final class ClusterEvents {
             String node,
             NodeLock lock,
             GossipedPeers peers,
+            Members members,
             Function<Vni, @Nullable String> networks,
             ErrorLog errors) {
         this.node = node;
         this.lock = lock;
         this.peers = peers;
+        this.members = members;
         this.networks = networks;
         this.errors = errors;
     }
@@ -72,12 +86,13 @@ public final class ClusterEvents {
     /** Implements {@link io.dunlin.node.NodePeers#subscribe}, given the local endpoints that are cut off. */
     public Closeable subscribe(ClusterListener listener, List<Refusal> refused) {
         synchronized (lock) {
-            if (view == null) {
-                view = new ClusterView(peers);
+            if (views == null) {
+                views = new Views(new ClusterView(peers), new MembersView(members));
             }
-            publish(view);
+            publish(views);
 
-            ClusterDiff initial = view.snapshot();
+            ClusterDiff initial = views.cluster().snapshot();
+            initial.append(views.members().snapshot());
             refused.forEach(initial::putRefusal);
             var subscription = new Subscription(listener, initial, "dunlin-cluster-listener-" + node, errors);
             subscription.start();
@@ -92,8 +107,8 @@ public final class ClusterEvents {
     /** Notes a refusal for the next {@link #publish}. */
     public void onRefused(Refusal refusal) {
         synchronized (lock) {
-            if (view != null) {
-                view.onRefused(refusal);
+            if (views != null) {
+                views.cluster().onRefused(refusal);
             }
         }
     }
@@ -101,20 +116,24 @@ public final class ClusterEvents {
     /** Queues all that has changed since the previous call. */
     public void publish() {
         synchronized (lock) {
-            if (view != null && subscriptions.isEmpty()) {
-                view.close();
-                view = null;
-            } else if (view != null) {
-                publish(view);
+            if (views != null && subscriptions.isEmpty()) {
+                views.cluster().close();
+                views.members().close();
+                views = null;
+            } else if (views != null) {
+                publish(views);
             }
         }
     }
 
     @GuardedBy("lock")
-    private void publish(ClusterView current) {
+    private void publish(Views current) {
         deliver();
         waiting.addAll(subscriptions);
-        undelivered = current.update(networks);
+        undelivered = current.cluster().update(networks);
+        deliver();
+        waiting.addAll(subscriptions);
+        undelivered = current.members().update(networks);
         deliver();
     }
 

@@ -7,6 +7,8 @@ import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.EndpointOptions;
 import io.dunlin.node.EndpointSpec;
 import io.dunlin.node.HealthCheck;
+import io.dunlin.node.RefusedException;
+import io.dunlin.node.RefusedException.Reason;
 import io.dunlin.node.background.RareEvents;
 import io.dunlin.node.network.endpoints.Attachment;
 import io.dunlin.node.network.endpoints.NetworkState;
@@ -16,6 +18,7 @@ import io.dunlin.node.runtime.NodeLock;
 import io.dunlin.node.state.NodeMembership;
 import io.dunlin.node.state.records.BackendAdmission;
 import io.dunlin.node.state.records.EndpointRecord;
+import io.dunlin.node.state.records.Metadata;
 import io.dunlin.node.state.records.ServiceRecord;
 import io.dunlin.node.state.records.ServiceRole;
 import io.dunlin.node.state.services.EndpointHealth;
@@ -34,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Manages this node's endpoints in a network as backends, and announces each change of their services, readiness,
- * health or drain state. {@code NetworkServices} documents the operations. Thread-safe.
+ * health, drain state or metadata. {@code NetworkServices} documents the operations. Thread-safe.
  */
 public final class LocalBackends {
     /** The maximum number of expected services. It leaves space for the service of the endpoint's specification. */
@@ -206,6 +209,17 @@ public final class LocalBackends {
                 Attachment changed = require(endpoint);
                 changed.health().setAdmission(admission);
                 reannounce(changed);
+            }
+        }
+    }
+
+    public void setMetadata(Attachment endpoint, Metadata metadata) {
+        synchronized (lock) {
+            try (var _ = lock.change()) {
+                if (!endpoint.equals(network.endpoint(endpoint.name()))) {
+                    throw new RefusedException(Reason.CLOSED, "endpoint \"" + endpoint.name() + "\" is closed");
+                }
+                reannounce(endpoint, endpoint.record().withMetadata(metadata));
             }
         }
     }

@@ -13,8 +13,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maintains a node's {@link IdentityTable}.
@@ -40,6 +42,7 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
 
     private Admissions admissions = Admissions.UNCHECKED;
     private Function<Claim, Optional<Claim>> rivals = _ -> Optional.empty();
+    private @Nullable BiConsumer<Vni, String> serviceWatcher;
 
     /** Returns the current snapshot. Thread-safe and lock-free. */
     public IdentityTable snapshot() {
@@ -48,13 +51,27 @@ public final class Identities implements GossipedPeers.EndpointWatcher {
 
     /** Registers a network that this node has attached to. The next {@link #publish} adds its known endpoints. */
     public void opened(NetworkSpec network, GossipedPeers.Addresses addresses, CallerFactory callers) {
-        var identities = new NetworkIdentities(network, addresses, callers, claim -> rivals.apply(claim));
+        var identities =
+                new NetworkIdentities(network, addresses, callers, claim -> rivals.apply(claim), this::onChanged);
         networks.put(Objects.requireNonNull(network.vni()), identities);
     }
 
     /** Sets the lookup of the endpoint to which another has lost its name. */
     public void setNameHolders(Function<Claim, Optional<Claim>> lookup) {
         rivals = lookup;
+    }
+
+    /** Sets who is told of the services of each identity that is published. Null removes the watcher. */
+    public void watchServices(@Nullable BiConsumer<Vni, String> watcher) {
+        serviceWatcher = watcher;
+    }
+
+    private void onChanged(Vni vni, Identity identity) {
+        if (serviceWatcher != null) {
+            for (String service : identity.services()) {
+                serviceWatcher.accept(vni, service);
+            }
+        }
     }
 
     /** Notes that an endpoint may have gained or lost its name. */

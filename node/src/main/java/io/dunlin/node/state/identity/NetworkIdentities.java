@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ final class NetworkIdentities {
     private final GossipedPeers.Addresses addresses;
     private final CallerFactory callers;
     private final Function<Claim, Optional<Claim>> rivals;
+    private final BiConsumer<Vni, Identity> onPublished;
     private final NetworkSpec network;
 
     /** The local and static endpoints, which take precedence over gossiped ones. */
@@ -48,7 +50,9 @@ final class NetworkIdentities {
             NetworkSpec network,
             GossipedPeers.Addresses addresses,
             CallerFactory callers,
-            Function<Claim, Optional<Claim>> rivals) {
+            Function<Claim, Optional<Claim>> rivals,
+            BiConsumer<Vni, Identity> onPublished) {
+        this.onPublished = onPublished;
         this.rivals = rivals;
         this.network = network;
         this.vni = Objects.requireNonNull(network.vni());
@@ -139,6 +143,7 @@ final class NetworkIdentities {
             published.remove(address);
             table.remove(vni.value(), address.high(), address.low());
         } else {
+            onPublished.accept(vni, identity);
             published.put(address, identity);
             table.put(vni.value(), address.high(), address.low(), identity);
         }

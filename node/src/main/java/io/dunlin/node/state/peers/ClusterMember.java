@@ -90,6 +90,7 @@ public final class ClusterMember implements AutoCloseable {
     private final BlockingQueue<Update> updates = new LinkedBlockingQueue<>();
     private final Loop dispatcher;
     private final OwnRows ownRows;
+    private final EndpointRows endpointRows;
 
     /**
      * The updates that the dispatcher is delivering. They stay here if that fails, and are delivered again, because gossip
@@ -143,9 +144,10 @@ public final class ClusterMember implements AutoCloseable {
         this.nodes = gossip.tables().table(NodeRecord.TABLE);
         this.endpoints = gossip.tables().table(EndpointRecord.TABLE);
         this.services = gossip.tables().table(ServiceRecord.TABLE);
-        this.ownRows = new OwnRows(
-                gossip.config().name(),
-                supervisor.timer("dunlin-refused-rows-" + gossip.config().name()));
+        var timer = supervisor.timer("dunlin-own-rows-" + gossip.config().name());
+        this.ownRows = new OwnRows(gossip.config().name(), timer);
+        this.endpointRows =
+                new EndpointRows(new EndpointGossiper(gossip, endpoints, ownRows, signer, timer, supervisor));
         this.dispatcher = supervisor.loop(
                 "dunlin-peer-updates-" + gossip.config().name(), Loop.OnFailure.RESTART, () -> dispatch(learn));
     }
@@ -288,6 +290,9 @@ public final class ClusterMember implements AutoCloseable {
     public synchronized void announce(NodeRecord self) {
         String name = gossip.config().name();
         long generation = gossip.tables().generation();
+        if (generation != announcedGeneration) {
+            endpointRows.renewSignatures();
+        }
         put(nodes, name, signer.encode(name, generation, self));
         announced = self;
         announcedGeneration = generation;
@@ -301,11 +306,11 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     public void announce(String name, EndpointRecord endpoint) {
-        put(endpoints, RowKey.of(endpoint.vni(), name), endpoint.encode());
+        endpointRows.announce(RowKey.of(endpoint.vni(), name), endpoint);
     }
 
     public void withdraw(Vni vni, String name) {
-        remove(endpoints, RowKey.of(vni, name));
+        endpointRows.withdraw(RowKey.of(vni, name));
     }
 
     /** Announces that this node has members of a multicast group, or withdraws that announcement. */

@@ -6,16 +6,15 @@ import io.dunlin.lb.Backend.State;
 import io.dunlin.lb.Readiness;
 import io.dunlin.lb.internal.LegalName;
 import io.dunlin.node.EndpointOptions;
+import io.dunlin.node.syntax.EndpointPairs;
 import io.dunlin.vxlan.wire.IpAddress;
 import io.dunlin.vxlan.wire.MacAddress;
 import io.dunlin.vxlan.wire.Vni;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +28,15 @@ import org.jspecify.annotations.Nullable;
  * version 3, used if either of these fields is set, even without a service, adds:
  * additional services: count (1), each: length (1), name │ reservation: length (1), name; empty if the addresses are allocated to the endpoint's own name
  * version 4, used if a flag is set or a backend has closed TCP ports, even without a service, adds:
- * flags (1): 1 starting, 2 user-space TCP, 4 movable, 8 last resort while draining │ closed ports: count (1), each: first (2), last (2)
+ * flags (1): 1 starting, 2 user-space TCP, 4 movable, 8 last resort while draining, 16 draining only while unready │ closed ports: count (1), each: first (2), last (2)
  * version 5, used for an endpoint with labels, even without a service, adds:
  * labels: count (1), each, sorted by key: length (1), key │ length (1), value
  * version 6, used for an endpoint with a rank, even without a service, adds:
  * {@linkplain Rank rank} (13)
  * version 7, used for an endpoint with an age, even without a rank, whose bytes are then 0, adds:
  * since (6)
+ * version 8, used for an endpoint with metadata, even without an age, which is then 0, adds:
+ * {@linkplain Metadata metadata}
  * </pre>
  *
  * <p>Later versions only append fields, so an older reader decodes the fields that it knows and skips the rest. A
@@ -53,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  * @param rank the rank of its addresses, or null in a swarm, and if a self-assigning node has chosen them
  * @param since the place among the endpoints of this name, of which the lowest holds it, or 0 if none is announced. It is
  *     the time of the attachment in milliseconds since 1970, unless another endpoint of the name was known
+ * @param metadata what the workload says about itself. Unlike the labels, it can change, and is no part of its identity
  */
 public record EndpointRecord(
         Vni vni,
@@ -65,7 +67,8 @@ public record EndpointRecord(
         boolean hasUserSpaceTcp,
         boolean isMovable,
         @Nullable Rank rank,
-        long since) {
+        long since,
+        Metadata metadata) {
     public static final String TABLE = "endpoint";
 
     static final int SINCE_BYTES = 6;
@@ -83,12 +86,14 @@ public record EndpointRecord(
     private static final int WITH_LABELS = 5;
     private static final int WITH_RANK = 6;
     private static final int WITH_AGE = 7;
+    private static final int WITH_METADATA = 8;
 
     // Flags. Unknown flags are ignored.
     private static final int STARTING = 1;
     private static final int USER_SPACE_TCP = 2;
     private static final int MOVABLE = 4;
     private static final int LAST_RESORT = 8;
+    private static final int UNREADY = 16;
 
     /**
      * The maximum number of additional services that an endpoint can be a backend of. The limit ensures that the
@@ -117,10 +122,10 @@ public record EndpointRecord(
                     + " for a backend of " + (role == null ? "no service" : role.service()) + ": expected at most "
                     + MAX_ADDITIONAL_SERVICES);
         }
-        labels = validLabels(labels);
+        labels = labels.isEmpty() ? Map.of() : EndpointPairs.LABELS.checked(labels);
     }
 
-    /** Creates a record that has no age yet. */
+    /** Creates a record that has no age and no metadata yet. */
     public EndpointRecord(
             Vni vni,
             long mac,
@@ -132,7 +137,19 @@ public record EndpointRecord(
             boolean hasUserSpaceTcp,
             boolean isMovable,
             @Nullable Rank rank) {
-        this(vni, mac, addresses, role, additionalServices, reservation, labels, hasUserSpaceTcp, isMovable, rank, 0);
+        this(
+                vni,
+                mac,
+                addresses,
+                role,
+                additionalServices,
+                reservation,
+                labels,
+                hasUserSpaceTcp,
+                isMovable,
+                rank,
+                0,
+                Metadata.NONE);
     }
 
     /** Creates a record for an endpoint that cannot move. */
@@ -169,26 +186,30 @@ public record EndpointRecord(
 
     /** Returns a copy of this record with the given backend role and additional services. */
     public EndpointRecord withServices(@Nullable ServiceRole role, List<String> additionalServices) {
-        return copy(addresses, role, additionalServices, labels, rank, since);
+        return copy(addresses, role, additionalServices, labels, rank, since, metadata);
     }
 
     /** Returns a copy of this record with the given labels. */
     public EndpointRecord withLabels(Map<String, String> labels) {
-        return copy(addresses, role, additionalServices, labels, rank, since);
+        return copy(addresses, role, additionalServices, labels, rank, since, metadata);
     }
 
     public EndpointRecord withAddresses(List<IpAddress> addresses) {
-        return copy(addresses, role, additionalServices, labels, rank, since);
+        return copy(addresses, role, additionalServices, labels, rank, since, metadata);
     }
 
     public EndpointRecord withRank(@Nullable Rank rank) {
-        return copy(addresses, role, additionalServices, labels, rank, since);
+        return copy(addresses, role, additionalServices, labels, rank, since, metadata);
     }
 
     /** Returns a copy of this record with the given age, or the nearest one that can be announced. */
     public EndpointRecord withSince(long since) {
         long latest = (1L << Byte.SIZE * SINCE_BYTES) - 1;
-        return copy(addresses, role, additionalServices, labels, rank, Math.clamp(since, 1, latest));
+        return copy(addresses, role, additionalServices, labels, rank, Math.clamp(since, 1, latest), metadata);
+    }
+
+    public EndpointRecord withMetadata(Metadata metadata) {
+        return copy(addresses, role, additionalServices, labels, rank, since, metadata);
     }
 
     private EndpointRecord copy(
@@ -197,7 +218,8 @@ public record EndpointRecord(
             List<String> additionalServices,
             Map<String, String> labels,
             @Nullable Rank rank,
-            long since) {
+            long since,
+            Metadata metadata) {
         return new EndpointRecord(
                 vni,
                 mac,
@@ -209,7 +231,8 @@ public record EndpointRecord(
                 hasUserSpaceTcp,
                 isMovable,
                 rank,
-                since);
+                since,
+                metadata);
     }
 
     /** Returns the MAC address of one of the endpoint's addresses. */
@@ -262,7 +285,8 @@ public record EndpointRecord(
                             (readiness.isStarting() ? STARTING : 0)
                                     | (readiness.isLastResort() ? LAST_RESORT : 0)
                                     | (hasUserSpaceTcp ? USER_SPACE_TCP : 0)
-                                    | (isMovable ? MOVABLE : 0),
+                                    | (isMovable ? MOVABLE : 0)
+                                    | (isUnready() ? UNREADY : 0),
                             1)
                     .number(readiness.closedPorts().size(), 1);
             readiness
@@ -270,8 +294,7 @@ public record EndpointRecord(
                     .forEach(range -> out.number(range.first(), PORT_BYTES).number(range.last(), PORT_BYTES));
         }
         if (version >= WITH_LABELS) {
-            out.number(labels.size(), 1);
-            new TreeMap<>(labels).forEach((key, value) -> out.string(key).string(value));
+            out.pairs(labels);
         }
         if (rank != null) {
             rank.write(out);
@@ -281,10 +304,20 @@ public record EndpointRecord(
         if (version >= WITH_AGE) {
             out.number(since, SINCE_BYTES);
         }
+        if (version >= WITH_METADATA) {
+            metadata.write(out);
+        }
         return out.bytes();
     }
 
+    private boolean isUnready() {
+        return role != null && role.isUnready();
+    }
+
     private int oldestSufficientVersion(Readiness readiness) {
+        if (!metadata.isEmpty()) {
+            return WITH_METADATA;
+        }
         if (since != 0) {
             return WITH_AGE;
         }
@@ -294,7 +327,7 @@ public record EndpointRecord(
         if (!labels.isEmpty()) {
             return WITH_LABELS;
         }
-        if (hasUserSpaceTcp || isMovable || !readiness.equals(Readiness.READY)) {
+        if (hasUserSpaceTcp || isMovable || isUnready() || !readiness.equals(Readiness.READY)) {
             return WITH_READINESS;
         }
         if (!additionalServices.isEmpty() || !reservation.isEmpty()) {
@@ -310,7 +343,7 @@ public record EndpointRecord(
         int vni = (int) in.number(VNI_BYTES);
         long mac = in.number(MAC_BYTES);
         List<IpAddress> addresses = in.addresses(MAX_ADDRESSES);
-        ServiceRole role = version >= WITH_ROLE ? readRole(in, version > WITH_AGE) : null;
+        ServiceRole role = version >= WITH_ROLE ? readRole(in, version > WITH_METADATA) : null;
         List<String> additionalServices =
                 version >= WITH_ADDITIONAL_SERVICES ? readAdditionalServices(in, role) : List.of();
         String reservation = version >= WITH_ADDITIONAL_SERVICES ? readName(in) : "";
@@ -319,13 +352,15 @@ public record EndpointRecord(
             Readiness readiness = readReadiness(in, (flags & STARTING) != 0);
             if (role != null) {
                 boolean isLastResort = role.state() == Backend.State.DRAINING && (flags & LAST_RESORT) != 0;
-                role = role.readiness(isLastResort ? readiness.asLastResort() : readiness);
+                role = role.readiness(isLastResort ? readiness.asLastResort() : readiness)
+                        .unready((flags & UNREADY) != 0);
             }
         }
-        Map<String, String> labels = version >= WITH_LABELS ? readLabels(in) : Map.of();
+        Map<String, String> labels = version >= WITH_LABELS ? in.pairs(EndpointPairs.LABELS) : Map.of();
         Rank rank = version >= WITH_RANK ? Rank.read(in, version > WITH_RANK) : null;
         long since = version >= WITH_AGE ? in.number(SINCE_BYTES) : 0;
-        boolean hasValidLength = version > WITH_AGE || version >= WITHOUT_ROLE && in.isAtEnd();
+        Metadata metadata = version >= WITH_METADATA ? Metadata.read(in) : Metadata.NONE;
+        boolean hasValidLength = version > WITH_METADATA || version >= WITHOUT_ROLE && in.isAtEnd();
         boolean isRecord = !in.isMalformed() && vni != 0 && !MacAddress.isGroup(mac) && hasValidLength;
         return isRecord
                 ? Optional.of(new EndpointRecord(
@@ -339,31 +374,9 @@ public record EndpointRecord(
                         (flags & USER_SPACE_TCP) != 0,
                         (flags & MOVABLE) != 0,
                         rank,
-                        since))
+                        since,
+                        metadata))
                 : Optional.empty();
-    }
-
-    private static Map<String, String> readLabels(RecordReader in) {
-        int count = (int) in.number(1);
-        var labels = new HashMap<String, String>();
-        for (int i = 0; i < count && !in.isMalformed(); i++) {
-            if (labels.put(in.string(), in.string()) != null) {
-                in.markMalformed();
-            }
-        }
-        try {
-            return validLabels(labels);
-        } catch (IllegalArgumentException e) {
-            in.markMalformed();
-            return Map.of();
-        }
-    }
-
-    /** Returns an immutable copy of the labels, if a local endpoint could have them too. */
-    private static Map<String, String> validLabels(Map<String, String> labels) {
-        return labels.isEmpty()
-                ? Map.of()
-                : EndpointOptions.DEFAULT.labels(labels).labels();
     }
 
     private static Readiness readReadiness(RecordReader in, boolean isStarting) {

@@ -1,12 +1,15 @@
 package io.dunlin.node.state.records;
 
 import io.dunlin.gossip.wire.Bytes;
+import io.dunlin.node.syntax.EndpointPairs;
 import io.dunlin.vxlan.wire.Cidr;
 import io.dunlin.vxlan.wire.IpAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Reads the fields of a gossiped record from untrusted bytes. A truncated or invalid field reads as 0 or empty and sets
@@ -119,6 +122,23 @@ public final class RecordReader {
             return "";
         }
         return string;
+    }
+
+    /** Reads a one-byte count, followed by keys and values that a local endpoint could have too. */
+    Map<String, String> pairs(EndpointPairs syntax) {
+        int count = (int) number(1);
+        var pairs = new HashMap<String, String>();
+        for (int i = 0; i < count && !malformed; i++) {
+            if (pairs.put(string(), string()) != null) {
+                markMalformed();
+            }
+        }
+        try {
+            return syntax.checked(pairs);
+        } catch (IllegalArgumentException _) {
+            markMalformed();
+            return Map.of();
+        }
     }
 
     private IpAddress address() {

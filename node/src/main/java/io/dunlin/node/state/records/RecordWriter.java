@@ -6,6 +6,8 @@ import io.dunlin.vxlan.wire.IpAddress;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Writes the fields of a gossiped record in the format that {@link RecordReader} reads. */
 public final class RecordWriter {
@@ -71,6 +73,13 @@ public final class RecordWriter {
         }
         number(length, 1);
         out.write(utf8, 0, length);
+        return this;
+    }
+
+    /** Writes a one-byte count, and then the keys and values, sorted by key. */
+    RecordWriter pairs(Map<String, String> pairs) {
+        number(pairs.size(), 1);
+        new TreeMap<>(pairs).forEach((key, value) -> string(key).string(value));
         return this;
     }
 

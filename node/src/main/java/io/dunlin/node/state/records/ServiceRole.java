@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param readiness the closed ports of a healthy backend, whether an unhealthy one is starting, or
  *     whether a draining one is a last resort. In all other cases it
  *     is {@link Readiness#READY}, and the state alone decides
+ * @param isUnready whether a backend drains only because its workload is not ready, so that it may return
  */
-public record ServiceRole(String service, int weight, Backend.State state, Duration drain, Readiness readiness) {
+public record ServiceRole(
+        String service, int weight, Backend.State state, Duration drain, Readiness readiness, boolean isUnready) {
     public static final Duration MAX_DRAIN = Duration.ofDays(1);
 
     public ServiceRole {
@@ -40,11 +42,12 @@ public record ServiceRole(String service, int weight, Backend.State state, Durat
             case UNHEALTHY -> readiness.isStarting();
         };
         readiness = isRelevant ? readiness : Readiness.READY;
+        isUnready = isUnready && state == Backend.State.DRAINING;
     }
 
     /** Creates the role of a backend that is ready on all ports. */
     public ServiceRole(String service, int weight, Backend.State state, Duration drain) {
-        this(service, weight, state, drain, Readiness.READY);
+        this(service, weight, state, drain, Readiness.READY, false);
     }
 
     /** Returns an endpoint's initial role, or null if it is not a backend. */
@@ -62,7 +65,15 @@ public record ServiceRole(String service, int weight, Backend.State state, Durat
     }
 
     public ServiceRole readiness(Readiness readiness) {
-        return new ServiceRole(service, weight, state, drain, readiness);
+        return new ServiceRole(service, weight, state, drain, readiness, isUnready);
+    }
+
+    public ServiceRole unready(boolean isUnready) {
+        return new ServiceRole(service, weight, state, drain, readiness, isUnready);
+    }
+
+    public ServiceRole service(String service) {
+        return new ServiceRole(service, weight, state, drain, readiness, isUnready);
     }
 
     public ServiceRole draining(Duration time) {

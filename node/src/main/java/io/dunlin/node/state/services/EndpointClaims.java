@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -180,21 +181,35 @@ final class EndpointClaims {
      */
     List<Backend> backendsOf(
             NameInNetwork service, GossipedPeers.Addresses network, Map<Backend, Readiness> readiness) {
-        Predicate<Backend> isDistinct = Backend.distinct();
         var all = new ArrayList<Backend>();
+        forEachBackend(service, network, (claim, backend) -> {
+            all.add(backend);
+            Readiness reported = readinessOf(claim, backend);
+            if (!reported.equals(Readiness.READY)) {
+                readiness.put(backend, reported);
+            }
+        });
+        return all;
+    }
+
+    /** Passes each backend of a service to the action, with its announcement, sorted by name. */
+    void forEachBackend(NameInNetwork service, GossipedPeers.Addresses network, BiConsumer<Claim, Backend> action) {
+        Predicate<Backend> isDistinct = Backend.distinct();
+        int count = 0;
         for (Claim claim : byService.getOrDefault(service, new TreeSet<>(BY_NAME))) {
             Backend backend = backend(claim, network);
             // Skip duplicate backends; the highest-priority announcement sorts first. Duplicates occur when an endpoint
             // moves, because its previous announcement remains briefly (or for an hour if the previous node failed).
-            if (backend != null && all.size() < Service.MAX_BACKENDS && isDistinct.test(backend)) {
-                all.add(backend);
-                Readiness reported = readinessOf(claim, backend);
-                if (!reported.equals(Readiness.READY)) {
-                    readiness.put(backend, reported);
-                }
+            if (backend != null && count < Service.MAX_BACKENDS && isDistinct.test(backend)) {
+                count++;
+                action.accept(claim, backend);
             }
         }
-        return all;
+    }
+
+    /** Returns a view of the services that an endpoint announces, in any network. */
+    Set<NameInNetwork> services() {
+        return byService.keySet();
     }
 
     /**

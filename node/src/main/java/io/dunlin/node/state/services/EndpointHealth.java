@@ -103,8 +103,8 @@ public final class EndpointHealth implements HealthChecks.Target {
         if (admission == BackendAdmission.ALL || checked.state() != State.HEALTHY) {
             return checked;
         }
-        ServiceRole draining = role.draining(ServiceRole.MAX_DRAIN);
-        return admission == BackendAdmission.NONE
+        ServiceRole draining = role.draining(ServiceRole.MAX_DRAIN).unready(admission.isTemporary());
+        return admission.isNone()
                 ? draining
                 : draining.readiness(checked.readiness().asLastResort());
     }

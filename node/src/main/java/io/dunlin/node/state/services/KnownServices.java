@@ -97,6 +97,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
     private final Set<NameInNetwork> changedServices = new LinkedHashSet<>();
     private final Set<NameInNetwork> changedEndpoints = new LinkedHashSet<>();
     private BiConsumer<Vni, Set<IpAddress>> onHandover = (_, _) -> {};
+    private @Nullable Consumer<NameInNetwork> backendWatcher;
 
     // The local input of a rebuild. The maps are indexed by row key.
     private final Map<String, Claim> ownEndpoints = new HashMap<>();
@@ -211,6 +212,19 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         onHandover = action;
     }
 
+    /** Sets who is told of each service whose backends' announcements may have changed. Null removes the watcher. */
+    public void watchBackends(@Nullable Consumer<NameInNetwork> watcher) {
+        backendWatcher = watcher;
+    }
+
+    EndpointClaims endpoints() {
+        return endpoints;
+    }
+
+    GossipedPeers.@Nullable Addresses network(Vni vni) {
+        return networks.get(vni);
+    }
+
     /** Declares that a swarm's managers allocate all virtual IPs, so that none is taken for a derived one. */
     public void setInSwarm() {
         isInSwarm = true;
@@ -247,7 +261,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
             subnets.put(vni, zone.subnets());
             publish(directory.getPlain().with(edit -> edit.putZone(vni, zone)));
             definitions.review(vni, changedServices);
-            endpoints.namesIn(vni).forEach(this::markChanged);
+            markAllChanged(vni);
             definitions.allIn(vni).forEach(announcement -> validate(announcement, addresses));
         });
     }
@@ -261,7 +275,7 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
             networks.remove(vni);
             subnets.remove(vni);
             changedServices.addAll(definitions.namesIn(vni));
-            endpoints.namesIn(vni).forEach(this::markChanged);
+            markAllChanged(vni);
         });
         watches.closeNetwork(vni);
         publishPending();
@@ -541,6 +555,14 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         holders.clearHandovers();
     }
 
+    /** Marks the endpoints of a network, and their services, which need not be defined. */
+    private void markAllChanged(Vni vni) {
+        for (NameInNetwork name : endpoints.namesIn(vni)) {
+            markChanged(name);
+            endpoints.claimsOf(name).forEach(this::markChanged);
+        }
+    }
+
     private void markChanged(NameInNetwork endpoint) {
         changedEndpoints.add(endpoint);
         names.update(endpoint);
@@ -569,6 +591,9 @@ public final class KnownServices implements RowConsumer, GossipedPeers.EndpointW
         }
         changes.setQualifiedOnly(peerNames.takeChanges());
         changes.setEndpointAliases(endpointAliases.takeChanges(changes::addressesOf, endpoints::isLive));
+        if (backendWatcher != null) {
+            changedServices.forEach(backendWatcher);
+        }
         changedServices.clear();
         changedEndpoints.clear();
         endpoints.expireDrainDeadlines();

@@ -45,6 +45,7 @@ class GossipedRecordsTest {
             "01" + "001000" + "02420a000002" + "02" + "040a000002" + "06fd00000a000000000000000000000002";
 
     private static final String ROLE = "03776562" + "02" + "01" + "00007530";
+    private static final String NO_METADATA = "00" + "0000";
     private static final String NO_AGE = "000000000000";
     private static final String BACKEND = "02" + ENDPOINT.substring(2) + ROLE;
     private static final String FURTHER = "01" + "03617069" + "026431";
@@ -211,8 +212,8 @@ class GossipedRecordsTest {
     void readsTheKnownPrefixOfALaterVersion() {
         assertThat(NodeRecord.decode(bytes("05" + FREE_PORT_NODE.substring(2) + "cafe")))
                 .contains(FREE_PORT_NODE_RECORD);
-        assertThat(EndpointRecord.decode(
-                        bytes("ff" + CONTAINER.substring(2) + "0000" + "00" + UNKNOWN_RANK + NO_AGE + "cafe")))
+        assertThat(EndpointRecord.decode(bytes(
+                        "ff" + CONTAINER.substring(2) + "0000" + "00" + UNKNOWN_RANK + NO_AGE + NO_METADATA + "cafe")))
                 .contains(CONTAINER_RECORD);
         assertThat(ServiceRecord.decode(bytes("03" + SERVICE.substring(2) + UNKNOWN_RANK + "cafe")))
                 .contains(SERVICE_RECORD);
@@ -235,8 +236,8 @@ class GossipedRecordsTest {
     void anEndpointOfALaterVersionMayHaveNoService() {
         assertThat(EndpointRecord.decode(bytes("02" + ENDPOINT.substring(2) + "00")))
                 .contains(ENDPOINT_RECORD);
-        assertThat(EndpointRecord.decode(bytes("08" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000" + "00"
-                        + UNKNOWN_RANK + NO_AGE + "cafe")))
+        assertThat(EndpointRecord.decode(bytes("09" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000" + "00"
+                        + UNKNOWN_RANK + NO_AGE + NO_METADATA + "cafe")))
                 .contains(ENDPOINT_RECORD);
     }
 
@@ -307,6 +308,36 @@ class GossipedRecordsTest {
         }
     }
 
+    @Test
+    void metadataAndItsProofFollowTheAge() {
+        String start = "08" + ENDPOINT.substring(2) + "00" + "00" + "00" + "0000" + "00" + "00".repeat(13) + NO_AGE;
+        String hex = start + "02" + "0161" + "0131" + "0162" + "00" + "0002" + "cafe";
+        EndpointRecord record = ENDPOINT_RECORD.withMetadata(new Metadata(Map.of("b", "", "a", "1"), bytes("cafe")));
+
+        assertThat(record.encode()).isEqualTo(bytes(hex));
+        assertThat(EndpointRecord.decode(bytes(hex))).contains(record);
+        assertThat(EndpointRecord.decode(bytes(hex + "00"))).isEmpty();
+        assertThat(EndpointRecord.decode(bytes(start + "01" + "0120" + "00" + "0000")))
+                .as("an invalid key")
+                .isEmpty();
+        assertThat(EndpointRecord.decode(bytes(start + "01" + "0161" + "00" + "0801" + "00".repeat(0x801))))
+                .as("too long a proof")
+                .isEmpty();
+        for (int length = 0; length < hex.length(); length += 2) {
+            assertThat(EndpointRecord.decode(bytes(hex.substring(0, length)))).isEmpty();
+        }
+    }
+
+    @Test
+    void aBackendThatDrainsWhileItIsUnreadyHasAFlag() {
+        ServiceRole role =
+                ServiceRole.of("web", 1).draining(Duration.ofMillis(1)).unready(true);
+        String hex = "04" + ENDPOINT.substring(2) + "03776562" + "01" + "01" + "00000001" + "00" + "00" + "1000";
+
+        assertThat(ENDPOINT_RECORD.withServices(role, List.of()).encode()).isEqualTo(bytes(hex));
+        assertThat(EndpointRecord.decode(bytes(hex)).orElseThrow().role()).isEqualTo(role);
+    }
+
     /** A reader of version 6 takes the tier 0 of a later version for no rank, and skips the rest. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -367,8 +398,8 @@ class GossipedRecordsTest {
     @Test
     void unknownValuesOfALaterVersionMapToSafeDefaults() {
         String paused =
-                "08" + ENDPOINT.substring(2) + "03776562" + "02" + "07" + "00007530" + "00" + "00" + "0000" + "00";
-        assertThat(EndpointRecord.decode(bytes(paused + UNKNOWN_RANK + NO_AGE))
+                "09" + ENDPOINT.substring(2) + "03776562" + "02" + "07" + "00007530" + "00" + "00" + "0000" + "00";
+        assertThat(EndpointRecord.decode(bytes(paused + UNKNOWN_RANK + NO_AGE + NO_METADATA))
                         .orElseThrow()
                         .role())
                 .isEqualTo(ServiceRole.of("web", 2).state(Backend.State.UNHEALTHY));
