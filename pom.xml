@@ -35,6 +35,7 @@
     <module>adapters/nio</module>
     <module>orchestration/swarm</module>
     <module>overlay</module>
+    <module>grpc</module>
     <module>orchestration/docker</module>
     <module>orchestration/runners</module>
     <module>orchestration/engine-api</module>
@@ -43,6 +44,7 @@
     <module>agent</module>
     <module>cli</module>
     <module>examples</module>
+    <module>examples/sharded-store</module>
     <module>benchmarks</module>
     <module>testing/architecture</module>
     <module>testing/compatibility</module>
@@ -76,6 +78,7 @@
     <dnsjava.version>3.7.1</dnsjava.version>
     <docker-java.version>3.7.1</docker-java.version>
     <errorprone.version>2.54.0</errorprone.version>
+    <grpc.version>1.86.0</grpc.version>
     <jackson.version>2.23.1</jackson.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
@@ -109,6 +112,13 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

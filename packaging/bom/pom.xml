@@ -75,6 +75,11 @@
       </dependency>
       <dependency>
         <groupId>io.dunlin</groupId>
+        <artifactId>grpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dunlin</groupId>
         <artifactId>netty</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -37,6 +37,16 @@
     </dependency>
     <dependency>
       <groupId>io.dunlin</groupId>
+      <artifactId>grpc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
       <artifactId>kubernetes</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -28,7 +28,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- This and the next are the library modules that the program does not use. -->
+      <!-- This and the next two are the library modules that the program does not use. -->
       <groupId>io.dunlin</groupId>
       <artifactId>nio</artifactId>
       <scope>test</scope>
@@ -36,6 +36,16 @@
     <dependency>
       <groupId>io.dunlin</groupId>
       <artifactId>netty</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dunlin</groupId>
+      <artifactId>grpc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -134,9 +134,10 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheNettyModuleAndTheHttpLayerOfTheEngineApiUseNetty() {
+    void onlyTwoAdaptersAndTheHttpLayerOfTheEngineApiUseNetty() {
         noClasses()
                 .that(not(resideInAnyPackage(
+                        "io.dunlin.grpc",
                         "io.dunlin.netty..",
                         "io.dunlin.engine.http",
                         "io.dunlin.engine.proxy",
@@ -213,7 +214,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void channelsNeedTcpAndNettyOnlyAndNothingNeedsChannels() {
+    void channelsNeedTcpAndNettyOnlyAndOnlyGrpcNeedsChannels() {
         classes()
                 .that(resideInAPackage("io.dunlin.netty.."))
                 .should()
@@ -226,7 +227,7 @@ class ArchitectureTest {
                         .or(JDK_AND_ANNOTATIONS))
                 .check(CLASSES);
         noClasses()
-                .that(not(resideInAPackage("io.dunlin.netty..")))
+                .that(not(resideInAnyPackage("io.dunlin.netty..", "io.dunlin.grpc")))
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.dunlin.netty.."))
                 .check(CLASSES);
@@ -513,6 +514,7 @@ class ArchitectureTest {
                         "io.dunlin.docker..",
                         "io.dunlin.engine..",
                         "io.dunlin.gossip..",
+                        "io.dunlin.grpc..",
                         "io.dunlin.ipam..",
                         "io.dunlin.ipsec..",
                         "io.dunlin.kubernetes..",

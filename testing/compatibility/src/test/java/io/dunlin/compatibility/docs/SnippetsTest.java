@@ -31,7 +31,7 @@ class SnippetsTest {
     private static final String VARIABLES = """
             Overlay overlay; OverlayNode node; OverlayNetwork network; Endpoint endpoint; NodeConfig config; Path directory; \
             TaskRunner runner; String token; io.netty.channel.ChannelHandler handler; \
-            io.micrometer.core.instrument.MeterRegistry registry;""";
+            io.micrometer.core.instrument.MeterRegistry registry; io.grpc.BindableService service;""";
 
     private static final List<String> OTHER_PACKAGES = List.of(
             "java.io",
@@ -126,7 +126,8 @@ class SnippetsTest {
         List<String> exported = exportedPackages();
         String imports = Stream.concat(exported.stream(), OTHER_PACKAGES.stream())
                 .map(name -> "import " + name + ".*;")
-                .collect(joining("", "import java.time.Clock;", "")); // Gossip also has a Clock.
+                .collect(joining(
+                        "", "import io.grpc.CallOptions; import java.time.Clock;", "")); // Gossip also has a Clock.
         Map<String, String> sources = new HashMap<>();
         for (Page page : pages) {
             for (Page.Block block : page.blocks("java")) {
