@@ -117,7 +117,7 @@ public final class ServiceMember {
         return labels;
     }
 
-    /** Returns whether a swarm's managers vouch for the member, as {@link Caller#isVerified} does. */
+    /** Returns whether a swarm's managers vouch for the member, as {@link Caller#isVerified()} does. */
     public boolean isVerified() {
         return isVerified;
     }
