@@ -2,6 +2,8 @@ package io.dunlin.ipam;
 
 import io.dunlin.ipam.Result.Granted;
 import io.dunlin.ipam.Result.Refused;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,8 +13,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A thread-safe allocator of subnets, addresses, VNIs and ports. It wraps an {@link IpamState} with a lock and a clock.
@@ -37,6 +41,9 @@ public final class Ipam {
     /** The previous reading of the clock, in milliseconds. Guarded by {@link #lock}. */
     private long latestMillis;
 
+    /** Guarded by {@link #lock}. */
+    private @Nullable JournalWriter journal;
+
     private Ipam(IpamState state, InstantSource clock, UsageListener listener, List<UsageWarning> warnings) {
         this.state = state;
         this.clock = Objects.requireNonNull(clock, "clock");
@@ -55,17 +62,42 @@ public final class Ipam {
     }
 
     /**
-     * Restores an allocator from the output of {@link #toBytes}.
+     * Restores an allocator from the output of {@link #toBytes}, or from the bytes of its {@link Journal}.
      *
      * @throws MalformedStateException if the bytes are not a valid serialized allocator state; see
      *     {@link IpamState#read}
      */
     public static Ipam read(byte[] bytes, InstantSource clock, UsageListener listener) throws MalformedStateException {
         var warnings = new ArrayList<UsageWarning>();
-        IpamState state = IpamState.read(bytes, (percent, usage) -> warnings.add(new UsageWarning(percent, usage)));
+        UsageListener collector = (percent, usage) -> warnings.add(new UsageWarning(percent, usage));
+        IpamState state = JournalFormat.isJournal(bytes)
+                ? JournalFormat.decode(bytes, collector)
+                : IpamState.read(bytes, collector);
+        warnings.clear(); // The journal's requests have raised them before.
         var ipam = new Ipam(state, clock, listener, warnings);
         var _ = ipam.locked(ipam::now); // If the clock is behind the state, quarantines continue from this moment.
         return ipam;
+    }
+
+    /**
+     * Stores the whole state in a journal, and from now on each change before its request returns. A change usually appends a few
+     * dozen bytes. When these outgrow the state, or 64 KiB, the journal is replaced.
+     *
+     * <p>A request whose change cannot be stored throws {@link UncheckedIOException}. It has taken effect in memory, so repeat it.
+     * No request returns until that change is stored too.
+     *
+     * @throws IOException if the state cannot be stored. The allocator then keeps its earlier journal, if it has one
+     * @since 0.9.0
+     */
+    public void journalTo(Journal storage) throws IOException {
+        var writer = new JournalWriter(Objects.requireNonNull(storage, "storage"), state);
+        lock.lock();
+        try {
+            writer.storeAll();
+            journal = writer;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
@@ -75,7 +107,12 @@ public final class Ipam {
      * @return the pool, or the reason for which {@link #open} would reject it, such as an overlap with another pool
      */
     public Result<AddressPool> addPool(AddressPool pool) {
-        return locked(() -> state.addPool(pool));
+        return change(
+                _ -> {
+                    invalidateJournal();
+                    return state.addPool(pool);
+                },
+                (_, _) -> List.of());
     }
 
     /** Returns the current configuration, which includes the added pools. */
@@ -111,6 +148,20 @@ public final class Ipam {
         return apply(now -> new Command.RequestAddress(requester, subnet, now));
     }
 
+    /**
+     * Allocates the next free address in each of two allocated subnets, or in neither.
+     *
+     * @since 0.9.0
+     */
+    public Result<AddressPair> requestAddressPair(Requester requester, SubnetPair subnets) {
+        Objects.requireNonNull(requester, "requester");
+        return change(
+                now -> state.requestAddressPair(requester, subnets, now),
+                (pair, now) -> List.of(
+                        new Command.ClaimAddress(requester, subnets.ipv4(), pair.ipv4(), now),
+                        new Command.ClaimAddress(requester, subnets.ipv6(), pair.ipv6(), now)));
+    }
+
     /** Allocates a specific address in an allocated subnet. */
     public Result<Address> claimAddress(Requester requester, Subnet subnet, Address address) {
         return apply(now -> new Command.ClaimAddress(requester, subnet, address, now));
@@ -137,14 +188,29 @@ public final class Ipam {
     }
 
     private <T> Result<T> apply(LongFunction<Command<T>> command) {
+        return change(
+                now -> state.apply(command.apply(now)),
+                (value, now) -> JournalFormat.effects(command.apply(now), value));
+    }
+
+    /** Makes a change, and stores the commands that {@code effects} returns for its value and its time. */
+    private <T> Result<T> change(LongFunction<Result<T>> action, BiFunction<T, Long, List<Command<?>>> effects) {
         List<UsageWarning> due;
         Result<T> result;
         lock.lock();
         try {
             // read the clock under the lock, so that commands are applied in timestamp order
-            result = state.apply(command.apply(now()));
+            long now = now();
+            result = action.apply(now);
+            if (journal != null && result instanceof Granted<T>(T value)) {
+                journal.store(effects.apply(value, now));
+            } else if (journal != null) {
+                journal.catchUp();
+            }
             due = List.copyOf(warnings);
             warnings.clear();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot store a change in the allocator's journal", e);
         } finally {
             lock.unlock();
         }
@@ -152,10 +218,17 @@ public final class Ipam {
         return result;
     }
 
+    private void invalidateJournal() {
+        if (journal != null) {
+            journal.invalidate();
+        }
+    }
+
     /** Reads the clock, and moves the state's timestamps back if the clock has been set back. Requires the lock. */
     private long now() {
         long now = clock.millis();
         if (now < latestMillis) {
+            invalidateJournal();
             for (ValuePool<?> pool : state.allPools()) {
                 pool.numbers().expireQuarantine(latestMillis);
                 pool.numbers().quarantine().rewind(now);
@@ -183,6 +256,26 @@ public final class Ipam {
     public Map<Address, Requester> addresses(Subnet subnet) {
         Objects.requireNonNull(subnet, "subnet");
         return snapshot(() -> state.holders(subnet));
+    }
+
+    /**
+     * Returns the address that a named requester holds in each subnet, without allocating any. It takes one lookup for each
+     * subnet that has addresses.
+     *
+     * @since 0.9.0
+     */
+    public Map<Subnet, Address> addressesOf(Requester requester) {
+        Objects.requireNonNull(requester, "requester");
+        return Collections.unmodifiableMap(locked(() -> {
+            var held = new TreeMap<Subnet, Address>();
+            for (SubnetAddresses pool : state.addresses()) {
+                long host = pool.pool().numbers().heldBy(requester);
+                if (host != CellTree.NONE) {
+                    held.put(pool.plan().subnet(), pool.valueOf(host));
+                }
+            }
+            return held;
+        }));
     }
 
     /** Lists the allocated VNIs or ports like {@link #subnets}. */

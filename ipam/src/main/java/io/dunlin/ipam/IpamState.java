@@ -197,6 +197,23 @@ public final class IpamState {
         return checkUsage(pool.pool(), pool.request(request.requester(), request.nowMillis()));
     }
 
+    /** Implements {@link Ipam#requestAddressPair}. */
+    Result<AddressPair> requestAddressPair(Requester requester, SubnetPair pair, long nowMillis) {
+        if (pair.ipv4().family() != Family.IPV4 || pair.ipv6().family() != Family.IPV6) {
+            return Invalid.because(pair.ipv4() + " and " + pair.ipv6() + " are not an IPv4 and an IPv6 subnet");
+        }
+        for (Subnet subnet : List.of(pair.ipv4(), pair.ipv6())) {
+            SubnetAddresses pool = addressesOf(subnet);
+            if (pool == null || !pool.pool().numbers().canAllocate(requester, nowMillis)) {
+                return new Refused<>(
+                        pool == null ? notGranted(subnet) : pool.pool().exhausted());
+            }
+        }
+        return new Granted<>(new AddressPair(
+                apply(new RequestAddress(requester, pair.ipv4(), nowMillis)).orElseThrow(),
+                apply(new RequestAddress(requester, pair.ipv6(), nowMillis)).orElseThrow()));
+    }
+
     private Result<Address> apply(ClaimAddress claim) {
         SubnetAddresses pool = addressesOf(claim.subnet());
         if (pool == null) {

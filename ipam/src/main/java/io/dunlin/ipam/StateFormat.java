@@ -90,7 +90,7 @@ final class StateFormat {
         }
     }
 
-    private static void write(AddressPlan plan, DataOutputStream out) throws IOException {
+    static void write(AddressPlan plan, DataOutputStream out) throws IOException {
         write(plan.subnet(), out);
         Address gateway = plan.gateway();
         out.writeBoolean(gateway != null);
@@ -104,12 +104,12 @@ final class StateFormat {
         }
     }
 
-    private static void write(Subnet subnet, DataOutputStream out) throws IOException {
+    static void write(Subnet subnet, DataOutputStream out) throws IOException {
         write(subnet.base(), out);
         out.writeByte(subnet.prefix());
     }
 
-    private static void write(Address address, DataOutputStream out) throws IOException {
+    static void write(Address address, DataOutputStream out) throws IOException {
         out.writeLong(address.high());
         out.writeLong(address.low());
     }
@@ -200,7 +200,7 @@ final class StateFormat {
         throw new IllegalArgumentException("unknown policy " + number);
     }
 
-    private static AddressPlan readPlan(ByteBuffer in) {
+    static AddressPlan readPlan(ByteBuffer in) {
         Subnet subnet = readSubnet(in);
         @Nullable Address gateway = readBoolean(in) ? readAddress(in) : null;
         @Nullable Subnet range = readBoolean(in) ? readSubnet(in) : null;
@@ -213,11 +213,11 @@ final class StateFormat {
         return value == 1;
     }
 
-    private static Subnet readSubnet(ByteBuffer in) {
+    static Subnet readSubnet(ByteBuffer in) {
         return new Subnet(readAddress(in), in.get() & 0xff);
     }
 
-    private static Address readAddress(ByteBuffer in) {
+    static Address readAddress(ByteBuffer in) {
         return new Address(in.getLong(), in.getLong());
     }
 
@@ -245,7 +245,7 @@ final class StateFormat {
         }
     }
 
-    private static int checksum(byte[] bytes, int length) {
+    static int checksum(byte[] bytes, int length) {
         var checksum = new CRC32C();
         checksum.update(bytes, 0, length);
         return (int) checksum.getValue();

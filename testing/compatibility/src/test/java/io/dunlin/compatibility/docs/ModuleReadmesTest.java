@@ -67,7 +67,7 @@ class ModuleReadmesTest {
 
     @Test
     void aProgramThatImportsAnotherModuleDoesNotCompile() {
-        assertThatThrownBy(() -> run(block("ipam", "java"), "lb"))
+        assertThatThrownBy(() -> run(Page.read("ipam/README.md").blocks("java").getFirst(), "lb"))
                 .hasMessageContaining("package io.dunlin.ipam does not exist");
     }
 
