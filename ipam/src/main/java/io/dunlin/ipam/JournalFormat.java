@@ -43,8 +43,9 @@ final class JournalFormat {
     private static final int CLAIM_NUMBER = 5;
     private static final int RELEASE_NUMBER = 6;
 
-    /** In the order in which a state lists them too. */
-    private static final List<NumberSpace> SPACES = List.of(NumberSpace.values());
+    /** The number spaces, indexed by their encoding. */
+    private static final List<NumberSpace> SPACES =
+            List.of(NumberSpace.VNI, NumberSpace.TCP_PORT, NumberSpace.UDP_PORT, NumberSpace.SCTP_PORT);
 
     private JournalFormat() {}
 

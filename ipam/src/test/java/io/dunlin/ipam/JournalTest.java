@@ -102,9 +102,9 @@ class JournalTest implements Journal, InstantSource {
             List<Subnet> known = List.copyOf(ipam.subnets().keySet());
             Subnet subnet = known.get(random.nextInt(known.size()));
             Address address = subnet.address(random.nextInt(8));
-            NumberSpace space = NumberSpace.values()[random.nextInt(4)];
+            NumberSpace space = List.of(NumberSpace.values()).get(random.nextInt(4));
             var _ = switch (random.nextInt(11)) {
-                case 0 -> ipam.requestSubnet(who, Family.values()[random.nextInt(2)]);
+                case 0 -> ipam.requestSubnet(who, random.nextBoolean() ? Family.IPV4 : Family.IPV6);
                 case 1 -> ipam.requestSubnetPair(who);
                 case 2 -> ipam.claimSubnet(who, AddressPlan.of(Subnet.parse("10.9." + random.nextInt(2) + ".0/29")));
                 case 3 -> ipam.releaseSubnet(who, subnet);
@@ -173,7 +173,7 @@ class JournalTest implements Journal, InstantSource {
     void anEntryHasAFixedEncoding() {
         int start = stored.size();
         now = 258;
-        ipam.claimNumber(DB, NumberSpace.values()[1], 80).orElseThrow();
+        ipam.claimNumber(DB, NumberSpace.TCP_PORT, 80).orElseThrow();
 
         assertThat(HexFormat.of().formatHex(stored.toByteArray(), start, stored.size() - Integer.BYTES))
                 .isEqualTo("0011" + "ffee" + "05" + "026462" + "0000000000000102" + "01" + "00000050");
