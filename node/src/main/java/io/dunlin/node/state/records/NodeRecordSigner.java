@@ -31,7 +31,7 @@ public final class NodeRecordSigner {
     /** Encodes this node's record, with a signature if the node has a certificate. */
     public Bytes encode(String name, long generation, NodeRecord record) {
         byte[] content = record.encodeForSigning().array();
-        byte[] proof = authenticator.sign(digest(CONTEXT, name, generation, ByteBuffer.wrap(content)));
+        byte[] proof = authenticator.sign(digest(name, generation, ByteBuffer.wrap(content)));
         return proof.length == 0
                 ? record.encode()
                 : Bytes.wrap(ByteBuffer.allocate(content.length + proof.length + Short.BYTES)
@@ -55,12 +55,16 @@ public final class NodeRecordSigner {
         }
         var proof = new byte[end - start];
         value.get(start, proof);
-        return authenticator.verify(signer, digest(CONTEXT, row.owner(), row.generation(), value.limit(start)), proof);
+        return authenticator.verify(signer, digest(row.owner(), row.generation(), value.limit(start)), proof);
     }
 
     /** Returns the signer that uses the same key for the metadata of endpoints. */
     public MetadataSigner forMetadata() {
         return new MetadataSigner(authenticator);
+    }
+
+    private static byte[] digest(String name, long generation, ByteBuffer record) {
+        return digest(CONTEXT, name, generation, record);
     }
 
     static byte[] digest(byte[] context, String name, long generation, ByteBuffer content) {
