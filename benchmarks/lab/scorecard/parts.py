@@ -73,10 +73,11 @@ PARTS = [
         Figure("Round trip of 64 bytes, µs", "answers", "sockets", "device"),
         Figure("New connections, thousand/s", "connections", "sockets", "device"),
     ]}),
-    Part("library", "--rounds 7 --warm-up 40", 15, {"library": [
+    Part("library", "--rounds 7 --warm-up 40", 17, {"library": [
         Figure("Calls from 400 virtual threads, thousand/s", "virtual", "default", "tls"),
         Figure("Netty with 1,000 connections", "netty", "default", "tls"),
         Figure("The same through the NIO selector", "selector", "default", "tls"),
+        Figure("gRPC, 32 at a time, against mTLS", "grpc", "default", "tls"),
         Figure("16 platform threads", "requests", "default", "tls", "Wake-ups of the callers", 144),
         Figure("The same with native access", "requests", "native", "tls"),
         Figure("The same beside four busy processes", "busy", "default", "tls"),

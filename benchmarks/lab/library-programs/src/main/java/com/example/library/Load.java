@@ -32,6 +32,7 @@ interface Load {
             case "connections" -> new ShortConnections(new BlockingCalls(network, 7006, Threads.platform()));
             case "beside" ->
                 new CallsBesideStream(new BlockingCalls(network, 7007, Threads.platform()), new Streams(network, 7008));
+            case "grpc" -> new GrpcCalls(network, 7009);
             default -> throw new IllegalArgumentException("unknown load \"" + name + "\"");
         };
     }

@@ -18,6 +18,7 @@ record Network(
         SelectorProvider provider,
         InetAddress server,
         Optional<Overlay> overlay) {
+    static final String SERVICE = "calls";
 
     static Network of(String kind, String own, String server) throws IOException {
         return switch (kind) {
@@ -39,7 +40,7 @@ record Network(
         var builder = Overlay.named(isServer ? "server" : "client")
                 .address(own)
                 .key(HexFormat.of().parseHex(System.getenv("LAB_KEY")));
-        Overlay overlay = (isServer ? builder : builder.join(server)).start();
+        Overlay overlay = (isServer ? builder.service(SERVICE) : builder.join(server)).start();
         return new Network(
                 overlay.socketFactory(),
                 overlay.serverSocketFactory(),
