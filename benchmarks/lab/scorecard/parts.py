@@ -73,7 +73,7 @@ PARTS = [
         Figure("Round trip of 64 bytes, µs", "answers", "sockets", "device"),
         Figure("New connections, thousand/s", "connections", "sockets", "device"),
     ]}),
-    Part("library", "--rounds 7 --warm-up 40", 17, {"library": [
+    Part("library", "--rounds 7 --warm-up 40", 20, {"library": [
         Figure("Calls from 400 virtual threads, thousand/s", "virtual", "default", "tls"),
         Figure("Netty with 1,000 connections", "netty", "default", "tls"),
         Figure("The same through the NIO selector", "selector", "default", "tls"),
