@@ -70,7 +70,7 @@ class JvmHosts(Hosts):
 
     def ask(self, client, command, secs):
         print(command, file=self.jvms[client].stdin, flush=True)
-        return self.answer(client, secs + 60)
+        return self.answer(client, secs + 300)  # On a slow machine, a cold Kafka producer needs minutes for its fixed load.
 
 
 class Jvms(JvmHosts):

@@ -76,7 +76,9 @@ record GrpcCalls(Network network, int port) implements Load {
             return OverlayGrpc.of(network.overlay().get()).channel(Network.SERVICE, port);
         }
         var builder = NettyChannelBuilder.forAddress(new InetSocketAddress(network.server(), port));
-        return network.usesTls() ? builder.sslContext(mutualTls(true)).overrideAuthority("lab") : builder.usePlaintext();
+        return network.usesTls()
+                ? builder.sslContext(mutualTls(true)).overrideAuthority("lab")
+                : builder.usePlaintext();
     }
 
     private static SslContext mutualTls(boolean isClient) throws NoSuchAlgorithmException {
