@@ -6,6 +6,7 @@ import io.dunlin.gossip.wire.Bytes;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -176,6 +177,37 @@ final class TableExperiment {
                 String.format(Locale.ROOT, "a fresh member fetches %,d rows", rows),
                 List.of(cluster.now() - began),
                 String.format(Locale.ROOT, "%,.0f kB in all", (cluster.sent() - sent) / 1e3));
+    }
+
+    /** Returns the seconds until all members have the row with which a further member joins. */
+    double secondsOfJoin(String key) {
+        Node fresh = cluster.start(cluster.nodes().size());
+        fresh.protocol.join(List.of(SimulatedNetwork.address(random.nextInt(SEEDS))), result -> {});
+        return secondsToSpread(fresh, key, value());
+    }
+
+    /** Returns the seconds until all members have a new value for the row of the member that has joined last. */
+    double secondsOfChange(String key, int bytes) {
+        var value = new byte[bytes];
+        random.nextBytes(value);
+        return secondsToSpread(cluster.nodes().getLast(), key, Bytes.wrap(value));
+    }
+
+    private double secondsToSpread(Node owner, String key, Bytes value) {
+        var arrivals = new HashMap<String, Long>();
+        long began = cluster.now();
+        put(owner, key, value);
+        watch((node, row) -> {
+            if (row.value().equals(value)) {
+                arrivals.put(node.name, cluster.now() - began);
+            }
+        });
+        cluster.pass(Duration.ofSeconds(10));
+        arrivals.remove(owner.name);
+        if (arrivals.size() != cluster.nodes().size() - 1) {
+            throw new IllegalStateException("a row has reached only " + arrivals.size() + " members, seed " + seed);
+        }
+        return Collections.max(arrivals.values()) / 1e9;
     }
 
     private interface Seen {

@@ -1,7 +1,10 @@
 package io.dunlin.gossip;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.dunlin.gossip.TableExperiment.Line;
 import java.io.IOException;
+import java.util.DoubleSummaryStatistics;
 import java.util.function.Function;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +45,22 @@ class TableSimulationTest {
         row(table, "fresh", 8, cluster -> cluster.fresh(100_000), 5);
         row(table, "quiet", 1_000, cluster -> cluster.quiet(10), 0);
         table.assertBounds();
+    }
+
+    /** An endpoint's row has about 800 bytes with the largest metadata and its signature. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource(ReviewedTable.SEEDS)
+    void aChangeOfMetadataReaches200MembersAsFastAsAJoin(long seed) {
+        var experiment = new TableExperiment(200, 0.01, seed);
+        var joins = new DoubleSummaryStatistics();
+        var changes = new DoubleSummaryStatistics();
+        for (int i = 0; i < 7; i++) {
+            joins.accept(experiment.secondsOfJoin("member-" + i));
+            changes.accept(experiment.secondsOfChange("member-" + i, 800));
+        }
+        assertThat(changes.getAverage())
+                .as("seed %d: %s against %s", seed, changes, joins)
+                .isLessThanOrEqualTo(joins.getAverage());
     }
 
     private static void update(ReviewedTable table, int members, double loss, int changes) {
