@@ -30,6 +30,7 @@ module io.dunlin.vxlan {
             io.dunlin.node,
             io.dunlin.runners;
     exports io.dunlin.vxlan.packet;
+    exports io.dunlin.vxlan.tunnel;
     exports io.dunlin.vxlan.wire;
     exports io.dunlin.vxlan.wire.internal to
             io.dunlin.daemon,

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** Keeps the API small: export what the docs show, and what those signatures need. */
 class ExportsTest {
-    /** With {@code AgentCaller}, which is in no module, there are 226. */
-    private static final int MAX_TYPES = 225;
+    /** With {@code AgentCaller}, which is in no module, there are 228. */
+    private static final int MAX_TYPES = 227;
 
     private static Set<String> exportedPackages() throws IOException {
         var packages = new HashSet<String>();

@@ -6,6 +6,7 @@ import io.dunlin.node.packet.transit.Transit;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.VxlanEncap;
+import io.dunlin.vxlan.internal.PacketRoute;
 import io.dunlin.vxlan.internal.PeerOffloads;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;

@@ -7,6 +7,7 @@ import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.Segmenter;
 import io.dunlin.vxlan.VxlanEncap;
+import io.dunlin.vxlan.internal.PacketRoute;
 import io.dunlin.vxlan.packet.Counter;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.DropReason;

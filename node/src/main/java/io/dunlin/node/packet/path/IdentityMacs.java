@@ -1,6 +1,7 @@
 package io.dunlin.node.packet.path;
 
 import io.dunlin.vxlan.Route;
+import io.dunlin.vxlan.internal.PacketRoute;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.MacAddress;
 

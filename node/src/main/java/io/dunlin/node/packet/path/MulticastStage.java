@@ -14,6 +14,7 @@ import io.dunlin.vxlan.IpCheck;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.Segmenter;
 import io.dunlin.vxlan.VxlanDecap;
+import io.dunlin.vxlan.internal.PacketRoute;
 import io.dunlin.vxlan.internal.PeerOffloads;
 import io.dunlin.vxlan.internal.TunnelEcn;
 import io.dunlin.vxlan.io.PacketDevice;

@@ -9,6 +9,7 @@ import io.dunlin.vxlan.Segmenter;
 import io.dunlin.vxlan.VxlanEncap;
 import io.dunlin.vxlan.internal.FlowHash;
 import io.dunlin.vxlan.internal.MssClamp;
+import io.dunlin.vxlan.internal.PacketRoute;
 import io.dunlin.vxlan.internal.TooBigAnswer;
 import io.dunlin.vxlan.internal.UnreachableAnswer;
 import io.dunlin.vxlan.io.PacketDevice;

@@ -6,6 +6,7 @@ import io.dunlin.node.packet.policy.Verdict;
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
 import io.dunlin.vxlan.VxlanEncap;
+import io.dunlin.vxlan.internal.PacketRoute;
 import io.dunlin.vxlan.packet.DropReason;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.MacAddress;

@@ -8,6 +8,7 @@ import io.dunlin.node.packet.flows.FlowRecorder;
 import io.dunlin.node.packet.policy.PolicyStage;
 import io.dunlin.node.state.services.Isolation;
 import io.dunlin.node.state.services.ServedNetworks;
+import io.dunlin.vxlan.internal.PacketRoute;
 import io.dunlin.vxlan.packet.Counters;
 import io.dunlin.vxlan.packet.PacketBatch;
 import io.dunlin.vxlan.wire.IpHeader;

@@ -43,7 +43,9 @@ class ModuleReadmesTest {
     @FieldSource("MODULES")
     void eachProgramPrintsWhatThePageShows(String module) throws Exception {
         Page page = Page.read(module + "/README.md");
-        List<Page.Block> programs = page.blocks("java");
+        List<Page.Block> programs = page.blocks("java").stream()
+                .filter(block -> !block.label().equals(TunnelReadmeNamespaceTest.PROGRAM))
+                .toList();
         List<Page.Block> outputs = page.blocks("text");
         assertThat(programs).isNotEmpty().hasSameSizeAs(outputs);
         for (int i = 0; i < programs.size(); i++) {

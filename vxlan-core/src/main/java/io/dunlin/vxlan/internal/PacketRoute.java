@@ -1,4 +1,4 @@
-package io.dunlin.node.packet.path;
+package io.dunlin.vxlan.internal;
 
 import io.dunlin.vxlan.ForwardingTable;
 import io.dunlin.vxlan.Route;
@@ -11,11 +11,11 @@ import io.dunlin.vxlan.wire.internal.Ipv6Header;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up the routes for the source and destination of a validated IP packet. */
-final class PacketRoute {
+public final class PacketRoute {
     private PacketRoute() {}
 
     /** Returns the route to the packet's source address, or null if the address is unassigned. */
-    static @Nullable Route ofSource(PacketBatch batch, int index, int vni, ForwardingTable table) {
+    public static @Nullable Route ofSource(PacketBatch batch, int index, int vni, ForwardingTable table) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         return IpHeader.version(memory, ip) == 4
@@ -24,7 +24,7 @@ final class PacketRoute {
     }
 
     /** Returns the route to the packet's destination address, or null if the address is unassigned. */
-    static @Nullable Route ofDestination(PacketBatch batch, int index, int vni, ForwardingTable table) {
+    public static @Nullable Route ofDestination(PacketBatch batch, int index, int vni, ForwardingTable table) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         return IpHeader.version(memory, ip) == 4
@@ -36,12 +36,12 @@ final class PacketRoute {
      * Returns the default route, which handles all addresses outside the network, or null if there is none. The
      * forwarding table stores it under the unspecified address.
      */
-    static @Nullable Route defaultRoute(PacketBatch batch, int index, int vni, ForwardingTable table) {
+    public static @Nullable Route defaultRoute(PacketBatch batch, int index, int vni, ForwardingTable table) {
         boolean isIpv4 = IpHeader.version(batch.memory(), batch.start(index)) == 4;
         return table.route(vni, 0, isIpv4 ? IpAddress.IPV4_PREFIX : 0);
     }
 
-    static long destinationLow(PacketBatch batch, int index) {
+    public static long destinationLow(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         return IpHeader.version(memory, ip) == 4
@@ -49,7 +49,7 @@ final class PacketRoute {
                 : Ipv6Header.destinationLow(memory, ip);
     }
 
-    static long sourceLow(PacketBatch batch, int index) {
+    public static long sourceLow(PacketBatch batch, int index) {
         Memory memory = batch.memory();
         int ip = batch.start(index);
         return IpHeader.version(memory, ip) == 4
