@@ -43,7 +43,7 @@ public final class AgentCaller {
     }
 
     /**
-     * Returns the endpoint at the other end of a connected socket.
+     * Returns the endpoint at the other end of a connected socket. For a virtual IP, that is the backend which has answered.
      *
      * @return as for {@link #of(InetAddress, InetAddress)}
      */
@@ -52,7 +52,7 @@ public final class AgentCaller {
     }
 
     /**
-     * Returns the endpoint at the other end of a connection.
+     * Returns the endpoint at the other end of a connection, like {@link #of(Socket)}.
      *
      * @return as for {@link #of(InetAddress, InetAddress)}; also empty if an address is null, unresolved or not an IP
      *     address

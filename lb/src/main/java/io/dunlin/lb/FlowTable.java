@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.function.IntConsumer;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connection tracking table, which records the backend selected for each flow from a local workload to a service.
@@ -157,6 +158,34 @@ public final class FlowTable {
             FlowRecord.setLastSeen(records, at, FlowClock.ticks(nowNanos));
         }
         return isOpen;
+    }
+
+    /**
+     * Returns the address of the backend that a client's TCP connection to a virtual IP leads to, or null if it has no such
+     * connection. Locks a part of the table briefly.
+     *
+     * @since 0.9.0
+     */
+    public @Nullable IpAddress backendOf(
+            ServiceTable services, int vni, IpAddress client, int clientPort, IpAddress vip, int vipPort) {
+        VirtualService service = services.virtualServiceAt(vni, vip.high(), vip.low());
+        if (service == null) {
+            return null;
+        }
+        FlowKey key = newKey().set(vni, IpProtocol.TCP, client.high(), client.low(), clientPort);
+        FlowShard shard = shard(key);
+        shard.lock();
+        try {
+            int record = shard.findByService(key, service.id(), vipPort);
+            if (record == FlowShard.NONE) {
+                return null;
+            }
+            int at = FlowShard.offset(record);
+            return new IpAddress(
+                    FlowRecord.backendHigh(shard.records(), at), FlowRecord.backendLow(shard.records(), at));
+        } finally {
+            shard.unlock();
+        }
     }
 
     /** Returns the total number of flows, including those that are not yet established. */

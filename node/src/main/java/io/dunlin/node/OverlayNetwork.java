@@ -301,6 +301,29 @@ public final class OverlayNetwork implements AutoCloseable {
     }
 
     /**
+     * Like {@link #caller(SocketAddress)}, but also names the backend that has answered a TCP connection to a virtual IP. The
+     * client must be an endpoint on this node.
+     *
+     * @param local the connection's own address and port, such as {@link java.net.Socket#getLocalSocketAddress}
+     * @since 0.9.0
+     */
+    public Optional<Caller> caller(@Nullable SocketAddress local, @Nullable SocketAddress remote) {
+        IpAddress backend = local instanceof InetSocketAddress here
+                        && remote instanceof InetSocketAddress there
+                        && !here.isUnresolved()
+                        && !there.isUnresolved()
+                ? node.flowTable.backendOf(
+                        node.services.table().getAcquire(),
+                        vni().value(),
+                        IpAddress.of(here.getAddress()),
+                        here.getPort(),
+                        IpAddress.of(there.getAddress()),
+                        there.getPort())
+                : null;
+        return backend == null ? caller(remote) : caller(backend.toInetAddress());
+    }
+
+    /**
      * Returns the endpoint that has an address in this network, on any node. Lock-free.
      *
      * @return the endpoint, or empty for a client of a published port, an ingress endpoint, a virtual IP, the gateway

@@ -205,8 +205,8 @@ public final class Overlay implements Closeable {
     }
 
     /**
-     * Returns the workload at the other end of a connection. Ask when the connection is accepted, because an address can
-     * later be allocated to another workload.
+     * Returns the workload at the other end of a connection, which is the backend that has answered if it leads to a
+     * virtual IP. Ask when the connection begins, because an address can later be allocated to another workload.
      *
      * @return empty for a client of a published port, for a socket of the host or of another overlay, and after a reset
      */
@@ -220,7 +220,7 @@ public final class Overlay implements Closeable {
         boolean isOurs = SocketStack.of(endpoint().socketHost())
                 .withTcp(tcp ->
                         tcp.hasConnection(local, localPort, IpAddress.of(remote.getAddress()), remote.getPort()));
-        return isOurs ? caller(remote) : Optional.empty();
+        return isOurs ? network().caller(socket.getLocalSocketAddress(), remote) : Optional.empty();
     }
 
     /**

@@ -21,7 +21,7 @@ record CallerLookup(OverlayNetwork network, Overlay overlay)
     public Optional<Map<String, Object>> apply(InetSocketAddress local, InetSocketAddress remote) {
         boolean isOnOverlay =
                 overlay.addresses().stream().anyMatch(own -> own.address().equals(local.getAddress()));
-        return isOnOverlay ? network.caller(remote.getAddress()).map(CallerLookup::properties) : Optional.empty();
+        return isOnOverlay ? network.caller(local, remote).map(CallerLookup::properties) : Optional.empty();
     }
 
     private static Map<String, Object> properties(Caller caller) {

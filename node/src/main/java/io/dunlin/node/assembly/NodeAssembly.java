@@ -150,6 +150,7 @@ public final class NodeAssembly {
     public final NodeNetworks networks;
     public final PeerStatuses peerStatuses;
     public final PathStatuses pathStatuses;
+    public final FlowTable flowTable;
     public final FlowReports flows;
     public final HiddenHosts hiddenHosts;
     public final NodeExplainAdapter explainer;
@@ -255,7 +256,7 @@ public final class NodeAssembly {
             this.names = names;
             this.hasOtherNetworks = names::hasOtherNetworks;
             shutdown.add(Component.NAMES, names::close);
-            var flowTable = new FlowTable(config.maxFlows(), entropy);
+            this.flowTable = new FlowTable(config.maxFlows(), entropy);
             CoreLimits.watch(flowTable, config.maxFlows(), limits);
             this.resources = new SharedResources(bufferBudget, HostCapacity.read(), limits);
             this.clients = new ExternalClients(entropy.nextLong(), names.workloads());
